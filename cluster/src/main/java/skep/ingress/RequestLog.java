@@ -17,6 +17,7 @@ public final class RequestLog {
 
   private final List<LoggedRequest> kept = new ArrayList<>();
   private long count;
+  private int readers;
   private Instant last = Instant.EPOCH;
 
   /// @param time when the answer ended; later than that of all earlier ones
@@ -39,7 +40,9 @@ public final class RequestLog {
       kept.set((int) (count % SIZE), logged);
     }
     count++;
-    notifyAll();
+    if (readers > 0) {
+      notifyAll();
+    }
   }
 
   /// Waits up to `millis` for requests from number `from` on.
@@ -47,7 +50,12 @@ public final class RequestLog {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     long left = millis;
     while (count <= from && left > 0) {
-      wait(left);
+      readers++;
+      try {
+        wait(left);
+      } finally {
+        readers--;
+      }
       left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
     }
     long first = Math.max(from, count - kept.size());

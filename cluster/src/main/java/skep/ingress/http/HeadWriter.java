@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.Arrays;
 
 /// Bytes of a head that is being written. Reusable.
-public final class HeadWriter {
+public final class HeadWriter implements LineReader {
   private byte[] bytes = new byte[2048];
   private int length;
 
@@ -42,7 +42,29 @@ public final class HeadWriter {
   }
 
   public HeadWriter line(String name, String value) {
-    return text(name).text(": ").text(value).text("\r\n");
+    return text(name).pair(':', ' ').text(value).endLine();
+  }
+
+  /// Writes a line of another message as `Name: value`.
+  @Override
+  public void line(HeaderName known, byte[] from, int name, int nameEnd, int value, int valueEnd) {
+    if (value == nameEnd + 2 && from[nameEnd + 1] == ' ') {
+      bytes(from, name, valueEnd).endLine();
+    } else {
+      bytes(from, name, nameEnd).pair(':', ' ').bytes(from, value, valueEnd).endLine();
+    }
+  }
+
+  public HeadWriter endLine() {
+    return pair('\r', '\n');
+  }
+
+  private HeadWriter pair(char first, char second) {
+    reserve(2);
+    bytes[length] = (byte) first;
+    bytes[length + 1] = (byte) second;
+    length += 2;
+    return this;
   }
 
   public HeadWriter bytes(byte[] from, int begin, int end) {
@@ -54,8 +76,12 @@ public final class HeadWriter {
 
   private void reserve(int more) {
     if (length + more > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
+      grow(more);
     }
+  }
+
+  private void grow(int more) {
+    bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
   }
 
   @Override

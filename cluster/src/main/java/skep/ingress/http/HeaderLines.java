@@ -2,6 +2,10 @@ package skep.ingress.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
 /// The header lines of one message, read strictly: a line that two programs could read differently
 /// is refused, because that is how requests are smuggled past a proxy. Reusable for the next
 /// message; holds positions in the message's bytes, not copies.
@@ -15,9 +19,18 @@ final class HeaderLines {
   private static final int VALUE_END = 3;
   private static final int PARTS = 4;
 
+  private static final List<String> KEEP_ALIVE = List.of("keep-alive");
+  private static final List<String> CLOSE = List.of("close");
+
   private static final boolean[] TOKEN = new boolean[256];
 
+  /// Characters that no value may have.
+  private static final boolean[] CONTROL = new boolean[256];
+
   static {
+    for (int c = 0; c < CONTROL.length; c++) {
+      CONTROL[c] = (c < ' ' && c != '\t') || c == 0x7f;
+    }
     for (char c = '0'; c <= 'z'; c++) {
       TOKEN[c] = Character.isLetterOrDigit(c);
     }
@@ -28,12 +41,14 @@ final class HeaderLines {
 
   private final int linesMax;
   private final int[] at;
+  private final HeaderName[] names;
   private byte[] bytes = {};
   private int count;
 
   HeaderLines(int linesMax) {
     this.linesMax = linesMax;
     this.at = new int[PARTS * linesMax];
+    this.names = new HeaderName[linesMax];
   }
 
   /// Searches for the end of a head.
@@ -72,7 +87,7 @@ final class HeaderLines {
       if (count == linesMax) {
         throw new BadMessage(431, "more than " + linesMax + " header lines");
       }
-      i = line(i, to);
+      i = line(message, i, to);
     }
   }
 
@@ -80,12 +95,8 @@ final class HeaderLines {
     return count;
   }
 
-  /// Whether line `i` has this name.
-  ///
-  /// @param name in lower case
-  boolean is(int i, String name) {
-    int from = at[PARTS * i + NAME];
-    return at[PARTS * i + NAME_END] - from == name.length() && isText(from, name);
+  HeaderName known(int i) {
+    return names[i];
   }
 
   /// Whether the name of line `i` begins so, with `-` and `_` for the same.
@@ -107,7 +118,25 @@ final class HeaderLines {
   /// Whether the value of line `i` is this word, in any case.
   boolean hasValue(int i, String word) {
     int from = at[PARTS * i + VALUE];
-    return at[PARTS * i + VALUE_END] - from == word.length() && isText(from, word);
+    return at[PARTS * i + VALUE_END] - from == word.length()
+        && HeaderName.isText(bytes, from, word);
+  }
+
+  /// Whether the value of line `i` begins with this text, in any case.
+  boolean hasValuePrefix(int i, String prefix) {
+    int from = at[PARTS * i + VALUE];
+    return at[PARTS * i + VALUE_END] - from >= prefix.length()
+        && HeaderName.isText(bytes, from, prefix);
+  }
+
+  /// The words of a `Connection` line, in lower case.
+  List<String> options(int i) {
+    if (hasValue(i, "keep-alive")) {
+      return KEEP_ALIVE;
+    }
+    return hasValue(i, "close")
+        ? CLOSE
+        : Stream.of(value(i).toLowerCase(Locale.ROOT).split(",")).map(String::strip).toList();
   }
 
   /// Number of characters of the name.
@@ -140,23 +169,24 @@ final class HeaderLines {
     return length;
   }
 
-  void each(LineReader reader) {
+  void each(LineReader to) {
     for (int i = 0; i < count; i++) {
-      int first = PARTS * i;
-      reader.line(
-          bytes, at[first + NAME], at[first + NAME_END], at[first + VALUE], at[first + VALUE_END]);
+      copy(i, to);
     }
   }
 
-  /// Writes line `i` as `Name: value`.
-  void copy(int i, HeadWriter to) {
-    to.bytes(bytes, at[PARTS * i + NAME], at[PARTS * i + NAME_END]);
-    to.text(": ");
-    to.bytes(bytes, at[PARTS * i + VALUE], at[PARTS * i + VALUE_END]);
-    to.text("\r\n");
+  void copy(int i, LineReader to) {
+    int first = PARTS * i;
+    to.line(
+        names[i],
+        bytes,
+        at[first + NAME],
+        at[first + NAME_END],
+        at[first + VALUE],
+        at[first + VALUE_END]);
   }
 
-  private int line(int from, int to) throws BadMessage {
+  private int line(byte[] bytes, int from, int to) throws BadMessage {
     int i = from;
     while (isToken(bytes[i])) {
       i++;
@@ -169,11 +199,11 @@ final class HeaderLines {
       i++;
     }
     int value = i;
-    while (bytes[i] != '\r') {
-      if ((bytes[i] >= 0 && bytes[i] < ' ' && bytes[i] != '\t') || bytes[i] == 0x7f) {
-        throw new BadMessage(400, "a control character in a header line");
-      }
+    while (!CONTROL[bytes[i] & 0xff]) {
       i++;
+    }
+    if (bytes[i] != '\r') {
+      throw new BadMessage(400, "a control character in a header line");
     }
     // The end of the head was found before, so there is a next byte.
     if (bytes[i + 1] != '\n' || i + 2 >= to) {
@@ -183,22 +213,13 @@ final class HeaderLines {
     while (valueEnd > value && (bytes[valueEnd - 1] == ' ' || bytes[valueEnd - 1] == '\t')) {
       valueEnd--;
     }
+    names[count] = HeaderName.of(bytes, from, nameEnd);
     int first = PARTS * count++;
     at[first + NAME] = from;
     at[first + NAME_END] = nameEnd;
     at[first + VALUE] = value;
     at[first + VALUE_END] = valueEnd;
     return i + 2;
-  }
-
-  private boolean isText(int from, String lowerCase) {
-    for (int i = 0; i < lowerCase.length(); i++) {
-      byte c = bytes[from + i];
-      if ((c >= 'A' && c <= 'Z' ? c + 32 : c) != lowerCase.charAt(i)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private String text(int from, int to) {

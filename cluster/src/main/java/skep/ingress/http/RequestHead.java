@@ -15,19 +15,9 @@ public final class RequestHead {
 
   /// Names that clients must not choose for tasks, beside those that begin with `x-forwarded-`.
   /// They are compared with `-` for `_`, as CGI's variables do not tell them apart.
-  private static final List<String> FORGEABLE =
-      List.of("forwarded", "x-real-ip", "proxy", "content-length", "transfer-encoding");
-
-  private static final List<String> HOP_BY_HOP =
-      List.of(
-          "connection",
-          "keep-alive",
-          "proxy-connection",
-          "te",
-          "trailer",
-          "upgrade",
-          "http2-settings",
-          "host");
+  private static final String[] FORGEABLE = {
+    "forwarded", "x-real-ip", "proxy", "content-length", "transfer-encoding"
+  };
 
   private final HeaderLines lines;
   private final List<String> dropped = new ArrayList<>();
@@ -152,22 +142,20 @@ public final class RequestHead {
   /// @param isTls whether the client speaks TLS
   public void write(HeadWriter to, RouteSpec route, String client, boolean isTls) {
     to.text(method).text(" ").text(stripped(route)).text(isVersion11 ? " HTTP/1.1" : " HTTP/1.0");
-    to.text("\r\n");
+    to.endLine();
     if (!authority.isEmpty()) {
       to.line("Host", authority);
     }
     var set = route.requestHeaders();
+    boolean isChanged = !set.isEmpty();
     for (int i = 0; i < lines.count(); i++) {
-      if (isPassedOn(i) && (set.isEmpty() || !isSet(set.keySet(), lines.name(i)))) {
+      if (isPassedOn(i) && (!isChanged || !isSet(set.keySet(), lines.name(i)))) {
         lines.copy(i, to);
       }
     }
-    set.forEach(
-        (name, value) -> {
-          if (!value.isEmpty()) {
-            to.line(name, value);
-          }
-        });
+    if (isChanged) {
+      to.addAll(set);
+    }
     to.line("X-Forwarded-For", client).line("X-Forwarded-Proto", isTls ? "https" : "http");
     if (!authority.isEmpty()) {
       to.line("X-Forwarded-Host", authority);
@@ -176,12 +164,12 @@ public final class RequestHead {
     if (length == MessageBody.CHUNKED) {
       to.text("Transfer-Encoding: chunked\r\n");
     } else if (length > 0 || hasBody()) {
-      to.text("Content-Length: ").number(length).text("\r\n");
+      to.text("Content-Length: ").number(length).endLine();
     }
     if (isUpgrade()) {
       to.text("Connection: Upgrade\r\n").line("Upgrade", upgrade);
     }
-    to.text("\r\n");
+    to.endLine();
   }
 
   static boolean isSet(Iterable<String> names, String name) {
@@ -238,7 +226,7 @@ public final class RequestHead {
     }
     target = new String(bytes, begin, i - begin, ISO_8859_1);
     int version = i + 1;
-    if (!isVersion(bytes, version)) {
+    if (!isVersion(bytes, version) || bytes[version + 8] != '\r' || bytes[version + 9] != '\n') {
       throw new BadMessage(505, "not HTTP/1.1 or HTTP/1.0");
     }
     isVersion11 = bytes[version + 7] == '1';
@@ -269,41 +257,45 @@ public final class RequestHead {
     int encodings = 0;
     boolean isUpgradeAsked = false;
     for (int i = 0; i < lines.count(); i++) {
-      if (lines.is(i, "host")) {
-        hosts++;
-        authority = lines.value(i);
-        host = hostName(authority);
-      } else if (lines.is(i, "content-length")) {
-        lengths++;
-        length = lines.length(i);
-      } else if (lines.is(i, "transfer-encoding")) {
-        encodings++;
-        if (!lines.hasValue(i, "chunked")) {
-          throw new BadMessage(501, "a Transfer-Encoding other than chunked");
+      switch (lines.known(i)) {
+        case HOST -> {
+          hosts++;
+          authority = lines.value(i);
+          host = hostName(authority);
         }
-      } else if (lines.is(i, "connection")) {
-        for (var word : lines.value(i).toLowerCase(Locale.ROOT).split(",")) {
-          var option = word.strip();
-          isUpgradeAsked |= option.equals("upgrade");
-          if (option.equals("close")) {
-            isKeptAlive = false;
-          } else if (option.equals("keep-alive")) {
-            isKeptAlive = true;
-          } else if (!option.isEmpty()) {
-            dropped.add(option);
+        case CONTENT_LENGTH -> {
+          lengths++;
+          length = lines.length(i);
+        }
+        case TRANSFER_ENCODING -> {
+          encodings++;
+          if (!lines.hasValue(i, "chunked")) {
+            throw new BadMessage(501, "a Transfer-Encoding other than chunked");
           }
         }
-      } else if (lines.is(i, "upgrade")) {
-        upgrade = lines.value(i);
-      } else if (lines.is(i, "expect")) {
-        if (!lines.hasValue(i, "100-continue")) {
-          throw new BadMessage(417, "an unknown Expect");
+        case CONNECTION -> {
+          for (var option : lines.options(i)) {
+            isUpgradeAsked |= option.equals("upgrade");
+            if (option.equals("close")) {
+              isKeptAlive = false;
+            } else if (option.equals("keep-alive")) {
+              isKeptAlive = true;
+            } else if (!option.isEmpty()) {
+              dropped.add(option);
+            }
+          }
         }
-        isContinueExpected = isVersion11;
-      } else if (lines.is(i, "cookie")) {
-        cookies = cookies.isEmpty() ? lines.value(i) : cookies + ";" + lines.value(i);
-      } else if (lines.is(i, "authorization")) {
-        credentials = lines.value(i);
+        case UPGRADE -> upgrade = lines.value(i);
+        case EXPECT -> {
+          if (!lines.hasValue(i, "100-continue")) {
+            throw new BadMessage(417, "an unknown Expect");
+          }
+          isContinueExpected = isVersion11;
+        }
+        case COOKIE ->
+            cookies = cookies.isEmpty() ? lines.value(i) : cookies + ";" + lines.value(i);
+        case AUTHORIZATION -> credentials = lines.value(i);
+        default -> {}
       }
     }
     if (hosts > 1 || (hosts == 0 && isVersion11)) {
@@ -344,31 +336,37 @@ public final class RequestHead {
   private static String hostName(String authority) throws BadMessage {
     int end = authority.startsWith("[") ? authority.indexOf(']') + 1 : authority.indexOf(':');
     var name = end < 0 ? authority : authority.substring(0, end);
+    boolean isLowerCase = true;
     for (int i = 0; i < authority.length(); i++) {
       char c = authority.charAt(i);
-      if (!Character.isLetterOrDigit(c) && "-._~:[]%".indexOf(c) < 0) {
+      boolean isUsual = (c >= 'a' && c <= 'z') || (c >= '0' && c <= ':') || c == '.' || c == '-';
+      isLowerCase &= isUsual;
+      if (!isUsual && !Character.isLetter(c) && "_~[]%".indexOf(c) < 0) {
         throw new BadMessage(400, "a Host that is no host name");
       }
     }
-    var lower = name.toLowerCase(Locale.ROOT);
+    var lower = isLowerCase ? name : name.toLowerCase(Locale.ROOT);
     return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
   }
 
   private boolean isPassedOn(int i) {
+    var name = lines.known(i);
+    boolean isForTask =
+        switch (name) {
+          case HOST, CONTENT_LENGTH, TE, TRAILER, HTTP2_SETTINGS -> false;
+          case OTHER -> !isForgeable(i);
+          default -> !name.isOfConnection();
+        };
+    return isForTask && (dropped.isEmpty() || !isSet(dropped, lines.name(i)));
+  }
+
+  private boolean isForgeable(int i) {
     int length = lines.nameLength(i);
-    for (var name : HOP_BY_HOP) {
-      if (name.length() == length && lines.is(i, name)) {
-        return false;
-      }
-    }
-    if (lines.beginsLike(i, "x-forwarded-")) {
-      return false;
-    }
     for (var name : FORGEABLE) {
       if (name.length() == length && lines.beginsLike(i, name)) {
-        return false;
+        return true;
       }
     }
-    return dropped.isEmpty() || !isSet(dropped, lines.name(i));
+    return lines.beginsLike(i, "x-forwarded-");
   }
 }

@@ -1,30 +1,25 @@
 package skep.ingress.http;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 
 /// The head of a task's answer. It is parsed strictly, and the client gets a new head made from the
 /// parsed fields. Reusable for the next answer.
 public final class ResponseHead {
-  private static final List<String> HOP_BY_HOP =
-      List.of(
-          "connection",
-          "keep-alive",
-          "proxy-connection",
-          "upgrade",
-          "content-length",
-          "transfer-encoding");
-
   private final HeaderLines lines;
   private final List<String> dropped = new ArrayList<>();
   private int status;
-  private String reason = "";
+
+  /// Status and reason, as the task wrote them.
+  private final HeadWriter statusText = new HeadWriter();
+
   private String upgrade = "";
   private long length;
+
+  /// Number of the line `Content-Length`; negative: none.
+  private int lengthLine;
+
   private boolean isKeptAlive;
   private boolean isEventStream;
 
@@ -52,11 +47,6 @@ public final class ResponseHead {
 
   public int status() {
     return status;
-  }
-
-  /// Gives all header lines.
-  public void eachLine(LineReader reader) {
-    lines.each(reader);
   }
 
   /// Whether another head follows: 100 Continue, 103 Early Hints.
@@ -87,38 +77,37 @@ public final class ResponseHead {
   /// @param cookie value of `Set-Cookie`; empty: none
   public void write(
       HeadWriter to, boolean isClosing, SortedMap<String, String> added, String cookie) {
-    to.text("HTTP/1.1 ").number(status).text(" ").text(reason).text("\r\n");
-    for (int i = 0; i < lines.count(); i++) {
-      if (isPassedOn(i) && (added.isEmpty() || !RequestHead.isSet(added.keySet(), lines.name(i)))) {
-        lines.copy(i, to);
-      }
-    }
-    added.forEach(
-        (name, value) -> {
-          if (!value.isEmpty()) {
-            to.line(name, value);
-          }
-        });
-    if (!cookie.isEmpty()) {
-      to.line("Set-Cookie", cookie);
-    }
+    to.text("HTTP/1.1 ").bytes(statusText.buffer(), 0, statusText.length()).endLine();
+    passOn(to, added, cookie);
     if (length == MessageBody.CHUNKED) {
       to.text("Transfer-Encoding: chunked\r\n");
-    } else {
-      // An answer to HEAD, and 304, say how long the body would be.
-      for (int i = 0; i < lines.count(); i++) {
-        if (lines.is(i, "content-length") && status >= 200 && status != 204) {
-          lines.copy(i, to);
-          break;
-        }
-      }
     }
     if (status == 101) {
       to.text("Connection: Upgrade\r\n").line("Upgrade", upgrade);
     } else if (isClosing) {
       to.text("Connection: close\r\n");
     }
-    to.text("\r\n");
+    to.endLine();
+  }
+
+  /// Gives the lines that the client gets in every version of HTTP; see {@link #write}.
+  public void passOn(LineReader to, SortedMap<String, String> added, String cookie) {
+    boolean isChanged = !added.isEmpty();
+    for (int i = 0; i < lines.count(); i++) {
+      if (isPassedOn(i) && (!isChanged || !RequestHead.isSet(added.keySet(), lines.name(i)))) {
+        lines.copy(i, to);
+      }
+    }
+    if (isChanged) {
+      to.addAll(added);
+    }
+    if (!cookie.isEmpty()) {
+      to.add("Set-Cookie", cookie);
+    }
+    // An answer to HEAD, and 304, say how long the body would be.
+    if (lengthLine >= 0 && length != MessageBody.CHUNKED && status >= 200 && status != 204) {
+      lines.copy(lengthLine, to);
+    }
   }
 
   private int firstLine(byte[] bytes, int from) throws BadMessage {
@@ -128,16 +117,21 @@ public final class ResponseHead {
     }
     int code = 0;
     if (i - from >= 12 && RequestHead.isVersion(bytes, from) && bytes[from + 8] == ' ') {
-      for (int digit = from + 9; digit < from + 12; digit++) {
-        code = 10 * code + Character.digit(bytes[digit], 10);
+      for (int digit = from + 9;
+          digit < from + 12 && bytes[digit] >= '0' && bytes[digit] <= '9';
+          digit++) {
+        code = 10 * code + bytes[digit] - '0';
       }
     }
     boolean isReasonNext = i - from == 12 || (i - from > 12 && bytes[from + 12] == ' ');
-    if (code < 100 || code > 999 || !isReasonNext || bytes[i + 1] != '\n') {
+    if (code < 100 || !isReasonNext || bytes[i + 1] != '\n') {
       throw new BadMessage(502, "an answer that does not begin as HTTP/1.1 does");
     }
     status = code;
-    reason = i - from > 13 ? new String(bytes, from + 13, i - from - 13, ISO_8859_1) : "";
+    statusText.clear().bytes(bytes, from + 9, i);
+    if (i - from == 12) {
+      statusText.text(" ");
+    }
     isKeptAlive = bytes[from + 7] == '1';
     return i + 2;
   }
@@ -145,31 +139,37 @@ public final class ResponseHead {
   private void headers(boolean isToHead) throws BadMessage {
     dropped.clear();
     upgrade = "";
+    lengthLine = -1;
     long given = -1;
     boolean isChunked = false;
     isEventStream = false;
     for (int i = 0; i < lines.count(); i++) {
-      if (lines.is(i, "content-length")) {
-        long said = lines.length(i);
-        if (given >= 0 && said != given) {
-          throw new BadMessage(502, "an answer with two lengths");
+      switch (lines.known(i)) {
+        case CONTENT_LENGTH -> {
+          long said = lines.length(i);
+          if (given >= 0 && said != given) {
+            throw new BadMessage(502, "an answer with two lengths");
+          }
+          given = said;
+          lengthLine = i;
         }
-        given = said;
-      } else if (lines.is(i, "transfer-encoding")) {
-        if (isChunked || !lines.hasValue(i, "chunked")) {
-          throw new BadMessage(502, "an answer with a Transfer-Encoding other than chunked");
+        case TRANSFER_ENCODING -> {
+          if (isChunked || !lines.hasValue(i, "chunked")) {
+            throw new BadMessage(502, "an answer with a Transfer-Encoding other than chunked");
+          }
+          isChunked = true;
         }
-        isChunked = true;
-      } else if (lines.is(i, "connection")) {
-        for (var word : lines.value(i).toLowerCase(Locale.ROOT).split(",")) {
-          var option = word.strip();
-          isKeptAlive = !option.equals("close") && (isKeptAlive || option.equals("keep-alive"));
-          dropped.add(option);
+        case CONNECTION -> {
+          for (var option : lines.options(i)) {
+            isKeptAlive = !option.equals("close") && (isKeptAlive || option.equals("keep-alive"));
+            if (!option.equals("close") && !option.equals("keep-alive")) {
+              dropped.add(option);
+            }
+          }
         }
-      } else if (lines.is(i, "content-type")) {
-        isEventStream = lines.value(i).startsWith("text/event-stream");
-      } else if (lines.is(i, "upgrade")) {
-        upgrade = lines.value(i);
+        case CONTENT_TYPE -> isEventStream = lines.hasValuePrefix(i, "text/event-stream");
+        case UPGRADE -> upgrade = lines.value(i);
+        default -> {}
       }
     }
     if (isToHead || status < 200 || status == 204 || status == 304) {
@@ -182,11 +182,9 @@ public final class ResponseHead {
   }
 
   private boolean isPassedOn(int i) {
-    int length = lines.nameLength(i);
-    for (var name : HOP_BY_HOP) {
-      if (name.length() == length && lines.is(i, name)) {
-        return false;
-      }
+    var name = lines.known(i);
+    if (name.isOfConnection() || name == HeaderName.CONTENT_LENGTH) {
+      return false;
     }
     return dropped.isEmpty() || !RequestHead.isSet(dropped, lines.name(i));
   }

@@ -2,10 +2,10 @@ package skep.ingress.http;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import skep.model.RouteSpec;
@@ -19,7 +19,7 @@ public final class RouteTable<R> {
   private static final int RULE_LENGTH = "Host(``) && PathPrefix(``)".length();
 
   private final Function<R, RouteSpec> spec;
-  private final Map<String, List<R>> byHost = new TreeMap<>();
+  private final Map<String, List<R>> byHost = new LinkedHashMap<>();
 
   public RouteTable(List<R> routes, Function<R, RouteSpec> spec) {
     this.spec = spec;

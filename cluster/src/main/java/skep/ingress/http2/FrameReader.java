@@ -197,9 +197,9 @@ final class FrameReader {
     }
     int size = to - from;
     int kept = block.length;
-    if (kept + size > HeaderCodec.HEAD_MAX) {
+    if (kept + size > HpackReader.HEAD_MAX) {
       throw new Http2Violation(
-          Http2Error.ENHANCE_YOUR_CALM, "a head of more than " + HeaderCodec.HEAD_MAX + " bytes");
+          Http2Error.ENHANCE_YOUR_CALM, "a head of more than " + HpackReader.HEAD_MAX + " bytes");
     }
     boolean isComplete = (flags & FrameWriter.END_HEADERS) != 0;
     int stream = headOf;

@@ -1,10 +1,8 @@
 package skep.ingress.http2;
 
-import java.util.Locale;
-import org.eclipse.jetty.http.HttpField;
-import org.eclipse.jetty.http.HttpHeader;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.HeadWriter;
+import skep.ingress.http.HeaderName;
 import skep.ingress.http.RequestHead;
 import skep.ingress.http.ResponseHead;
 
@@ -16,7 +14,6 @@ public final class HeadEncoder {
   private final RequestHead request = new RequestHead(LINES_MAX);
   private final ResponseHead response = new ResponseHead(LINES_MAX);
   private final HeadWriter writer = new HeadWriter();
-  private final HeaderFields fields = new HeaderFields();
 
   /// For a head in HTTP/1.1, until the next call.
   HeadWriter text() {
@@ -51,48 +48,33 @@ public final class HeadEncoder {
   }
 
   /// The request that was read last.
-  HeaderCodec encodedRequest(HeaderCodec codec) {
-    codec
+  HpackWriter encodedRequest(HpackWriter hpack) {
+    hpack
         .begin()
-        .add(HttpHeader.C_METHOD, request.method())
-        .add(HttpHeader.C_SCHEME, "http")
-        .add(HttpHeader.C_AUTHORITY, request.authority())
-        .add(HttpHeader.C_PATH, request.target())
+        .add(":method", request.method())
+        .add(":scheme", "http")
+        .add(":authority", request.authority())
+        .add(":path", request.target())
         // gRPC's servers ask for it; proxies remove the client's.
-        .add(HttpHeader.TE, "trailers");
+        .add("te", "trailers");
     request.eachLine(
-        (bytes, name, nameEnd, value, valueEnd) -> {
-          var field = fields.of(bytes, name, nameEnd, value, valueEnd);
-          if (field != null && !field.is("host") && !field.is("te")) {
-            codec.add(field);
+        (known, bytes, name, nameEnd, value, valueEnd) -> {
+          if (known != HeaderName.HOST && known != HeaderName.TE) {
+            hpack.line(known, bytes, name, nameEnd, value, valueEnd);
           }
         });
-    return codec;
-  }
-
-  /// The answer that was read last.
-  HeaderCodec encodedResponse(HeaderCodec codec) {
-    codec.begin().add(fields.status(response.status()));
-    response.eachLine(
-        (bytes, name, nameEnd, value, valueEnd) -> {
-          var field = fields.of(bytes, name, nameEnd, value, valueEnd);
-          if (field != null) {
-            codec.add(field);
-          }
-        });
-    return codec;
+    return hpack;
   }
 
   /// @param lines as {@link skep.ingress.http.MessageBody#trailers} has them
-  static HeaderCodec encodedTrailers(String lines, HeaderCodec codec) {
-    codec.begin();
+  static HpackWriter encodedTrailers(String lines, HpackWriter hpack) {
+    hpack.begin();
     for (var line : lines.split("\n")) {
       int colon = line.indexOf(':');
-      var name = line.substring(0, Math.max(colon, 0)).toLowerCase(Locale.ROOT);
-      if (colon > 0 && !HeadText.isOfConnection(name)) {
-        codec.add(new HttpField(name, line.substring(colon + 1).strip()));
+      if (colon > 0) {
+        hpack.add(line.substring(0, colon), line.substring(colon + 1).strip());
       }
     }
-    return codec;
+    return hpack;
   }
 }

@@ -3,12 +3,12 @@ package skep.ingress.http2;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import org.eclipse.jetty.http.MetaData;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.http2.FrameReader.Frames;
-import skep.ingress.http2.HeaderCodec.MalformedHead;
+import skep.ingress.http2.Http2Head.MalformedHead;
 
 /// A connection of HTTP/2 without its socket: it gets what was received, and has bytes to send. The
 /// owner calls {@link #next} after each change, and tells the listeners of these streams.
@@ -49,11 +49,12 @@ public final class Http2Session {
 
   private final boolean isClient;
   private final HeadEncoder heads;
-  private final HeaderCodec codec = new HeaderCodec();
+  private final HpackWriter hpack = new HpackWriter();
+  private final HpackReader hpackReader = new HpackReader();
   private final FrameReader reader;
   private final FrameWriter out = new FrameWriter();
   private final ExcessLimit excess = new ExcessLimit();
-  private final TreeMap<Integer, Http2Stream> streams = new TreeMap<>();
+  private final Map<Integer, Http2Stream> streams = new LinkedHashMap<>();
   private final ArrayDeque<Http2Stream> changed = new ArrayDeque<>();
   private final ArrayDeque<Http2Stream> waiting = new ArrayDeque<>();
 
@@ -115,8 +116,8 @@ public final class Http2Session {
     return heads;
   }
 
-  HeaderCodec codec() {
-    return codec;
+  HpackWriter hpack() {
+    return hpack;
   }
 
   /// Whether no stream is open.
@@ -213,7 +214,7 @@ public final class Http2Session {
   }
 
   /// Sends a head.
-  void send(Http2Stream stream, HeaderCodec head, boolean isLast) {
+  void send(Http2Stream stream, HpackWriter head, boolean isLast) {
     int length = head.length();
     int type = FrameWriter.HEADERS;
     int flags = isLast ? FrameWriter.END_STREAM : 0;
@@ -398,14 +399,8 @@ public final class Http2Session {
       boolean isNew = !isClient && id > lastOfClient && id % 2 == 1;
       var stream = isNew ? null : opened(id);
       lastOfClient = isNew && !isLeaving ? id : lastOfClient;
-      MetaData head;
-      try {
-        // Heads that nobody wants, too: each changes the table of both sides.
-        head = codec.decode(bytes, from, to);
-      } catch (MalformedHead malformed) {
-        malformed(id, stream);
-        return;
-      }
+      // Heads that nobody wants, too: each changes the table of both sides.
+      var head = hpackReader.read(bytes, from, to);
       if (isNew) {
         begin(id, head, isLast);
       } else if (stream == null || stream.isOver()) {
@@ -420,7 +415,7 @@ public final class Http2Session {
       }
     }
 
-    private void begin(int id, MetaData head, boolean isLast) throws Http2Violation {
+    private void begin(int id, Http2Head head, boolean isLast) throws Http2Violation {
       if (isLeaving) {
         return; // the client knows that nobody sees it
       }
@@ -457,7 +452,7 @@ public final class Http2Session {
     @Override
     public void setting(int name, long value) throws Http2Violation {
       if (name == HEADER_TABLE_SIZE) {
-        codec.resize(value);
+        hpack.resize(value);
       } else if (name == MAX_CONCURRENT_STREAMS) {
         streamsAllowed = (int) Math.min(value, STREAMS_MAX);
       } else if ((name == ENABLE_PUSH && value > 1)
@@ -497,9 +492,11 @@ public final class Http2Session {
     public void goAway(int last) {
       if (isClient) {
         isLeaving = true;
-        for (var stream : streams.tailMap(last, false).values()) {
-          stream.broken();
-          changed(stream);
+        for (var stream : streams.values()) {
+          if (stream.id() > last) {
+            stream.broken();
+            changed(stream);
+          }
         }
       }
     }

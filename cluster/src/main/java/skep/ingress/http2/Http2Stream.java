@@ -3,13 +3,14 @@ package skep.ingress.http2;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;
-import org.eclipse.jetty.http.HttpFields;
-import org.eclipse.jetty.http.MetaData;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.HeadWriter;
 import skep.ingress.http.MessageBody;
-import skep.ingress.http2.HeaderCodec.MalformedHead;
+import skep.ingress.http.ResponseHead;
+import skep.ingress.http2.Http2Head.MalformedHead;
+import skep.model.Fields;
 
 /// One request and its answer on a connection of HTTP/2. Its owner reads and writes HTTP/1.1, as on
 /// a connection that ends with the answer.
@@ -91,29 +92,26 @@ public final class Http2Stream {
   // Received.
 
   /// The head of a request.
-  void begin(MetaData head, boolean isLast) throws MalformedHead {
-    if (!(head instanceof MetaData.Request request)) {
-      throw new MalformedHead("no request");
-    }
-    isToHead = "HEAD".equals(request.getMethod());
+  void begin(Http2Head head, boolean isLast) throws MalformedHead {
+    isToHead = head.isHead();
     var text = session.heads().text();
-    begin(HeadText.request(request, isLast, text), text, isLast);
+    begin(head.request(isLast, text), text, isLast);
   }
 
   /// The head of an answer, or lines that follow a body.
-  void goOn(MetaData head, boolean isLast) throws MalformedHead {
-    if (!isHeadComplete && head instanceof MetaData.Response response) {
+  void goOn(Http2Head head, boolean isLast) throws MalformedHead {
+    if (!isHeadComplete) {
       var text = session.heads().text();
-      long bodyLength = HeadText.response(response, isLast, isToHead, text);
-      if (response.getStatus() >= 200) {
+      long bodyLength = head.response(isLast, isToHead, text);
+      if (head.status() >= 200) {
         begin(bodyLength, text, isLast);
       } else if (isLast) {
         throw new MalformedHead("an informational answer that ends the stream");
       } else {
         addHead(text);
       }
-    } else if (isHeadComplete && isLast && !isReceived && !head.isRequest() && !head.isResponse()) {
-      trailers(head.getHttpFields());
+    } else if (isLast && !isReceived) {
+      trailers(head);
       complete();
     } else {
       throw new MalformedHead("a head in a wrong place");
@@ -169,10 +167,10 @@ public final class Http2Stream {
     session.hold(to - from);
   }
 
-  private void trailers(HttpFields fields) throws MalformedHead {
+  private void trailers(Http2Head lines) throws MalformedHead {
+    var text = session.heads().text().text("0\r\n");
+    lines.trailers(text);
     if (length == MessageBody.CHUNKED && session.isClient()) {
-      var text = session.heads().text().text("0\r\n");
-      HeadText.trailers(fields, text);
       end = text.text("\r\n").toBytes();
     }
   }
@@ -300,15 +298,29 @@ public final class Http2Stream {
       int size = heads.request(bytes, from, to);
       isToHead = heads.request().isHead();
       beginBody(heads.request().length());
-      session.send(this, heads.encodedRequest(session.codec()), isSent);
+      session.send(this, heads.encodedRequest(session.hpack()), isSent);
       return size;
     }
     int size = heads.response(bytes, from, to, isToHead);
-    if (!heads.response().isInformational()) {
-      beginBody(heads.response().length());
-    }
-    session.send(this, heads.encodedResponse(session.codec()), isSent);
+    answer(heads.response(), Fields.map(null), "");
     return size;
+  }
+
+  /// Sends the head of an answer that was read already; {@link #write} takes its body.
+  ///
+  /// @param added and `cookie` as for {@link ResponseHead#write}
+  /// @return bytes of the head
+  public int answer(ResponseHead answer, SortedMap<String, String> added, String cookie) {
+    if (isBroken) {
+      return 0;
+    }
+    if (!answer.isInformational()) {
+      beginBody(answer.length());
+    }
+    var encoded = session.hpack().begin().status(answer.status());
+    answer.passOn(encoded, added, cookie);
+    session.send(this, encoded, isSent);
+    return encoded.length();
   }
 
   private void beginBody(long bodyLength) {
@@ -336,7 +348,7 @@ public final class Http2Stream {
       session.send(this, bytes, begin, end, isSent && trailers.isEmpty());
     }
     if (isSent && !trailers.isEmpty()) {
-      session.send(this, HeadEncoder.encodedTrailers(trailers, session.codec()), true);
+      session.send(this, HeadEncoder.encodedTrailers(trailers, session.hpack()), true);
     }
     return taken;
   }

@@ -217,10 +217,8 @@ final class EpollLoop {
   }
 
   private void turn() {
-    int ready = sys.poll(epoll, events.address(), MAX_EVENTS);
-    if (ready == 0 && again.isEmpty() && tasks.isEmpty()) {
-      ready = sys.await(epoll, events.address(), MAX_EVENTS, millisToDeadline());
-    }
+    int timeout = again.isEmpty() && tasks.isEmpty() ? millisToDeadline() : 0;
+    int ready = sys.await(epoll, events.address(), MAX_EVENTS, timeout);
     nowNanos = System.nanoTime();
     for (int i = 0; i < ready; i++) {
       long at = (long) i * Libc.EPOLL_EVENT_BYTES;

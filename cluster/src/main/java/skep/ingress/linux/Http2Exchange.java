@@ -4,7 +4,9 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.lang.System.Logger.Level;
 import java.lang.foreign.MemorySegment;
+import java.util.SortedMap;
 import skep.ingress.http.BadMessage;
+import skep.ingress.http.ResponseHead;
 import skep.ingress.http2.Http2Stream;
 import skep.ingress.linux.Syscalls.Errno;
 
@@ -25,6 +27,12 @@ final class Http2Exchange implements ClientStream {
   void tell(HttpEnd end) {
     int events = Libc.EPOLLIN | Libc.EPOLLOUT;
     end.ready(stream.isBroken() ? events | Libc.EPOLLHUP : events);
+  }
+
+  /// See {@link Http2Stream#answer}.
+  int answer(ResponseHead head, SortedMap<String, String> added, String cookie) {
+    connection.soon();
+    return stream.answer(head, added, cookie);
   }
 
   @Override

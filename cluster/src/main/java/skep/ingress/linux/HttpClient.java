@@ -624,8 +624,12 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
         spec.cookie().isEmpty() || stickyTo.equals(by.target().taskId())
             ? ""
             : spec.cookie() + "=" + by.target().taskId() + "; Path=/; HttpOnly";
-    answer.write(writer, isLast, spec.responseHeaders(), cookie);
     int body = takeAnswer(from, begin, end);
+    if (stream instanceof Http2Exchange exchange) {
+      countOut(by, exchange.answer(answer, spec.responseHeaders(), cookie));
+    } else {
+      answer.write(writer, isLast, spec.responseHeaders(), cookie);
+    }
     writer.bytes(from, begin, begin + body);
     sendWritten(writer);
     countOut(by, writer.length());

@@ -1,24 +1,10 @@
 package skep.ingress.linux;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
-import java.lang.foreign.StructLayout;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.VarHandle;
-import java.util.Arrays;
+import skep.command.NativeCalls;
 
 /// Functions of the C library that the data path calls, and their constants.
-///
-/// Pointers are passed as `long`: every 64-bit Linux ABI passes them in the same registers, and the
-/// checks of a {@link java.lang.foreign.MemorySegment} argument cost more than some of the calls.
-/// All functions except {@link #WAIT} are *critical*: they never block, so the thread need not
-/// change its state, which would cost as much as a short call.
-@SuppressWarnings("restricted") // native access is what this class is for; the launchers grant it
 final class Libc {
   static final int AF_UNIX = 1;
   static final int AF_INET = 2;
@@ -72,69 +58,30 @@ final class Libc {
 
   static final ValueLayout.OfLong EPOLL_DATA = ValueLayout.JAVA_LONG_UNALIGNED;
 
-  static final StructLayout STATE = Linker.Option.captureStateLayout();
-  static final VarHandle ERRNO =
-      STATE.varHandle(MemoryLayout.PathElement.groupElement("errno")).withInvokeExactBehavior();
-
-  private static final Linker LINKER = Linker.nativeLinker();
-
-  static final MethodHandle SOCKET = ints("socket", 3);
-  static final MethodHandle BIND = call("bind", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT);
-  static final MethodHandle LISTEN = ints("listen", 2);
-  static final MethodHandle ACCEPT =
-      call("accept4", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
-  static final MethodHandle CONNECT = call("connect", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT);
-  static final MethodHandle SETSOCKOPT =
-      call("setsockopt", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT);
-  static final MethodHandle GETSOCKOPT =
-      call("getsockopt", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
-  static final MethodHandle GETSOCKNAME =
-      call("getsockname", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
-  static final MethodHandle GETPEERNAME =
-      call("getpeername", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
-  static final MethodHandle SHUTDOWN = ints("shutdown", 2);
-  static final MethodHandle CLOSE = ints("close", 1);
-  static final MethodHandle RECV =
-      call("recv", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
-  static final MethodHandle SEND =
-      call("send", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
-  static final MethodHandle RECVMSG = call("recvmsg", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT);
-  static final MethodHandle SENDMSG = call("sendmsg", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT);
-  static final MethodHandle PIPE = call("pipe2", JAVA_INT, JAVA_LONG, JAVA_INT);
-  static final MethodHandle SPLICE =
-      call("splice", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
-  static final MethodHandle EVENTFD = ints("eventfd", 2);
-  static final MethodHandle READ = call("read", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG);
-  static final MethodHandle WRITE = call("write", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG);
-  static final MethodHandle GETRLIMIT = call("getrlimit", JAVA_INT, JAVA_INT, JAVA_LONG);
-  static final MethodHandle EPOLL_CREATE = ints("epoll_create1", 1);
-  static final MethodHandle EPOLL_CTL =
-      call("epoll_ctl", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG);
-
-  /// `epoll_wait` with a timeout of 0.
-  static final MethodHandle POLL =
-      call("epoll_wait", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT);
-
-  /// `epoll_wait` that may block.
-  static final MethodHandle WAIT =
-      LINKER.downcallHandle(
-          LINKER.defaultLookup().findOrThrow("epoll_wait"),
-          FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT),
-          Linker.Option.captureCallState("errno"));
+  static final MemorySegment SOCKET = NativeCalls.function("socket");
+  static final MemorySegment BIND = NativeCalls.function("bind");
+  static final MemorySegment LISTEN = NativeCalls.function("listen");
+  static final MemorySegment ACCEPT = NativeCalls.function("accept4");
+  static final MemorySegment CONNECT = NativeCalls.function("connect");
+  static final MemorySegment SETSOCKOPT = NativeCalls.function("setsockopt");
+  static final MemorySegment GETSOCKOPT = NativeCalls.function("getsockopt");
+  static final MemorySegment GETSOCKNAME = NativeCalls.function("getsockname");
+  static final MemorySegment GETPEERNAME = NativeCalls.function("getpeername");
+  static final MemorySegment SHUTDOWN = NativeCalls.function("shutdown");
+  static final MemorySegment CLOSE = NativeCalls.function("close");
+  static final MemorySegment RECV = NativeCalls.function("recv");
+  static final MemorySegment SEND = NativeCalls.function("send");
+  static final MemorySegment RECVMSG = NativeCalls.function("recvmsg");
+  static final MemorySegment SENDMSG = NativeCalls.function("sendmsg");
+  static final MemorySegment PIPE = NativeCalls.function("pipe2");
+  static final MemorySegment SPLICE = NativeCalls.function("splice");
+  static final MemorySegment EVENTFD = NativeCalls.function("eventfd");
+  static final MemorySegment READ = NativeCalls.function("read");
+  static final MemorySegment WRITE = NativeCalls.function("write");
+  static final MemorySegment GETRLIMIT = NativeCalls.function("getrlimit");
+  static final MemorySegment EPOLL_CREATE = NativeCalls.function("epoll_create1");
+  static final MemorySegment EPOLL_CTL = NativeCalls.function("epoll_ctl");
+  static final MemorySegment EPOLL_WAIT = NativeCalls.function("epoll_wait");
 
   private Libc() {}
-
-  private static MethodHandle ints(String name, int parameters) {
-    var layouts = new ValueLayout[parameters];
-    Arrays.fill(layouts, JAVA_INT);
-    return call(name, JAVA_INT, layouts);
-  }
-
-  private static MethodHandle call(String name, ValueLayout result, ValueLayout... parameters) {
-    return LINKER.downcallHandle(
-        LINKER.defaultLookup().findOrThrow(name),
-        FunctionDescriptor.of(result, parameters),
-        Linker.Option.critical(false),
-        Linker.Option.captureCallState("errno"));
-  }
 }

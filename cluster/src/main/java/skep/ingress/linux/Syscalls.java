@@ -3,64 +3,43 @@ package skep.ingress.linux;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import skep.command.NativeCalls;
 
 /// System calls of one thread. Each returns the call's result or, like the kernel itself, a
 /// negative error number. Addresses are those of native memory.
 final class Syscalls implements AutoCloseable {
   private static final int SCRATCH_BYTES = 128;
 
-  private final Arena arena = Arena.ofShared();
-  private final MemorySegment state = arena.allocate(Libc.STATE);
-  private final MemorySegment scratch = arena.allocate(SCRATCH_BYTES, 8);
+  private final NativeCalls libc = new NativeCalls();
+  private final MemorySegment scratch = allocate(SCRATCH_BYTES);
   private final long scratchAddress = scratch.address();
 
   /// Allocates native memory that is freed with this object.
   MemorySegment allocate(long bytes) {
-    return arena.allocate(bytes, 8);
+    return libc.arena().allocate(bytes, 8);
   }
 
   int socket(int family, int type) {
-    try {
-      int flags = Libc.SOCK_NONBLOCK | Libc.SOCK_CLOEXEC;
-      return result((int) Libc.SOCKET.invokeExact(state, family, type | flags, 0));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    int flags = Libc.SOCK_NONBLOCK | Libc.SOCK_CLOEXEC;
+    return libc.call(Libc.SOCKET, family, type | flags, 0);
   }
 
   int bind(int fd, SocketAddress address) {
-    try {
-      return result((int) Libc.BIND.invokeExact(state, fd, address.pointer(), address.bytes()));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.BIND, fd, address.pointer(), address.bytes());
   }
 
   int listen(int fd, int backlog) {
-    try {
-      return result((int) Libc.LISTEN.invokeExact(state, fd, backlog));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.LISTEN, fd, backlog);
   }
 
   int accept(int fd) {
-    try {
-      int flags = Libc.SOCK_NONBLOCK | Libc.SOCK_CLOEXEC;
-      return result((int) Libc.ACCEPT.invokeExact(state, fd, 0L, 0L, flags));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    int flags = Libc.SOCK_NONBLOCK | Libc.SOCK_CLOEXEC;
+    return libc.call(Libc.ACCEPT, fd, 0L, 0L, flags);
   }
 
   int connect(int fd, SocketAddress address) {
-    try {
-      return result((int) Libc.CONNECT.invokeExact(state, fd, address.pointer(), address.bytes()));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.CONNECT, fd, address.pointer(), address.bytes());
   }
 
   int setOption(int fd, int level, int option, int value) {
@@ -71,53 +50,32 @@ final class Syscalls implements AutoCloseable {
   /// Closing `fd` will send a reset instead of an orderly end.
   int resetOnClose(int fd) {
     scratch.set(JAVA_LONG, 0, 1);
-    try {
-      return result(
-          (int)
-              Libc.SETSOCKOPT.invokeExact(
-                  state, fd, Libc.SOL_SOCKET, Libc.SO_LINGER, scratchAddress, 8));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.SETSOCKOPT, fd, Libc.SOL_SOCKET, Libc.SO_LINGER, scratchAddress, 8);
   }
 
   /// The socket's pending error, negative; 0 if there is none.
   int pendingError(int fd) {
     scratch.set(JAVA_INT, 0, 0);
     scratch.set(JAVA_INT, 4, 4);
-    try {
-      int failure =
-          result(
-              (int)
-                  Libc.GETSOCKOPT.invokeExact(
-                      state,
-                      fd,
-                      Libc.SOL_SOCKET,
-                      Libc.SO_ERROR,
-                      scratchAddress,
-                      scratchAddress + 4));
-      return failure < 0 ? failure : -scratch.get(JAVA_INT, 0);
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    int failure =
+        libc.call(
+            Libc.GETSOCKOPT,
+            fd,
+            Libc.SOL_SOCKET,
+            Libc.SO_ERROR,
+            scratchAddress,
+            scratchAddress + 4);
+    return failure < 0 ? failure : -scratch.get(JAVA_INT, 0);
   }
 
   int localAddress(int fd, SocketAddress into) {
     scratch.set(JAVA_INT, 0, SocketAddress.MAX_BYTES);
-    try {
-      return result((int) Libc.GETSOCKNAME.invokeExact(state, fd, into.pointer(), scratchAddress));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.GETSOCKNAME, fd, into.pointer(), scratchAddress);
   }
 
   int peerAddress(int fd, SocketAddress into) {
     scratch.set(JAVA_INT, 0, SocketAddress.MAX_BYTES);
-    try {
-      return result((int) Libc.GETPEERNAME.invokeExact(state, fd, into.pointer(), scratchAddress));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.GETPEERNAME, fd, into.pointer(), scratchAddress);
   }
 
   int shutdownOutput(int fd) {
@@ -130,174 +88,85 @@ final class Syscalls implements AutoCloseable {
   }
 
   private int shutdown(int fd, int how) {
-    try {
-      return result((int) Libc.SHUTDOWN.invokeExact(state, fd, how));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.SHUTDOWN, fd, how);
   }
 
   int close(int fd) {
-    try {
-      return result((int) Libc.CLOSE.invokeExact(state, fd));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.CLOSE, fd);
   }
 
   long receive(int fd, long buffer, long bytes) {
-    try {
-      return result((long) Libc.RECV.invokeExact(state, fd, buffer, bytes, 0));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.RECV, fd, buffer, bytes, 0);
   }
 
   long send(int fd, long buffer, long bytes) {
-    try {
-      return result((long) Libc.SEND.invokeExact(state, fd, buffer, bytes, Libc.MSG_NOSIGNAL));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.SEND, fd, buffer, bytes, Libc.MSG_NOSIGNAL);
   }
 
   long receiveMessage(int fd, long header) {
-    try {
-      return result((long) Libc.RECVMSG.invokeExact(state, fd, header, Libc.MSG_DONTWAIT));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.RECVMSG, fd, header, Libc.MSG_DONTWAIT);
   }
 
   long sendMessage(int fd, long header) {
-    try {
-      int flags = Libc.MSG_DONTWAIT | Libc.MSG_NOSIGNAL;
-      return result((long) Libc.SENDMSG.invokeExact(state, fd, header, flags));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    int flags = Libc.MSG_DONTWAIT | Libc.MSG_NOSIGNAL;
+    return libc.call(Libc.SENDMSG, fd, header, flags);
   }
 
   /// Reading end in the low half, writing end in the high half.
   long pipe() {
-    try {
-      int flags = Libc.SOCK_NONBLOCK | Libc.SOCK_CLOEXEC;
-      int failure = result((int) Libc.PIPE.invokeExact(state, scratchAddress, flags));
-      return failure < 0
-          ? failure
-          : (long) scratch.get(JAVA_INT, 4) << 32 | scratch.get(JAVA_INT, 0);
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    int flags = Libc.SOCK_NONBLOCK | Libc.SOCK_CLOEXEC;
+    int failure = libc.call(Libc.PIPE, scratchAddress, flags);
+    return failure < 0 ? failure : (long) scratch.get(JAVA_INT, 4) << 32 | scratch.get(JAVA_INT, 0);
   }
 
   long splice(int from, int to, long bytes) {
-    try {
-      int flags = Libc.SPLICE_F_MOVE | Libc.SPLICE_F_NONBLOCK;
-      return result((long) Libc.SPLICE.invokeExact(state, from, 0L, to, 0L, bytes, flags));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    int flags = Libc.SPLICE_F_MOVE | Libc.SPLICE_F_NONBLOCK;
+    return libc.call(Libc.SPLICE, from, 0L, to, 0L, bytes, flags);
   }
 
   int eventFd() {
-    try {
-      int flags = Libc.SOCK_NONBLOCK | Libc.SOCK_CLOEXEC;
-      return result((int) Libc.EVENTFD.invokeExact(state, 0, flags));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    int flags = Libc.SOCK_NONBLOCK | Libc.SOCK_CLOEXEC;
+    return libc.call(Libc.EVENTFD, 0, flags);
   }
 
   /// Resets the counter of an event descriptor.
   long drain(int eventFd) {
-    try {
-      return result((long) Libc.READ.invokeExact(state, eventFd, scratchAddress, 8L));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.READ, eventFd, scratchAddress, 8L);
   }
 
   long signal(int eventFd) {
     scratch.set(JAVA_LONG, 0, 1);
-    try {
-      return result((long) Libc.WRITE.invokeExact(state, eventFd, scratchAddress, 8L));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.WRITE, eventFd, scratchAddress, 8L);
   }
 
   /// Limit of open files of this process.
   long fileLimit() {
-    try {
-      int failure =
-          result((int) Libc.GETRLIMIT.invokeExact(state, Libc.RLIMIT_NOFILE, scratchAddress));
-      return failure < 0 ? failure : scratch.get(JAVA_LONG, 0);
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    int failure = libc.call(Libc.GETRLIMIT, Libc.RLIMIT_NOFILE, scratchAddress);
+    return failure < 0 ? failure : scratch.get(JAVA_LONG, 0);
   }
 
   int epollCreate() {
-    try {
-      return result((int) Libc.EPOLL_CREATE.invokeExact(state, Libc.SOCK_CLOEXEC));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.EPOLL_CREATE, Libc.SOCK_CLOEXEC);
   }
 
   int epollControl(int epoll, int operation, int fd, int events, long data) {
     scratch.set(JAVA_INT, 0, events);
     scratch.set(Libc.EPOLL_DATA, Libc.EPOLL_DATA_OFFSET, data);
-    try {
-      return result((int) Libc.EPOLL_CTL.invokeExact(state, epoll, operation, fd, scratchAddress));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
-  }
-
-  /// The descriptors that are ready now.
-  int poll(int epoll, long events, int count) {
-    try {
-      return result((int) Libc.POLL.invokeExact(state, epoll, events, count, 0));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.EPOLL_CTL, epoll, operation, fd, scratchAddress);
   }
 
   /// Waits until a descriptor is ready, for at most `timeoutMillis`; -1: for ever.
   int await(int epoll, long events, int count, int timeoutMillis) {
-    try {
-      return result((int) Libc.WAIT.invokeExact(state, epoll, events, count, timeoutMillis));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
+    return libc.call(Libc.EPOLL_WAIT, epoll, events, count, timeoutMillis);
   }
 
   @Override
   public void close() {
-    arena.close();
+    libc.close();
   }
 
   private int setOption(int fd, int level, int option) {
-    try {
-      return result((int) Libc.SETSOCKOPT.invokeExact(state, fd, level, option, scratchAddress, 4));
-    } catch (Throwable bug) {
-      throw unexpected(bug);
-    }
-  }
-
-  private int result(int returned) {
-    return returned == -1 ? -(int) Libc.ERRNO.get(state, 0L) : returned;
-  }
-
-  private long result(long returned) {
-    return returned == -1 ? -(int) Libc.ERRNO.get(state, 0L) : returned;
-  }
-
-  /// Method handles declare Throwable, but a system call throws nothing.
-  private static AssertionError unexpected(Throwable bug) {
-    return new AssertionError("a system call threw", bug);
+    return libc.call(Libc.SETSOCKOPT, fd, level, option, scratchAddress, 4);
   }
 
   /// Error numbers of Linux, negative as {@link Syscalls} returns them. The same on all

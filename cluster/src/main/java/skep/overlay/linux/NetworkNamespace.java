@@ -1,18 +1,9 @@
 package skep.overlay.linux;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
@@ -22,10 +13,10 @@ import java.util.SortedSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import skep.command.NativeCalls;
 
 /// A named network namespace of Linux, for opening sockets and deleting connections in it. A socket
 /// stays in the namespace where it was opened, and any thread can use it.
-@SuppressWarnings("restricted") // setns(2) is in no other API; the launchers grant native access
 final class NetworkNamespace implements OverlayResolver.Opener {
   private static final int O_RDONLY_CLOEXEC = 0x80000;
   private static final int CLONE_NEWNET = 0x40000000;
@@ -100,71 +91,42 @@ final class NetworkNamespace implements OverlayResolver.Opener {
     private static final int ANSWER_BYTES = 256;
     private static final int ERROR_AT = 16;
 
-    private static final Linker LINKER = Linker.nativeLinker();
-    private static final VarHandle ERRNO =
-        Linker.Option.captureStateLayout()
-            .varHandle(MemoryLayout.PathElement.groupElement("errno"));
-    private static final MethodHandle OPEN = call("open", JAVA_INT, ADDRESS, JAVA_INT);
-    private static final MethodHandle SETNS = call("setns", JAVA_INT, JAVA_INT, JAVA_INT);
-    private static final MethodHandle CLOSE = call("close", JAVA_INT, JAVA_INT);
-    private static final MethodHandle SOCKET =
-        call("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
-    private static final MethodHandle SEND =
-        call("send", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
-    private static final MethodHandle RECV =
-        call("recv", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
-
-    private static MethodHandle call(String name, ValueLayout result, ValueLayout... parameters) {
-      return LINKER.downcallHandle(
-          LINKER.defaultLookup().findOrThrow(name),
-          FunctionDescriptor.of(result, parameters),
-          Linker.Option.captureCallState("errno"));
-    }
+    private static final MemorySegment OPEN = NativeCalls.function("open");
+    private static final MemorySegment SETNS = NativeCalls.function("setns");
+    private static final MemorySegment CLOSE = NativeCalls.function("close");
+    private static final MemorySegment SOCKET = NativeCalls.function("socket");
+    private static final MemorySegment SEND = NativeCalls.function("send");
+    private static final MemorySegment RECV = NativeCalls.function("recv");
 
     /// Moves the calling thread.
-    static void enter(Path file) throws Throwable {
-      try (var arena = Arena.ofConfined()) {
-        var state = arena.allocate(Linker.Option.captureStateLayout());
+    static void enter(Path file) throws IOException {
+      try (var libc = new NativeCalls()) {
         int fd =
-            (int) OPEN.invokeExact(state, arena.allocateFrom(file.toString()), O_RDONLY_CLOEXEC);
-        if (fd < 0) {
-          throw failure("the network namespace %s cannot be opened".formatted(file), state);
-        }
-        int entered = (int) SETNS.invokeExact(state, fd, CLONE_NEWNET);
-        var why = failure("the network namespace %s cannot be entered".formatted(file), state);
-        int _ = (int) CLOSE.invokeExact(state, fd);
-        if (entered < 0) {
-          throw why;
-        }
+            libc.call(OPEN, libc.arena().allocateFrom(file.toString()).address(), O_RDONLY_CLOEXEC);
+        check(fd, "the network namespace " + file + " cannot be opened");
+        int entered = libc.call(SETNS, fd, CLONE_NEWNET);
+        libc.call(CLOSE, fd);
+        check(entered, "the network namespace " + file + " cannot be entered");
       }
     }
 
-    static boolean forgetConnections(SortedSet<Integer> marks) throws Exception {
-      try (var arena = Arena.ofConfined()) {
-        var state = arena.allocate(Linker.Option.captureStateLayout());
-        int fd = (int) SOCKET.invokeExact(state, AF_NETLINK, SOCK_RAW_CLOEXEC, NETLINK_NETFILTER);
-        if (fd < 0) {
-          throw failure("connections cannot be forgotten", state);
-        }
+    static boolean forgetConnections(SortedSet<Integer> marks) throws IOException {
+      var failure = "connections cannot be forgotten";
+      try (var libc = new NativeCalls()) {
+        int fd = libc.call(SOCKET, AF_NETLINK, SOCK_RAW_CLOEXEC, NETLINK_NETFILTER);
+        check(fd, failure);
         try {
-          var memory = arena.allocate(ANSWER_BYTES, 8);
+          var memory = libc.arena().allocate(ANSWER_BYTES, 8);
           for (int mark : marks) {
-            memory.asByteBuffer().order(ByteOrder.nativeOrder()).put(request(mark));
-            long sent = (long) SEND.invokeExact(state, fd, memory, (long) REQUEST_BYTES, 0);
-            long received = (long) RECV.invokeExact(state, fd, memory, (long) ANSWER_BYTES, 0);
-            int error = memory.get(JAVA_INT, ERROR_AT);
-            if (sent < 0 || received < 0 || error != 0) {
-              throw new IOException("connections cannot be forgotten (error %d)".formatted(-error));
-            }
+            memory.asByteBuffer().put(request(mark));
+            check(libc.call(SEND, fd, memory.address(), REQUEST_BYTES, 0), failure);
+            check(libc.call(RECV, fd, memory.address(), ANSWER_BYTES, 0), failure);
+            check(memory.get(JAVA_INT, ERROR_AT), failure);
           }
           return true;
         } finally {
-          int _ = (int) CLOSE.invokeExact(state, fd);
+          libc.call(CLOSE, fd);
         }
-      } catch (Exception | Error known) {
-        throw known;
-      } catch (Throwable bug) {
-        throw new IllegalStateException(bug);
       }
     }
 
@@ -180,11 +142,12 @@ final class NetworkNamespace implements OverlayResolver.Opener {
       return request.flip();
     }
 
-    private static IOException failure(String what, MemorySegment state) {
-      int error = (int) ERRNO.get(state, 0L);
-      return new IOException(
-          "%s (error %d%s)"
-              .formatted(what, error, error == EPERM ? ": the daemon needs CAP_SYS_ADMIN" : ""));
+    /// @param result negative: an error number
+    private static void check(int result, String failure) throws IOException {
+      if (result < 0) {
+        var fix = result == -EPERM ? ": the daemon needs CAP_SYS_ADMIN" : "";
+        throw new IOException("%s (error %d%s)".formatted(failure, -result, fix));
+      }
     }
   }
 }

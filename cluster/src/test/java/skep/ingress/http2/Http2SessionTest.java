@@ -93,7 +93,7 @@ class Http2SessionTest {
       delimiter = '>',
       textBlock =
           """
-          GET  > HTTP/1.1 200 OK|Content-Length: 2|A: b||ok > HTTP/1.1 200 |content-length: 2|a: b|Connection: close||ok
+          GET  > HTTP/1.1 200 OK|Content-Length: 2|A: b||ok > HTTP/1.1 200 |a: b|content-length: 2|Connection: close||ok
           GET  > HTTP/1.1 200 OK|Connection: close||ok > HTTP/1.1 200 |Transfer-Encoding: chunked|Connection: close||2|ok|(...)
           GET  > HTTP/1.1 204 No Content|| > HTTP/1.1 204 |Connection: close||
           GET  > HTTP/1.1 304 Not Modified|Content-Length: 9|| > HTTP/1.1 304 |content-length: 9|Connection: close||
