@@ -90,6 +90,10 @@
                   <includes>
                     <include>**</include>
                   </includes>
+                  <excludes>
+                    <!-- ModelJson finds each JSON adapter by its name, when it is first needed -->
+                    <exclude>META-INF/services/io.avaje.jsonb.*</exclude>
+                  </excludes>
                 </filter>
                 <filter>
                   <artifact>org.jgroups:*</artifact>

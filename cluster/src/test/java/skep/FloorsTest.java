@@ -261,6 +261,7 @@ class FloorsTest {
   @Test
   void a_library_stays_behind_its_adapter() {
     onlyIn("com.github.dockerjava..", "skep.engine.docker..");
+    onlyIn("com.fasterxml.jackson..", "skep.engine.docker..");
     onlyIn("org.jgroups..", "skep.raft..", "skep.transport..");
     onlyIn("io.microraft..", "skep.raft..");
     onlyIn("org.bouncycastle..", "skep.ca..", "skep.backup..", "skep.ingress.password..");

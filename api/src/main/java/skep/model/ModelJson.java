@@ -28,6 +28,7 @@ import skep.model.ServiceMode.GlobalMode;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
+import skep.text.Value;
 
 /// JSON codec of the model, with adapters generated at compile time. Durations are nanoseconds,
 /// times are RFC 3339 in UTC, absent optionals are left out, unknown fields are ignored.
@@ -64,10 +65,12 @@ public final class ModelJson {
         .bufferRecycling(BufferRecycleStrategy.NO_RECYCLING)
         .add(String.class, new TextJson())
         .add(Instant.class, new TimeJson().nullSafe())
+        .add(Value.class, new ValueJson().nullSafe())
         .add(Duration.class, new NanosAdapter())
         .add(GlobalMode.class, new EmptyJson<>(GlobalMode::new).nullSafe())
         .add(ModelJson::sortedMapAdapter)
         .add(ModelJson::kindAdapter)
+        .add(ModelJson::generatedAdapter)
         .add(
             SumJson.of(ClusterObject.class)
                 .named(
@@ -153,6 +156,26 @@ public final class ModelJson {
   private static IllegalArgumentException refusal(String what, RuntimeException cause) {
     var why = cause instanceof NullPointerException ? "a value is missing" : cause.getMessage();
     return new IllegalArgumentException("not a " + what + ": " + why, cause);
+  }
+
+  /// Loads the generated adapter of a type when the type is first used. The library's own list
+  /// would load all types and their adapters at the start, so the jar leaves it out.
+  private static @Nullable JsonAdapter<?> generatedAdapter(Type type, Jsonb jsonb) {
+    if (!(type instanceof Class<?> own)
+        || own.isInterface()
+        || !own.getName().startsWith("skep.")) {
+      return null;
+    }
+    try {
+      var constructor =
+          Class.forName(own.getName() + "JsonAdapter").getDeclaredConstructor(Jsonb.class);
+      constructor.setAccessible(true);
+      return ((JsonAdapter<?>) constructor.newInstance(jsonb)).nullSafe();
+    } catch (ClassNotFoundException none) {
+      return null;
+    } catch (ReflectiveOperationException bug) {
+      throw new IllegalStateException("the JSON adapter of " + own.getName() + " failed", bug);
+    }
   }
 
   private static @Nullable JsonAdapter<?> sortedMapAdapter(Type type, Jsonb jsonb) {

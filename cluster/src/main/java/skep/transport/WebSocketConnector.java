@@ -67,6 +67,7 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
     var threads = new QueuedThreadPool(6, 1);
     threads.setName("skep-session-client");
     threads.setDaemon(true);
+    threads.setReservedThreads(0);
     threads.setVirtualThreadsExecutor(Executors.newVirtualThreadPerTaskExecutor());
     var connector = new ClientConnector();
     connector.setSelectors(1);

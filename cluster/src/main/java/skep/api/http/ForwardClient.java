@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -21,8 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import skep.api.ApiRequest;
@@ -53,29 +50,19 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
   /// may set it, and it is never copied from a request, so no worker can impersonate another node.
   static final String ORIGIN = "Skep-Origin";
 
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final HttpClient client;
+  private final PeerHttp client;
 
   /// @param tls sends this node's certificate and trusts managers; its trust manager must be an
   ///   `X509ExtendedTrustManager`, because host names are not checked
   public ForwardClient(SSLContext tls) {
-    client = client(tls, threads, CONNECT_TIMEOUT);
-  }
-
-  static HttpClient client(SSLContext tls, ExecutorService threads, Duration connectTimeout) {
-    return HttpClient.newBuilder()
-        .sslContext(tls)
-        .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(connectTimeout)
-        .executor(threads)
-        .build();
+    client = new PeerHttp(tls, CONNECT_TIMEOUT);
   }
 
   @Override
   public CompletableFuture<ApiResponse> call(String address, ApiRequest request, Duration limit) {
     return client
         .sendAsync(http(address, request, limit), BodyHandlers.ofInputStream())
-        .thenApplyAsync(response -> response(response, limit), threads)
+        .thenApplyAsync(response -> response(response, limit), client.threads())
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(translated(address, failure)));
   }
@@ -146,8 +133,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
 
   @Override
   public void close() {
-    client.shutdownNow();
-    threads.shutdownNow();
+    client.close();
   }
 
   /// Forwards another node's stream of lines. It is read on its own thread; with a slow reader the

@@ -1,13 +1,10 @@
 package skep.api.http;
 
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import skep.client.ManagerReport.PeerReport;
 import skep.model.Epoch;
@@ -17,12 +14,11 @@ import skep.model.ModelJson;
 public final class GroupClient implements AutoCloseable {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final HttpClient client;
+  private final PeerHttp client;
 
   /// @param tls sends a manager's certificate and trusts managers
   public GroupClient(SSLContext tls) {
-    client = ForwardClient.client(tls, threads, ANSWER_TIMEOUT);
+    client = new PeerHttp(tls, ANSWER_TIMEOUT);
   }
 
   /// Fails with {@link java.io.IOException} or {@link skep.manager.ControlException} when the
@@ -48,7 +44,6 @@ public final class GroupClient implements AutoCloseable {
 
   @Override
   public void close() {
-    client.shutdownNow();
-    threads.shutdownNow();
+    client.close();
   }
 }

@@ -23,6 +23,9 @@ final class JettyServers {
   private static final System.Logger LOG = System.getLogger(JettyServers.class.getName());
   private static final int STOP_TIMEOUT_MS = 2_000;
 
+  /// The selector accepts connections, too, which saves a thread and a hand-over.
+  static final int NO_ACCEPTORS = 0;
+
   private JettyServers() {}
 
   /// Uses a few threads for the server and a virtual one for each request.

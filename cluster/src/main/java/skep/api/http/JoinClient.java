@@ -1,14 +1,11 @@
 package skep.api.http;
 
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import skep.api.Admission.JoinAnswer;
 import skep.api.Admission.JoinAsk;
@@ -25,11 +22,10 @@ public final class JoinClient implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
 
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final HttpClient client;
+  private final PeerHttp client;
 
   public JoinClient(SSLContext tls) {
-    client = ForwardClient.client(tls, threads, CONNECT_TIMEOUT);
+    client = new PeerHttp(tls, CONNECT_TIMEOUT);
   }
 
   /// PEM of the root certificates, from the manager at `address` (`host:port`).
@@ -85,7 +81,6 @@ public final class JoinClient implements AutoCloseable {
 
   @Override
   public void close() {
-    client.shutdownNow();
-    threads.shutdownNow();
+    client.close();
   }
 }

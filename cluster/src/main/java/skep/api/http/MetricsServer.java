@@ -30,7 +30,8 @@ public final class MetricsServer implements AutoCloseable {
       MetricsAddress address, Function<ApiRequest, CompletableFuture<ApiResponse>> api)
       throws IOException {
     var connector =
-        new ServerConnector(server, 1, 1, new HttpConnectionFactory(JettyServers.quiet()));
+        new ServerConnector(
+            server, JettyServers.NO_ACCEPTORS, 1, new HttpConnectionFactory(JettyServers.quiet()));
     connector.setHost(address.host());
     connector.setPort(address.port());
     server.addConnector(connector);

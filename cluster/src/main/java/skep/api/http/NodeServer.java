@@ -122,7 +122,10 @@ public final class NodeServer implements AutoCloseable {
     var http = JettyServers.quiet();
     http.addCustomizer(customizer);
     return new ServerConnector(
-        server, 1, 2, AbstractConnectionFactory.getFactories(ssl, new HttpConnectionFactory(http)));
+        server,
+        JettyServers.NO_ACCEPTORS,
+        2,
+        AbstractConnectionFactory.getFactories(ssl, new HttpConnectionFactory(http)));
   }
 
   /// Closes the connections of certain nodes, whatever they are used for.

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.System.Logger.Level;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -14,8 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLContext;
@@ -29,13 +26,12 @@ public final class ReverseCallClient implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final HttpClient client;
+  private final PeerHttp client;
   private final Set<LineSource> open = ConcurrentHashMap.newKeySet();
 
   /// @param tls as for {@link ForwardClient}
   public ReverseCallClient(SSLContext tls) {
-    client = ForwardClient.client(tls, threads, CONNECT_TIMEOUT);
+    client = new PeerHttp(tls, CONNECT_TIMEOUT);
   }
 
   /// Sends an answer; a stream as long as the manager reads it. Does not block.
@@ -92,8 +88,7 @@ public final class ReverseCallClient implements AutoCloseable {
   @Override
   public void close() {
     open.forEach(LineSource::close);
-    client.shutdownNow();
-    threads.shutdownNow();
+    client.close();
   }
 
   /// Lines as the body of a request, read on their own thread as fast as the other end accepts

@@ -98,7 +98,9 @@ public final class UnixApiServer implements AutoCloseable {
     // As the engine: its clients send the logins of many registries, and escape what they like.
     http.setRequestHeaderSize(HEADER_BYTES_MAX);
     http.setUriCompliance(UriCompliance.UNSAFE);
-    var connector = new UnixDomainServerConnector(server, 1, 1, new HttpConnectionFactory(http));
+    var connector =
+        new UnixDomainServerConnector(
+            server, JettyServers.NO_ACCEPTORS, 1, new HttpConnectionFactory(http));
     connector.setUnixDomainPath(path);
     return connector;
   }

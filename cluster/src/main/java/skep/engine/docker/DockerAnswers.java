@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
+import skep.engine.docker.EngineConfig.InfoWithResources;
 import skep.model.GenericResource;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
@@ -162,9 +163,8 @@ final class DockerAnswers {
         .withAddresses(addresses());
   }
 
-  /// `node-generic-resources` of the engine's configuration, which docker-java does not know.
   private static List<GenericResource> generic(Info info) {
-    var given = info.getRawValues().get("GenericResources");
+    var given = ((InfoWithResources) info).genericResources;
     return given == null
         ? List.of()
         : ModelJson.read(Resources.class, ModelJson.write(Map.of("GenericResources", given)))

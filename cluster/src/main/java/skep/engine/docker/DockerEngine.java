@@ -83,7 +83,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
   /// Host id of a container's root; more than 0 with `userns-remap`.
   private volatile int firstUserId;
 
-  private DockerEngine(String clusterId, DockerClientConfig config) {
+  private DockerEngine(String clusterId, DockerClientConfig given) {
+    var config = new EngineConfig(given);
     this.clusterId = clusterId;
     this.files = new TaskFiles(FILES.resolve(clusterId));
     this.client =

@@ -71,7 +71,12 @@ class StrangersTest {
   }
 
   private HttpClient client(SSLContext tls) {
-    return ForwardClient.client(tls, threads, Duration.ofSeconds(5));
+    return HttpClient.newBuilder()
+        .sslContext(tls)
+        .version(HttpClient.Version.HTTP_1_1)
+        .executor(threads)
+        .connectTimeout(Duration.ofSeconds(5))
+        .build();
   }
 
   private HttpResponse<String> join(HttpClient client, String body, String... headers)
