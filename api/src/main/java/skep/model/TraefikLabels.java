@@ -1,6 +1,7 @@
 package skep.model;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,23 +29,38 @@ final class TraefikLabels {
   /// Names of middlewares that are defined elsewhere, but can only be the redirect to HTTPS, which
   /// is the default here.
   private static final Pattern REDIRECT =
-      Pattern.compile(".*(https?.?redirect|redirect.*(https|secure|scheme)).*");
+      Pattern.compile(
+          "(?=.*redirect)(?=.*(http|secure|scheme))"
+              + "((redirect|https?|secure|scheme|to|2|web|force|default|global|middlewares?)[-_]?){2,6}");
+
+  /// Options of a router that are honoured, or that change nothing for its clients.
+  private static final Pattern ROUTER_OPTION =
+      Pattern.compile(
+          "rule|rulesyntax|service|entrypoints|priority|middlewares|observability\\..*"
+              + "|tls|tls\\.certresolver|tls\\.domains.*");
+
+  /// A rule that is for the hosts that it names only.
+  private static final Pattern NAMED_HOSTS = Pattern.compile("host[(:][^|]*");
+
+  /// Of two routers for the same requests, the greater one is served.
+  private static final Comparator<RouteSpec> STRICTNESS =
+      Comparator.<RouteSpec, Boolean>comparing(route -> !route.closed().isEmpty())
+          .thenComparing(route -> !route.users().isEmpty())
+          .thenComparingInt(RouteSpec::priority);
 
   /// The rule of all hosts, as in ``HostRegexp(`{any:.+}`)``.
   private static final Pattern ALL_HOSTS =
       Pattern.compile("(?i)HostRegexp\\([`\"](\\{[a-z]+:\\.[+*]}|\\^?\\.[+*]\\$?)[`\"]\\)");
 
-  /// Kinds of middlewares that protect nothing.
+  /// Kinds of middlewares that protect nothing. Those that add to a path or replace it keep clients
+  /// within a part of the task.
   private static final List<String> HARMLESS =
       List.of(
-          "addprefix",
           "buffering",
           "compress",
           "contenttype",
           "errors",
           "redirectregex",
-          "replacepath",
-          "replacepathregex",
           "retry",
           "stripprefixregex");
 
@@ -52,6 +68,12 @@ final class TraefikLabels {
   private final SortedMap<String, String> shared;
   private final TreeMap<Match, RouteSpec> routes = new TreeMap<>();
   private final TreeSet<String> notes = new TreeSet<>();
+
+  /// Routes of plain routers that redirect to HTTPS. They count where no other router has HTTPS.
+  private final List<RouteSpec> redirects = new ArrayList<>();
+
+  /// Rules of routers that protect and are not served.
+  private final List<String> unservedRules = new ArrayList<>();
 
   private TraefikLabels(SortedMap<String, String> given, SortedMap<String, String> shared) {
     this.labels = inLowerCase(given);
@@ -68,8 +90,39 @@ final class TraefikLabels {
     for (var router : names(reader.labels, ROUTERS)) {
       reader.router(router);
     }
-    reader.frontend();
+    reader.frontends();
+    reader.finish();
     return new Read(List.copyOf(reader.routes.values()), List.of(), List.copyOf(reader.notes));
+  }
+
+  private void finish() {
+    for (var redirect : redirects) {
+      var other = routes.get(redirect.match());
+      if (other == null || !other.wantsTls()) {
+        add(redirect);
+      }
+    }
+    for (var rule : unservedRules) {
+      routes.replaceAll(
+          (match, route) -> mayOverlap(rule, match) ? closed(route, "the rule " + rule) : route);
+    }
+    for (var protocol : List.of("tcp", "udp")) {
+      for (var router : names(labels, PREFIX + protocol + ".routers.")) {
+        notes.add("%s router %s is not served: publish its port".formatted(protocol, router));
+      }
+    }
+  }
+
+  /// Whether a route could get requests of a rule that is not served.
+  private static boolean mayOverlap(String rule, Match match) {
+    var text = rule.toLowerCase(Locale.ROOT);
+    return !NAMED_HOSTS.matcher(text).matches()
+        || match.host().startsWith("*")
+        || text.contains(match.host());
+  }
+
+  private static boolean protects(RouteSpec route) {
+    return !route.users().isEmpty() || !route.closed().isEmpty();
   }
 
   /// The labels that define middlewares, which other services may use.
@@ -105,28 +158,68 @@ final class TraefikLabels {
     if (redirectsAll(prefix)) {
       return;
     }
+    boolean isTls =
+        isSecure(label(prefix + "entrypoints"))
+            || (!RouteLabels.beginningWith(prefix + "tls", labels).isEmpty()
+                && !label(prefix + "tls").equals("false"));
+    // Until its middlewares are read, a router may protect.
+    boolean mayProtect = true;
     try {
-      var service = target.isEmpty() ? onlyService(name) : target.replaceFirst("@.*", "");
-      boolean isTls =
-          !RouteLabels.beginningWith(prefix + "tls", labels).isEmpty()
-              && !label(prefix + "tls").equals("false");
-      var entryPoints = label(prefix + "entrypoints");
-      var draft =
-          RouteSpec.of(new Match("*", "/"), port(service))
-              .withTls(isTls || isSecure(entryPoints) ? RouteSpec.AUTOMATIC : "")
-              .withPriority(number(prefix + "priority"))
-              .withCookie(cookie(SERVICES + service + ".loadbalancer.sticky"));
-      var scheme = label(SERVICES + service + ".loadbalancer.server.scheme");
-      draft = draft.withIsTaskHttp2(!scheme.isEmpty() && RouteLabels.isHttp2(scheme));
-      for (var middleware : words(label(prefix + "middlewares"))) {
-        draft = withMiddleware(draft, middleware, 0);
-      }
-      for (var match : TraefikRule.matches(needed(prefix + "rule"))) {
-        add(draft.withMatch(match));
+      var draft = withRouterOptions(RouteSpec.of(new Match("*", "/"), 0), prefix);
+      mayProtect = protects(draft);
+      boolean isRedirect = !isTls && draft.wantsTls();
+      draft = withService(draft, target.isEmpty() ? onlyService(name) : nameOf(target));
+      draft = isTls ? draft.withTls(RouteSpec.AUTOMATIC) : draft;
+      var rule = needed(prefix + "rule");
+      for (var match : TraefikRule.matches(rule)) {
+        // Only a route with a priority competes with the routes of other host names.
+        boolean isForAllHosts =
+            draft.priority() == 0 && match.host().equals("*") && !match.path().equals("/");
+        var route =
+            draft.withMatch(match).withPriority(isForAllHosts ? rule.length() : draft.priority());
+        if (isRedirect) {
+          redirects.add(route);
+        } else {
+          add(route);
+        }
       }
     } catch (IllegalArgumentException e) {
       notes.add("router " + name + " is not served: " + e.getMessage());
+      if (mayProtect) {
+        unservedRules.add(labels.getOrDefault(prefix + "rule", "of router " + name));
+      }
     }
+  }
+
+  private RouteSpec withRouterOptions(RouteSpec route, String prefix) {
+    var changed = route.withPriority(number(prefix + "priority"));
+    for (var label : RouteLabels.beginningWith(prefix, labels).entrySet()) {
+      var option = label.getKey().substring(prefix.length());
+      // Other TLS options are in Traefik's own files, and may ask for certificates of clients.
+      boolean isUsualTls =
+          option.equals("tls.options") && nameOf(label.getValue()).equals("default");
+      if (!isUsualTls && !ROUTER_OPTION.matcher(option).matches()) {
+        changed = closed(changed, label.getKey());
+      }
+    }
+    for (var middleware : words(label(prefix + "middlewares"))) {
+      changed = withMiddleware(changed, middleware, 0);
+    }
+    return changed;
+  }
+
+  private RouteSpec withService(RouteSpec route, String service) {
+    var prefix = SERVICES + service + ".loadbalancer.";
+    var scheme = label(prefix + "server.scheme");
+    return route
+        .withTargetPort(portOf(prefix + "server.port"))
+        .withCookie(cookie(prefix + "sticky"))
+        .withIsTaskHttp2(!scheme.isEmpty() && RouteLabels.isHttp2(scheme));
+  }
+
+  /// `auth` for `Auth@docker`.
+  private static String nameOf(String given) {
+    return given.replaceFirst("@.*", "").toLowerCase(Locale.ROOT);
   }
 
   /// Whether a router only redirects every host to HTTPS. Routes do that by themselves.
@@ -135,7 +228,7 @@ final class TraefikLabels {
     return ALL_HOSTS.matcher(label(prefix + "rule").strip()).matches()
         && !middlewares.isEmpty()
         && middlewares.stream()
-            .map(reference -> reference.replaceFirst("@.*", "").toLowerCase(Locale.ROOT))
+            .map(TraefikLabels::nameOf)
             .allMatch(
                 name ->
                     REDIRECT.matcher(name).matches()
@@ -168,10 +261,6 @@ final class TraefikLabels {
     return services.size() == 1 ? services.getFirst() : router;
   }
 
-  private int port(String service) {
-    return portOf(SERVICES + service + ".loadbalancer.server.port");
-  }
-
   private int portOf(String label) {
     var port = needed(label);
     if (!port.matches("[1-9]\\d{0,4}")) {
@@ -201,7 +290,8 @@ final class TraefikLabels {
       return;
     }
     if (other.wantsTls() == route.wantsTls()) {
-      notes.add("two routers are for " + route.match() + "; the first is served");
+      notes.add("two routers are for " + route.match() + "; the stricter one is served");
+      routes.put(route.match(), STRICTNESS.compare(route, other) > 0 ? route : other);
       return;
     }
     var secure = route.wantsTls() ? route : other;
@@ -212,7 +302,7 @@ final class TraefikLabels {
   }
 
   private RouteSpec withMiddleware(RouteSpec route, String reference, int depth) {
-    var name = reference.replaceFirst("@.*", "").toLowerCase(Locale.ROOT);
+    var name = nameOf(reference);
     var prefix = MIDDLEWARES + name + ".";
     var settings = new TreeMap<>(RouteLabels.beginningWith(prefix, shared));
     settings.putAll(RouteLabels.beginningWith(prefix, labels));
@@ -220,6 +310,10 @@ final class TraefikLabels {
       return REDIRECT.matcher(name).matches() && depth <= 5
           ? route.withTls(RouteSpec.AUTOMATIC)
           : closed(route, "middleware " + reference + ", which no service defines,");
+    }
+    if (names(settings, prefix).contains("basicauth")
+        && !settings.containsKey(prefix + "basicauth.usersfile")) {
+      settings.putIfAbsent(prefix + "basicauth.users", "");
     }
     var changed = route;
     for (var setting : settings.entrySet()) {
@@ -232,9 +326,11 @@ final class TraefikLabels {
   private RouteSpec withOption(
       RouteSpec route, String option, String label, String value, int depth) {
     return switch (option) {
-      case "basicauth.users" -> route.withUsers(words(value.replace("$$", "$")));
+      case "basicauth.users" -> withUsers(route, label, value);
+      case "basicauth.removeheader" -> withoutCredentials(route, value);
+      case "headers.sslredirect" -> withRedirectToTls(route, value);
+      case "headers.allowedhosts" -> closed(route, label);
       case "basicauth.realm",
-          "basicauth.removeheader",
           "redirectscheme.permanent",
           "redirectscheme.port",
           "stripprefix.forceslash" ->
@@ -243,7 +339,9 @@ final class TraefikLabels {
           value.equals(HTTPS) ? route.withTls(RouteSpec.AUTOMATIC) : route;
       case "stripprefix.prefixes" -> route.withStrip(words(value));
       case "buffering.maxrequestbodybytes" ->
-          route.withBodyMax(value.matches("\\d{1,18}") ? Long.parseLong(value) : 0);
+          value.matches("\\d{1,18}")
+              ? route.withBodyMax(Long.parseLong(value))
+              : closed(route, label + "=" + value);
       case "chain.middlewares" -> {
         var changed = route;
         for (var part : words(value)) {
@@ -253,6 +351,40 @@ final class TraefikLabels {
       }
       default -> withOther(route, option, label, value);
     };
+  }
+
+  private RouteSpec withUsers(RouteSpec route, String label, String value) {
+    var users = words(value.replace("$$", "$"));
+    if (users.isEmpty()) {
+      return closed(route, "an empty " + label);
+    }
+    return route.users().isEmpty() || route.users().equals(users)
+        ? route.withUsers(users)
+        : closed(route, label + " as a second list of users");
+  }
+
+  private static RouteSpec withoutCredentials(RouteSpec route, String isOn) {
+    return Boolean.parseBoolean(isOn)
+        ? route.withRequestHeaders(with(route.requestHeaders(), "authorization", ""))
+        : route;
+  }
+
+  private static RouteSpec withRedirectToTls(RouteSpec route, String isOn) {
+    return Boolean.parseBoolean(isOn)
+        ? route.withTls(RouteSpec.AUTOMATIC).withIsPlainToo(false)
+        : route;
+  }
+
+  /// The value of `Strict-Transport-Security`, which three labels make.
+  private String hsts(String secondsLabel, String seconds) {
+    var text = new StringBuilder("max-age=" + seconds);
+    for (var word : List.of("includeSubDomains", "preload")) {
+      var label = secondsLabel.replaceFirst("seconds$", word.toLowerCase(Locale.ROOT));
+      if (Boolean.parseBoolean(labels.getOrDefault(label, shared.getOrDefault(label, "")))) {
+        text.append("; ").append(word);
+      }
+    }
+    return text.toString();
   }
 
   private RouteSpec withOther(RouteSpec route, String option, String label, String value) {
@@ -281,10 +413,10 @@ final class TraefikLabels {
             : route.withResponseHeaders(with(route.responseHeaders(), name, value));
       }
     }
-    boolean isOn = value.equals("true");
+    boolean isOn = Boolean.parseBoolean(value);
     var header =
         switch (option) {
-          case ".stsseconds" -> Optional.of("strict-transport-security=max-age=" + value);
+          case ".stsseconds" -> Optional.of("strict-transport-security=" + hsts(label, value));
           case ".framedeny" -> Optional.of("x-frame-options=" + (isOn ? "DENY" : ""));
           case ".customframeoptionsvalue" -> Optional.of("x-frame-options=" + value);
           case ".contenttypenosniff" ->
@@ -294,8 +426,7 @@ final class TraefikLabels {
           case ".referrerpolicy" -> Optional.of("referrer-policy=" + value);
           case ".contentsecuritypolicy" -> Optional.of("content-security-policy=" + value);
           case ".permissionspolicy" -> Optional.of("permissions-policy=" + value);
-          case ".sslredirect", ".forcestsheader", ".stsincludesubdomains", ".stspreload" ->
-              Optional.of("");
+          case ".forcestsheader", ".stsincludesubdomains", ".stspreload" -> Optional.of("");
           default -> Optional.<String>empty();
         };
     if (header.isEmpty()) {
@@ -322,18 +453,42 @@ final class TraefikLabels {
     return more;
   }
 
+  /// Version 1 has one frontend, or one for each segment: `traefik.admin.frontend.rule`. Labels
+  /// without a segment are the defaults of all.
+  private void frontends() {
+    var segments =
+        names(labels, PREFIX).stream()
+            .map(name -> PREFIX + name + ".")
+            .filter(prefix -> !names(labels, prefix + "frontend.").isEmpty())
+            .toList();
+    if (segments.isEmpty()) {
+      frontend();
+    }
+    for (var prefix : segments) {
+      var merged = new TreeMap<>(labels);
+      RouteLabels.beginningWith(prefix, labels)
+          .forEach((name, value) -> merged.put(PREFIX + name.substring(prefix.length()), value));
+      var segment = new TraefikLabels(merged, shared);
+      segment.frontend();
+      segment.routes.values().forEach(this::add);
+      notes.addAll(segment.notes);
+      unservedRules.addAll(segment.unservedRules);
+    }
+  }
+
   /// Version 1: `traefik.frontend.rule=Host:a.example.com;PathPrefix:/api` and `traefik.port`.
   private void frontend() {
     var rule = label(FRONTEND + "rule");
     if (rule.isEmpty()) {
       return;
     }
+    boolean mayProtect = true;
     try {
       var entryPoints = label(FRONTEND + "entrypoints");
       boolean isPlainOnly = !entryPoints.isEmpty() && !isSecure(entryPoints);
       boolean isRedirected = !label(FRONTEND + "redirect.entrypoint").isEmpty();
       var draft =
-          RouteSpec.of(new Match("*", "/"), portOf("traefik.port"))
+          RouteSpec.of(new Match("*", "/"), 0)
               .withTls(isPlainOnly && !isRedirected ? "" : RouteSpec.AUTOMATIC)
               .withIsPlainToo(entryPoints.isEmpty() && !isRedirected)
               .withPriority(number(FRONTEND + "priority"))
@@ -343,21 +498,27 @@ final class TraefikLabels {
       for (var label : RouteLabels.beginningWith(FRONTEND, labels).entrySet()) {
         draft = withFrontend(draft, label.getKey(), label.getValue());
       }
-      frontendRule(draft, rule);
+      mayProtect = protects(draft);
+      frontendRule(draft.withTargetPort(portOf("traefik.port")), rule);
     } catch (IllegalArgumentException e) {
       notes.add(FRONTEND + "rule is not served: " + e.getMessage());
+      if (mayProtect) {
+        unservedRules.add(rule);
+      }
     }
   }
 
   private RouteSpec withFrontend(RouteSpec route, String label, String value) {
     var option = label.substring(FRONTEND.length());
     return switch (option) {
-      case "auth.basic", "auth.basic.users" -> route.withUsers(words(value.replace("$$", "$")));
+      case "auth.basic", "auth.basic.users" -> withUsers(route, label, value);
+      case "auth.basic.removeheader" -> withoutCredentials(route, value);
+      case "headers.sslredirect" -> withRedirectToTls(route, value);
+      case "headers.allowedhosts" -> closed(route, label);
       case "rule",
           "entrypoints",
           "priority",
           "passhostheader",
-          "auth.basic.removeheader",
           "redirect.entrypoint",
           "redirect.permanent" ->
           route;

@@ -65,11 +65,7 @@ public record RouteFlag(String label, String value) {
             options.add("tls=" + field.value());
           }
         }
-        case "auth" ->
-            files.apply(field.needed()).stream()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .forEach(user -> options.add("auth=" + user));
+        case "auth" -> users(field.needed(), files).forEach(user -> options.add("auth=" + user));
         default -> options.add(field.key() + (field.hasValue() ? "=" + field.value() : ""));
       }
     }
@@ -77,6 +73,19 @@ public record RouteFlag(String label, String value) {
       options.addFirst(port + (isPlain ? "/http" : ""));
     }
     return of(place, String.join(",", options));
+  }
+
+  private static List<String> users(String file, Function<String, List<String>> files) {
+    var users =
+        files.apply(file).stream()
+            .map(String::strip)
+            .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+            .toList();
+    if (users.isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s has no users; add one with: htpasswd -B %s NAME".formatted(file, file));
+    }
+    return users;
   }
 
   private static RouteFlag of(String place, String value) {

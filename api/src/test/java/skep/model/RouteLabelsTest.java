@@ -1,13 +1,16 @@
 package skep.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.spec.RouteFlag;
 
 /// Which routes the labels of a service ask for. In the tables `&` stands between labels.
 class RouteLabelsTest {
@@ -110,6 +113,23 @@ class RouteLabelsTest {
         .contains(reason);
   }
 
+  @Test
+  void a_password_file_without_users_is_refused() {
+    assertThatThrownBy(
+            () -> RouteFlag.parse("host=a.test,target=80,auth=f", _ -> List.of("# nobody")))
+        .hasMessageContaining("f has no users");
+  }
+
+  @Test
+  void routers_of_tcp_are_named() {
+    var labels = labels("traefik.tcp.routers.db.rule=HostSNI(`*`)");
+
+    assertThat(RouteLabels.read(labels, new TreeMap<>()).notes())
+        .singleElement()
+        .asString()
+        .contains("tcp router db");
+  }
+
   /// Each line has a router `r` to port 80 of its own; `r.` and `m.` begin the labels of routers
   /// and middlewares.
   @ParameterizedTest
@@ -127,7 +147,7 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`,`b.test`) ~ a.test -> 80 plain; b.test -> 80 plain
           r.rule=Host("a.test") && (PathPrefix(`/x`) || Path(`/y`)) ~ a.test/x* -> 80 plain; a.test/y$ -> 80 plain
           r.rule=Host(`a.test`) && PathPrefix(`/`) & r.priority=7 ~ a.test -> 80 plain priority=7
-          r.rule=PathPrefix(`/x`) ~ */x* -> 80 plain
+          r.rule=PathPrefix(`/x`) ~ */x* -> 80 plain priority=16
           r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.tls=true ~ a.test -> 80 both
           r.rule=Host(`a.test`) & r.middlewares=https-redirect & s.rule=Host(`a.test`) & s.tls=true ~ a.test -> 80 auto
           r.rule=Host(`a.test`) & r.middlewares=m@docker & m.redirectscheme.scheme=https ~ a.test -> 80 auto
@@ -140,6 +160,30 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.middlewares=m & m.new.thing=1 ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=sso ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.chain.middlewares=n & n.basicauth.users=a:b ~ a.test -> 80 plain users=a:b
+          r.rule=Host(`a.test`) & r.middlewares=https-redirect & s.rule=Host(`a.test`) & s.tls=true & s.middlewares=m & m.basicauth.users=a:b ~ a.test -> 80 auto users=a:b
+          r.rule=Host(`a.test`) & r.middlewares=https-redirect & s.rule=Host(`a.test`) & s.tls=true & s.middlewares=m & m.stripprefix.prefixes=/x ~ a.test -> 80 auto strip=/x
+          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.middlewares=m & m.basicauth.users=a:b ~ a.test -> 80 plain users=a:b
+          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.middlewares=sso ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.priority=99 ~ a.test -> 80 plain priority=99
+          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) && PathRegexp(`^/x`) & s.middlewares=m & m.basicauth.users=a:b ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & s.rule=Method(`PUT`) & s.middlewares=sso ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & s.rule=Host(`b.test`) && Method(`PUT`) & s.middlewares=sso ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) && Method(`PUT`) ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & r.service=X ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & r.tls.options=mtls@file ~ a.test -> 80 auto closed=yes
+          r.rule=Host(`a.test`) & r.tls.options=default & r.tls.domains[0].main=a.test ~ a.test -> 80 auto
+          r.rule=Host(`a.test`) & r.middleware=auth ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=redirect-https-auth@file ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=redirect-to-https@file ~ a.test -> 80 auto
+          r.rule=Host(`a.test`) & r.middlewares=m & m.basicauth.users= ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.basicauth.realm=x ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m,n & m.basicauth.users=a:b & n.basicauth.users=c:d ~ a.test -> 80 plain users=a:b closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.basicauth.users=a:b & m.basicauth.removeHeader=true ~ a.test -> 80 plain users=a:b to={authorization=}
+          r.rule=Host(`a.test`) & r.middlewares=m & m.headers.sslRedirect=true ~ a.test -> 80 auto
+          r.rule=Host(`a.test`) & r.middlewares=m & m.headers.allowedHosts=b.test ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.headers.stsSeconds=5 & m.headers.stsPreload=true & m.headers.stsIncludeSubdomains=true ~ a.test -> 80 plain from={strict-transport-security=max-age=5; includeSubDomains; preload}
+          r.rule=Host(`a.test`) & r.middlewares=m & m.addprefix.prefix=/public ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.buffering.maxRequestBodyBytes=1MB ~ a.test -> 80 plain closed=yes
           r.rule=HostRegexp(`.+`) ~ ^^
           r.rule=Host(`a.test`) && !Path(`/x`) ~ ^^
           r.rule=Host(`a.test`) && ClientIP(`10.0.0.1`) ~ ^^
@@ -168,6 +212,9 @@ class RouteLabelsTest {
           f.rule=Host:a.test & traefik.protocol=h2c ~ a.test -> 80 both h2c
           f.rule=Host:a.test & f.auth.basic=ann:x ~ a.test -> 80 both users=ann:x
           f.rule=Host:a.test & f.whiteList.sourceRange=10.0.0.0/8 ~ a.test -> 80 both closed=yes
+          f.rule=Host:a.test & f.auth.basic= ~ a.test -> 80 both closed=yes
+          f.rule=Host:a.test & f.headers.SSLRedirect=true ~ a.test -> 80 auto
+          traefik.web.frontend.rule=Host:a.test & traefik.admin.frontend.rule=Host:b.test & traefik.admin.port=81 & traefik.admin.frontend.auth.basic=ann:x ~ a.test -> 80 both; b.test -> 81 both users=ann:x
           f.rule=HostRegexp:x ~ ^^
           """)
   void labels_of_traefik_1(String text, String expected) {

@@ -313,6 +313,67 @@ class HttpRoutesTest extends DataPathFixture {
     }
   }
 
+  /// A task that answers as soon as it has a head, and closes the connection.
+  private Backend answering(String text) throws IOException {
+    return started(
+            new TcpTask(
+                "t1",
+                client -> {
+                  answerHead(client);
+                  client.getOutputStream().write(text.getBytes(UTF_8));
+                }))
+        .backend();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-ERR unknown command\r\n\r\n",
+        "SSH-2.0-OpenSSH\r\n",
+        "HTTP/1.1 2x0 OK\r\n\r\n",
+        "HTTP/1.1 101 Switching Protocols\r\nUpgrade: h2c\r\n\r\n"
+      })
+  void a_task_that_speaks_another_protocol_is_an_error(String text) throws IOException {
+    serve(route("a.test", "80/http", answering(text)));
+
+    assertThat(get("a.test", "/")).startsWith("HTTP/1.1 502 ");
+  }
+
+  @Test
+  void a_task_that_refuses_an_upload_is_heard() throws IOException {
+    serve(route("a.test", "80/http", answering("HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n")));
+    var upload =
+        "PUT / HTTP/1.1\r\nHost: a.test\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(8 * MEGABYTE, "x".repeat(8 * MEGABYTE));
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(ask(upload)).startsWith("HTTP/1.1 401 ");
+    }
+  }
+
+  @Test
+  void the_limit_of_a_body_holds_for_chunks_too() throws IOException {
+    serve(route("a.test", "80/http,max-body=6", web("t1")));
+    var head = "POST /echo HTTP/1.1\r\nHost: a.test\r\nConnection: close\r\n";
+    var chunks = head + "Transfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n";
+
+    assertThat(ask(chunks + "3\r\ndef\r\n0\r\n\r\n")).endsWith("abcdef");
+    assertThat(ask(chunks + "4\r\ndefg\r\n0\r\n\r\n")).startsWith("HTTP/1.1 413 ");
+    assertThat(ask(head + "Content-Length: 7\r\n\r\nabcdefg")).startsWith("HTTP/1.1 413 ");
+  }
+
+  @Test
+  void a_head_that_does_not_end_is_refused_after_ten_seconds() throws IOException {
+    serve(route("a.test", "80/http", web("t1")));
+    try (var socket = Client.connect(port)) {
+      socket.setSoTimeout(20_000);
+      socket.getOutputStream().write("GET / HTTP/1.1\r\nHo".getBytes(UTF_8));
+
+      assertThat(get("a.test", "/")).as("others are answered meanwhile").endsWith("t1 GET /");
+      assertThat(answer(socket.getInputStream())).startsWith("HTTP/1.1 408 ");
+    }
+  }
+
   private static String answerHead(Socket client) throws IOException {
     var head = new StringBuilder();
     while (!head.toString().endsWith("\r\n\r\n")) {

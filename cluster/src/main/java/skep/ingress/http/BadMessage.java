@@ -9,7 +9,7 @@ public final class BadMessage extends Exception {
 
   /// @param status for the client, if it sent the message
   /// @param reason for logs and tests
-  BadMessage(int status, String reason) {
+  public BadMessage(int status, String reason) {
     // A stack trace would make bad messages more expensive than good ones.
     super(reason, null, false, false);
     this.status = status;

@@ -35,6 +35,7 @@ public final class MessageBody {
 
   private long length;
   private long left;
+  private long allowed;
   private At at = At.END;
   private int digits;
   private int lineBytes;
@@ -47,11 +48,26 @@ public final class MessageBody {
   public void begin(long bytes, boolean mayHaveTrailers) {
     length = bytes;
     left = bytes == CHUNKED ? 0 : bytes;
+    allowed = Long.MAX_VALUE;
     at = At.SIZE;
     digits = 0;
     lineBytes = 0;
     hasTrailers = mayHaveTrailers;
     trailers = null;
+  }
+
+  /// Refuses a body with more bytes: now if its length is known, else at the first chunk beyond
+  /// them.
+  public void limit(long bytes) throws BadMessage {
+    allowed = bytes;
+    count(left);
+  }
+
+  private void count(long bytes) throws BadMessage {
+    allowed -= bytes;
+    if (allowed < 0) {
+      throw new BadMessage(413, "the request is too large");
+    }
   }
 
   public boolean isChunked() {
@@ -148,6 +164,7 @@ public final class MessageBody {
       }
       case SIZE_END -> {
         expect(c, '\n');
+        count(left);
         lineBytes = 0;
         at = left == 0 ? At.TRAILER_BEGIN : At.DATA;
       }

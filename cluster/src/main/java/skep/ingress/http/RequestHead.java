@@ -307,8 +307,8 @@ public final class RequestHead {
     length = encodings > 0 ? MessageBody.CHUNKED : length;
     // An upgrade may be ignored (RFC 9110, 7.8). Here it is for a request with a body, and to h2c,
     // which the task would speak with this node and not with the client.
-    boolean isPossible = isVersion11 && length == 0 && !upgrade.equalsIgnoreCase("h2c");
-    upgrade = isUpgradeAsked && isPossible ? upgrade : "";
+    boolean isPossible = isUpgradeAsked && isVersion11 && length == 0;
+    upgrade = isPossible && !upgrade.toLowerCase(Locale.ROOT).contains("h2") ? upgrade : "";
     findPath();
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.model.RouteSpec;
 
@@ -14,9 +15,7 @@ import skep.model.RouteSpec;
 ///
 /// @param <R> a route
 public final class RouteTable<R> {
-  /// What a default priority counts for, beside the path: as Traefik, which takes the length of the
-  /// rule, so that labels with and without priorities keep their order.
-  private static final int RULE_LENGTH = "Host(``) && PathPrefix(``)".length();
+  private static final String ALL_HOSTS = "*";
 
   private final Function<R, RouteSpec> spec;
   private final Map<String, List<R>> byHost = new LinkedHashMap<>();
@@ -41,19 +40,41 @@ public final class RouteTable<R> {
       return matching(host, path);
     }
     var asSent = matching(host, path);
-    var resolved = matching(host, resolved(path));
-    if (!asSent.equals(resolved)) {
-      throw new BadMessage(400, "an ambiguous path");
+    // Some programs remove parameters before they decode a path, others after it.
+    for (var reading : List.of(resolved(path), resolved(path.replaceAll(";[^/]*", "")))) {
+      // Programs differ in what they take for `..` and for the segment that it removes.
+      boolean isUpwards = (reading + "/").contains("/../") && hasRoutesByPath(host);
+      if (isUpwards || !asSent.equals(matching(host, reading))) {
+        throw new BadMessage(400, "an ambiguous path");
+      }
     }
     return asSent;
   }
 
+  private boolean hasRoutesByPath(String host) {
+    return Stream.of(host, wildcard(host), ALL_HOSTS)
+        .flatMap(name -> byHost.getOrDefault(name, List.of()).stream())
+        .anyMatch(route -> !spec.apply(route).match().path().equals("/"));
+  }
+
+  /// The most exact host name wins, unless a route for all hosts was given a higher priority.
   private Optional<R> matching(String host, String path) {
-    var found = first(byHost.get(host), path);
-    if (found.isEmpty() && host.indexOf('.') > 0) {
-      found = first(byHost.get("*" + host.substring(host.indexOf('.'))), path);
+    var named = first(byHost.get(host), path);
+    if (named.isEmpty()) {
+      named = first(byHost.get(wildcard(host)), path);
     }
-    return found.isEmpty() ? first(byHost.get("*"), path) : found;
+    var general = first(byHost.get(ALL_HOSTS), path);
+    if (named.isEmpty() || general.isEmpty()) {
+      return named.isEmpty() ? general : named;
+    }
+    return spec.apply(general.get()).priority() > priority(spec.apply(named.get()))
+        ? general
+        : named;
+  }
+
+  private static String wildcard(String host) {
+    int dot = host.indexOf('.');
+    return dot > 0 ? "*" + host.substring(dot) : host;
   }
 
   private Optional<R> first(@Nullable List<R> routes, String path) {
@@ -67,11 +88,18 @@ public final class RouteTable<R> {
     return Optional.empty();
   }
 
+  /// The default is Traefik's, the length of the rule, so that labels with and without priorities
+  /// keep their order.
   private static int priority(RouteSpec route) {
-    var match = route.match();
-    return route.priority() > 0
-        ? route.priority()
-        : RULE_LENGTH + match.host().length() + match.path().length();
+    if (route.priority() > 0) {
+      return route.priority();
+    }
+    var path = route.match().path();
+    int ofPath = path.equals("/") ? 0 : " && PathPrefix(``)".length() + path.length();
+    return "Host(``)".length()
+        + route.match().host().length()
+        + ofPath
+        - (path.endsWith("*") ? 1 : 0);
   }
 
   /// Whether every program reads the path alike.
@@ -91,18 +119,14 @@ public final class RouteTable<R> {
     return true;
   }
 
-  /// The path with everything resolved that some program resolves: `%2F`, `..`, `//`, `\`, `;x`.
-  static String resolved(String path) {
+  /// The path with all but `..` resolved that some program resolves: `%2F`, `//`, `\`, `;x`.
+  private static String resolved(String path) {
     var segments = new ArrayList<String>();
     var decoded = decoded(path).replace('\\', '/');
     for (var segment : decoded.split("/")) {
       int parameter = segment.indexOf(';');
       var name = parameter < 0 ? segment : segment.substring(0, parameter);
-      if (name.equals("..")) {
-        if (!segments.isEmpty()) {
-          segments.removeLast();
-        }
-      } else if (!name.isEmpty() && !name.equals(".")) {
+      if (!name.isEmpty() && !name.equals(".")) {
         segments.add(name);
       }
     }

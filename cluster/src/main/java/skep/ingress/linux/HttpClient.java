@@ -74,7 +74,9 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
   private boolean isVersion11;
   private boolean isLast;
   private boolean isRepeatable;
+  private boolean isUpgrade;
   private boolean isSent;
+  private boolean isBodyRefused;
   private boolean isAnswered;
   private boolean isTaskKept;
   private boolean isFreshWanted;
@@ -286,9 +288,10 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
       redirect(spec.redirect(), spec.wantsTls());
     } else if (spec.wantsTls() && !isTls && !spec.isPlainToo()) {
       redirect(request.host(), true);
-    } else if (spec.bodyMax() > 0 && request.length() > spec.bodyMax()) {
-      refuse(413, "the request is too large");
     } else {
+      if (spec.bodyMax() > 0) {
+        requestBody.limit(spec.bodyMax());
+      }
       pass(served, spec);
     }
   }
@@ -300,6 +303,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
     head = http.writer.toBytes();
     stickyTo = spec.cookie().isEmpty() ? "" : request.cookie(spec.cookie());
     isRepeatable = request.isRepeatable();
+    isUpgrade = request.isUpgrade();
     isAnswered = false;
     isFreshWanted = false;
     route = served;
@@ -428,6 +432,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
   private void ask(HttpTask found) {
     task = found;
     isSent = false;
+    isBodyRefused = false;
     found.serve(this);
     found.target().accepted();
     isAwaited = true;
@@ -442,8 +447,19 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
 
   /// The task's connection can be read or written.
   void taskReady(HttpTask from) {
-    if (from.flush()) {
+    if (isBodyRefused || from.flush()) {
       goOn();
+    } else {
+      notSent(from);
+    }
+  }
+
+  /// The task takes no more of the request. It may have answered before, to refuse an upload.
+  private void notSent(HttpTask to) {
+    if (to.stream.isSocket()) {
+      isBodyRefused = true;
+      to.expectMore();
+      laterAgain();
     } else {
       taskBroke();
     }
@@ -480,7 +496,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
   }
 
   private int sendBody(HttpTask by) throws BadMessage {
-    if (requestBody.isComplete() || !by.isDrained()) {
+    if (requestBody.isComplete() || isBodyRefused || !by.isDrained()) {
       return 0;
     }
     if (unused() == 0) {
@@ -515,7 +531,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
 
   private int sentBody(HttpTask by, boolean isAccepted, int bytes) {
     if (!isAccepted) {
-      taskBroke();
+      notSent(by);
       return 0;
     }
     countIn(by, bytes);
@@ -604,6 +620,9 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
       }
       return 0;
     }
+    if (answer.status() == 101 && !isUpgrade) {
+      throw new BadMessage(502, "a change of protocol that nobody asked for");
+    }
     isAnswered = true;
     isTaskKept = answer.isKeptAlive();
     served.answered(answer.status(), System.nanoTime() - begunNanos);
@@ -661,7 +680,9 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
       deadlineNanos = 0;
     }
     int bytes = by.receive(Math.max(room, READ_MIN));
-    if (bytes < 0 || (bytes == 0 && by.isEnded() && !responseBody.isUntilClose())) {
+    // After a failed write, a reset looks like a proper end.
+    boolean mayEnd = responseBody.isUntilClose() && !isBodyRefused;
+    if (bytes < 0 || (bytes == 0 && by.isEnded() && !mayEnd)) {
       abort();
       return 0;
     }
@@ -692,7 +713,8 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
   /// The answer is complete.
   private int answered(HttpTask by) {
     logged.end(false);
-    leaveTask(isTaskKept && requestBody.isComplete() && !by.isEnded());
+    boolean isAllSent = requestBody.isComplete() && !isBodyRefused && by.isDrained();
+    leaveTask(isTaskKept && isAllSent && !by.isEnded());
     leaveRoute();
     nextOrLast();
     return 1;

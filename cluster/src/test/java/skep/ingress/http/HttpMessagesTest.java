@@ -62,6 +62,8 @@ class HttpMessagesTest {
           GET / HTTP/1.1|Host: a|Upgrade: websocket|Connection: x, Upgrade||  ~ GET a / 0 upgrade
           GET / HTTP/1.1|Host: a|Upgrade: websocket||  ~ GET a / 0
           GET / HTTP/1.1|Host: a|Upgrade: h2c|Connection: Upgrade, HTTP2-Settings||  ~ GET a / 0
+          GET / HTTP/1.1|Host: a|Upgrade: x, H2C|Connection: Upgrade||  ~ GET a / 0
+          GET / HTTP/1.1xxHost: a||  ~ 505
           GET / HTTP/1.1|Host: a|  ~ more
           GET / HTTP/1.1||  ~ 400
           GET / HTTP/1.1|Host: a|Host: a||  ~ 400
@@ -202,6 +204,9 @@ class HttpMessagesTest {
     "a.test, /%61pi,          400",
     "a.test, /x%2f..%2fapi,   400",
     "a.test, /api;x=1,        400",
+    "a.test, //api/..;/../x,  400",
+    "a.test, /;a%2fb/api,     400",
+    "b.test, /x/../y,         b.test",
     "a.test, /api/a%20b,      a.test/api"
   })
   void routes(String host, String path, String expected) {
@@ -218,6 +223,27 @@ class HttpMessagesTest {
       found = String.valueOf(bad.status());
     }
     assertThat(found).isEqualTo(expected);
+  }
+
+  /// Traefik counts 14 for ``Host(`a.test`)``.
+  @ParameterizedTest
+  @CsvSource({
+    "a.test/admin*, 15, a.test/admin*",
+    "a.test/admin*, 13, a.test",
+    "*/admin*,      15, */admin*",
+    "*/admin*,      13, a.test",
+    "*/admin*,       0, a.test"
+  })
+  void priorities_count_as_in_traefik(String place, int priority, String expected)
+      throws BadMessage {
+    var routes =
+        List.of(
+            RouteLabels.route("a.test", "80"),
+            RouteLabels.route(place, "80").withPriority(priority));
+
+    var found = new RouteTable<>(routes, route -> route).find("a.test", "/admin");
+
+    assertThat(found.orElseThrow().match()).hasToString(expected);
   }
 
   /// Whatever arrives is refused, or is written so that it reads as it was understood.
