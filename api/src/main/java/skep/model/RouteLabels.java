@@ -73,10 +73,12 @@ public final class RouteLabels {
     own.forEach(
         (label, value) -> {
           try {
-            var route = route(label.substring(PREFIX.length()), value);
+            var route = parsed(label.substring(PREFIX.length()), value);
             if (routes.putIfAbsent(route.match(), route) != null) {
               throw new IllegalArgumentException("the service has it twice");
             }
+            // Earlier versions have stored any word. Such a route stays.
+            checkTls(value);
           } catch (IllegalArgumentException e) {
             faults.add("label " + label + ": " + e.getMessage());
           }
@@ -90,6 +92,23 @@ public final class RouteLabels {
   ///
   /// @throws IllegalArgumentException with the reason
   public static RouteSpec route(String place, String value) {
+    var route = parsed(place, value);
+    checkTls(value);
+    return route;
+  }
+
+  private static void checkTls(String value) {
+    for (var field : KeyValue.list(value)) {
+      if (field.key().equals("tls")
+          && !List.of(RouteSpec.AUTOMATIC, RouteSpec.LOCAL, "off").contains(field.needed())) {
+        throw new IllegalArgumentException(
+            "tls is auto, local or off, not '%s'; cert=NAME chooses a stored certificate"
+                .formatted(field.needed()));
+      }
+    }
+  }
+
+  private static RouteSpec parsed(String place, String value) {
     var match = match(place);
     var fields = KeyValue.list(value);
     var first = fields.getFirst();
@@ -137,7 +156,8 @@ public final class RouteLabels {
 
   private static RouteSpec withOption(RouteSpec route, KeyValue option) {
     return switch (option.key()) {
-      case "tls", "cert" -> route.withTls(option.needed());
+      case "tls" -> route.withTls(option.needed().equals("off") ? "" : option.needed());
+      case "cert" -> route.withTls(option.needed().toLowerCase(Locale.ROOT));
       case "redirect" -> route.withRedirect(match(option.needed()).host());
       case "strip" ->
           route.withStrip(

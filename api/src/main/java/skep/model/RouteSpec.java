@@ -87,6 +87,11 @@ public record RouteSpec(
     return !tls.isEmpty();
   }
 
+  /// Whether {@link #tls} is the name of a stored certificate.
+  public boolean namesCertificate() {
+    return wantsTls() && !tls.equals(AUTOMATIC) && !tls.equals(LOCAL);
+  }
+
   /// The requests of a route.
   ///
   /// @param host in lower case, without a port; `*.example.com`: every name one level below; `*`:

@@ -80,6 +80,8 @@ class RouteLabelsTest {
           skep.route.app.test=80/http ~ app.test -> 80 plain
           skep.route.app.test/api/=80,strip ~ app.test/api -> 80 auto strip=/api
           skep.route.wiki.lan=80,tls=local,sticky,max-body=1k ~ wiki.lan -> 80 local cookie=skep-task max=1024
+          skep.route.a.test=80,tls=off ~ a.test -> 80 plain
+          skep.route.a.test=80,cert=A.test ~ a.test -> 80 a.test
           skep.route.a.test=50051,to=h2c ~ a.test -> 50051 auto h2c
           skep.route.www.a.test=redirect=a.test ~ www.a.test -> 0 auto redirect=a.test
           skep.route.a.test=80,auth=ann:$2y$x,auth=bob:$2y$y ~ a.test -> 80 auto users=ann:$2y$x,bob:$2y$y
@@ -221,5 +223,16 @@ class RouteLabelsTest {
     var labels = text.replaceAll("(^| )f\\.", "$1traefik.frontend.") + " & traefik.port=80";
 
     assertThat(routes(labels)).isEqualTo(expected);
+  }
+
+  @Test
+  void a_wrong_word_for_tls_is_a_fault_and_a_stored_route_stays() {
+    var read = RouteLabels.read(labels("skep.route.a.test=80,tls=true"), new TreeMap<>());
+
+    assertThat(read.faults())
+        .singleElement()
+        .asString()
+        .contains("tls is auto, local or off, not 'true'");
+    assertThat(read.routes()).hasSize(1);
   }
 }

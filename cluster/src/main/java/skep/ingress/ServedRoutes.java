@@ -45,6 +45,7 @@ public final class ServedRoutes {
         leaving.add(gone.getValue());
       }
     }
+    settings.certificates().chooseFor(table.httpRoutes().stream().map(HttpRoute::spec).toList());
     ports = table.httpPorts();
     current = table(new ArrayList<>(byMatch.values()));
   }

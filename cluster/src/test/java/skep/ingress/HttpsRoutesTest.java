@@ -197,6 +197,23 @@ class HttpsRoutesTest extends DataPathFixture {
   }
 
   @Test
+  void a_route_chooses_its_certificate_by_name() throws Exception {
+    certificates.replace("swarm1", List.of(certificate("x.b.test"), certificate("*.b.test")));
+    tlsPort = Client.freePort();
+
+    for (var name : List.of("x.b.test", "*.b.test")) {
+      var route =
+          new HttpRoute(RouteLabels.route("x.b.test", "80,cert=" + name), "s1", "web", List.of());
+      var table = new IngressTable(7, List.of(), new HttpPorts(port, tlsPort), List.of(route));
+      assertThat(path.apply(table).problems()).isEmpty();
+      try (var socket = connect("x.b.test")) {
+        var served = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+        assertThat(served.getSubjectAlternativeNames()).containsExactly(List.of(2, name));
+      }
+    }
+  }
+
+  @Test
   void large_bodies_pass_in_both_directions() throws Exception {
     certificates.replace("swarm1", List.of(certificate("a.test")));
     serve("a.test");

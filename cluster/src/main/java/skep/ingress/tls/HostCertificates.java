@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +19,8 @@ import skep.ingress.http.ClientHello;
 import skep.ingress.tls.TlsLibrary.TlsCertificate;
 import skep.model.Certificate;
 import skep.model.Certificate.Challenge;
+import skep.model.CertificateChoice;
+import skep.model.RouteSpec;
 
 /// The certificates by which this node serves HTTPS, and its answers for certificate authorities. A
 /// change takes effect with the next connection. Thread-safe.
@@ -36,11 +38,15 @@ public final class HostCertificates {
   private final Supplier<TlsLibrary> loader;
   private final boolean isAble;
   private @Nullable TlsLibrary library;
-  private volatile Known known = new Known("", new TreeMap<>(), List.of());
+  private volatile Known known = new Known("", new TreeMap<>(), new TreeMap<>(), List.of());
+  private volatile CertificateChoice choice = new CertificateChoice(List.of());
 
-  /// @param byName by the names in certificates, such as `*.example.com`
+  /// @param byHost by the names in certificates, such as `*.example.com`
   private record Known(
-      String swarmId, TreeMap<String, Usable> byName, List<Challenge> challenges) {}
+      String swarmId,
+      TreeMap<String, Usable> byId,
+      TreeMap<String, List<Certificate>> byHost,
+      List<Challenge> challenges) {}
 
   /// @param loader called once, before the first connection
   public HostCertificates(Supplier<TlsLibrary> loader) {
@@ -68,16 +74,18 @@ public final class HostCertificates {
 
   /// Uses these certificates instead of all others.
   public void replace(String swarmId, List<Certificate> certificates) {
-    var before = known.byName();
-    var byName = new TreeMap<String, Usable>();
+    var before = known.byId();
+    var byId = new TreeMap<String, Usable>();
+    var byHost = new TreeMap<String, List<Certificate>>();
     for (var certificate : certificates) {
+      var old = before.get(certificate.id());
+      byId.put(
+          certificate.id(),
+          old != null && old.certificate.chainPem().equals(certificate.chainPem())
+              ? old
+              : new Usable(certificate));
       for (var host : certificate.hosts()) {
-        var old = before.get(host);
-        var usable =
-            old != null && old.certificate.chainPem().equals(certificate.chainPem())
-                ? old
-                : new Usable(certificate);
-        byName.merge(host, usable, Usable::lasting);
+        byHost.computeIfAbsent(host, _ -> new ArrayList<>()).add(certificate);
       }
     }
     var challenges =
@@ -85,7 +93,12 @@ public final class HostCertificates {
             .flatMap(certificate -> certificate.order().stream())
             .flatMap(order -> order.challenges().stream())
             .toList();
-    known = new Known(swarmId, byName, challenges);
+    known = new Known(swarmId, byId, byHost, challenges);
+  }
+
+  /// Chooses among the certificates of a host as these routes ask for it.
+  public void chooseFor(List<RouteSpec> routes) {
+    choice = new CertificateChoice(routes);
   }
 
   /// Loads the TLS library. The first connection would have to wait for that otherwise.
@@ -133,9 +146,14 @@ public final class HostCertificates {
       return library()
           .accept(proofOf(hello.host()), List.of(ClientHello.ACME), hello.isVersion13());
     }
-    var names = known.byName();
+    var current = known;
+    var candidates = new ArrayList<>(current.byHost().getOrDefault(hello.host(), List.of()));
+    candidates.addAll(current.byHost().getOrDefault(Certificate.wildcard(hello.host()), List.of()));
     var usable =
-        Usable.lasting(names.get(hello.host()), names.get(Certificate.wildcard(hello.host())));
+        choice
+            .among(candidates, hello.host(), InstantSource.system().instant())
+            .map(chosen -> current.byId().get(chosen.id()))
+            .orElse(null);
     if (usable == null) {
       throw new TlsException(
           hello.host().isEmpty()
@@ -186,18 +204,6 @@ public final class HostCertificates {
         loaded = ready;
       }
       return ready;
-    }
-
-    /// The one that lasts longer.
-    static @Nullable Usable lasting(@Nullable Usable one, @Nullable Usable other) {
-      if (one == null || other == null) {
-        return one == null ? other : one;
-      }
-      return one.end().isBefore(other.end()) ? other : one;
-    }
-
-    private Instant end() {
-      return certificate.notAfter().orElse(Instant.EPOCH);
     }
   }
 }
