@@ -2,6 +2,7 @@ package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.time.Instant;
+import java.util.Optional;
 
 /// The swarm's account at an ACME certificate authority. There is one for each authority that was
 /// ever used. The API never returns it.
@@ -9,13 +10,17 @@ import java.time.Instant;
 /// @param id the authority's directory URL
 /// @param url by which the authority knows the account
 /// @param keyPem that signs all requests; a secret
+/// @param email that the authority has, `""` for none; absent: not known
+/// @param nextTry after the authority has not taken a new address
 @Json
 public record AcmeAccount(
     @Json.Property("ID") String id,
     @Json.Property("Version") Version version,
     @Json.Property("UpdatedAt") Instant updatedAt,
     @Json.Property("URL") String url,
-    @Json.Property("KeyPem") String keyPem)
+    @Json.Property("KeyPem") String keyPem,
+    @Json.Property("Email") Optional<String> email,
+    @Json.Property("NextTry") Optional<Instant> nextTry)
     implements ClusterObject {
   public static final ObjectKind<AcmeAccount> KIND =
       new ObjectKind<>("AcmeAccount", "ACME_ACCOUNT", AcmeAccount.class, Access.HIDDEN);
@@ -26,11 +31,24 @@ public record AcmeAccount(
     updatedAt = Fields.or(updatedAt, Instant.EPOCH);
     url = Fields.need(url, "URL");
     keyPem = Fields.text(keyPem);
+    email = Fields.option(email);
+    nextTry = Fields.option(nextTry);
   }
 
   /// @param directory URL of the authority
   public static AcmeAccount of(String directory, Instant now, String url, String keyPem) {
-    return new AcmeAccount(directory, Version.NONE, now, url, keyPem);
+    return new AcmeAccount(
+        directory, Version.NONE, now, url, keyPem, Optional.empty(), Optional.empty());
+  }
+
+  /// The authority has taken this address.
+  public AcmeAccount withEmail(String taken, Instant now) {
+    return new AcmeAccount(id, version, now, url, keyPem, Optional.of(taken), Optional.empty());
+  }
+
+  /// A change of the address has failed. The authority may have either address.
+  public AcmeAccount withNextTry(Instant at) {
+    return new AcmeAccount(id, version, updatedAt, url, keyPem, Optional.empty(), Optional.of(at));
   }
 
   @Override
@@ -55,7 +73,7 @@ public record AcmeAccount(
 
   @Override
   public AcmeAccount withVersion(Version version) {
-    return new AcmeAccount(id, version, updatedAt, url, keyPem);
+    return new AcmeAccount(id, version, updatedAt, url, keyPem, email, nextTry);
   }
 
   @Override

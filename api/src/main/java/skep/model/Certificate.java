@@ -17,6 +17,7 @@ import java.util.Optional;
 /// @param hosts all names in the certificate; empty until there is one
 /// @param chainPem the certificate, then those of its issuers; empty until there is one
 /// @param keyPem a secret
+/// @param directory URL of the ACME authority that has issued it; empty: none, or not known
 /// @param renewAt when an automatic certificate is replaced
 /// @param adviceAt when the authority is asked again for the best time to renew
 /// @param order at an ACME authority, while there is one
@@ -36,6 +37,7 @@ public record Certificate(
     @Json.Property("ChainPem") String chainPem,
     @Json.Property("KeyPem") String keyPem,
     @Json.Property("Issuer") String issuer,
+    @Json.Property("Directory") Optional<String> directory,
     @Json.Property("RenewalID") String renewalId,
     @Json.Property("NotBefore") Optional<Instant> notBefore,
     @Json.Property("NotAfter") Optional<Instant> notAfter,
@@ -64,6 +66,7 @@ public record Certificate(
     chainPem = Fields.text(chainPem);
     keyPem = Fields.text(keyPem);
     issuer = Fields.text(issuer);
+    directory = Fields.option(directory);
     renewalId = Fields.text(renewalId);
     notBefore = Fields.option(notBefore);
     notAfter = Fields.option(notAfter);
@@ -87,6 +90,7 @@ public record Certificate(
         "",
         "",
         "",
+        Optional.empty(),
         "",
         Optional.empty(),
         Optional.empty(),

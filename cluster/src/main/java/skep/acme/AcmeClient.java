@@ -18,9 +18,11 @@ import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import skep.text.JsonText;
@@ -36,6 +38,9 @@ final class AcmeClient implements AutoCloseable {
 
   private static final int NUMBER_BYTES = 32;
 
+  private static final int PAGES_MAX = 50;
+  private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]+)>\\s*;\\s*rel=\"?next\\b");
+
   private final HttpClient http;
   private final KeyPair key;
   private final Value directory;
@@ -46,7 +51,8 @@ final class AcmeClient implements AutoCloseable {
   ///
   /// @param location of a new object
   /// @param retryAfter how long to wait before asking again
-  record Answer(String location, String body, Optional<Duration> retryAfter) {
+  /// @param nextPage URL of the rest of a list; empty: none
+  record Answer(String location, String body, Optional<Duration> retryAfter, String nextPage) {
     Value json() throws IOException {
       return parsed(body);
     }
@@ -108,10 +114,33 @@ final class AcmeClient implements AutoCloseable {
     account = "";
     var wanted = Value.noFields().with("termsOfServiceAgreed", true);
     if (!email.isEmpty()) {
-      wanted = wanted.with("contact", Value.ofTexts(List.of("mailto:" + email)));
+      wanted = wanted.with("contact", contact(email));
     }
     account = post(url("newAccount"), wanted).location();
     return account;
+  }
+
+  /// Replaces the account's address.
+  ///
+  /// @param email empty: none
+  void changeEmail(String email) throws IOException, InterruptedException {
+    post(account, Value.noFields().with("contact", contact(email)));
+  }
+
+  private static Value contact(String email) {
+    return Value.ofTexts(email.isEmpty() ? List.of() : List.of("mailto:" + email));
+  }
+
+  /// URLs of the account's orders (RFC 8555, 7.1.2.1); empty if the authority has no such list.
+  List<String> orders() throws IOException, InterruptedException {
+    var orders = new ArrayList<String>();
+    var page = read(account).json().get("orders").text();
+    for (int i = 0; i < PAGES_MAX && !page.isEmpty(); i++) {
+      var answer = read(page);
+      orders.addAll(answer.json().get("orders").texts());
+      page = answer.nextPage();
+    }
+    return orders;
   }
 
   /// The address of one of the authority's resources; empty if it has none.
@@ -177,7 +206,8 @@ final class AcmeClient implements AutoCloseable {
           retryAfter);
     }
     var location = response.headers().firstValue("Location").orElse("");
-    return new Answer(location, response.body(), retryAfter);
+    var next = NEXT_PAGE.matcher(String.join(",", response.headers().allValues("Link")));
+    return new Answer(location, response.body(), retryAfter, next.find() ? next.group(1) : "");
   }
 
   private static Value problem(String body) {

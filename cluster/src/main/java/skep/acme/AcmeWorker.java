@@ -18,6 +18,7 @@ import skep.ca.Pem;
 import skep.ca.RandomIds;
 import skep.ca.web.WebCertificate;
 import skep.ca.web.WebKey;
+import skep.certificates.CertificateReconciler;
 import skep.certificates.CertificateStep;
 import skep.manager.CertificateIssuer.CertificateWorker;
 import skep.model.AcmeAccount;
@@ -27,7 +28,6 @@ import skep.model.Certificate.Challenge;
 import skep.model.Certificate.Order;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
-import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.WebAuthority;
 import skep.store.ClusterState;
@@ -49,6 +49,11 @@ public final class AcmeWorker implements CertificateWorker {
   /// From a router that does not let its own network in, nobody answers although the host is
   /// reachable: after so many checks the authority itself has to try.
   private static final int SILENT_CHECKS = 3;
+
+  private static final Duration ACCOUNT_PAUSE = Duration.ofMinutes(10);
+
+  /// An order that the log has missed is among the last ones. Each costs a request.
+  private static final int RECENT_ORDERS = 20;
 
   private final NameProbe check;
   private final SecureRandom random;
@@ -85,6 +90,12 @@ public final class AcmeWorker implements CertificateWorker {
     return result;
   }
 
+  /// What a step makes of a certificate.
+  @FunctionalInterface
+  private interface Progress {
+    Certificate of(Certificate before) throws IOException, InterruptedException, CaException;
+  }
+
   /// One step.
   private final class Work {
     private final ClusterState state;
@@ -95,41 +106,49 @@ public final class AcmeWorker implements CertificateWorker {
     Work(ClusterState state, String host) {
       this.state = state;
       this.host = host;
-      this.config =
-          state.cluster().map(Cluster::spec).flatMap(ClusterSpec::acme).orElse(AcmeConfig.DEFAULTS);
+      this.config = CertificateReconciler.config(state);
     }
 
     List<ClusterObject> run(CertificateStep step) throws InterruptedException {
-      var before =
-          switch (step) {
-            case CertificateStep.Issue(var _, var known) -> orNew(known, CertificateSource.LOCAL);
-            case CertificateStep.PlaceOrder(var _, var known) ->
-                orNew(known, CertificateSource.ACME);
-            case CertificateStep.Ask(var certificate) -> certificate;
-            case CertificateStep.Advise(var certificate) -> certificate;
-          };
+      switch (step) {
+        case CertificateStep.Issue(var _, var known) ->
+            advance(orNew(known, CertificateSource.LOCAL), this::issued);
+        case CertificateStep.PlaceOrder(var _, var known) ->
+            advance(orNew(known, CertificateSource.ACME), this::ordered);
+        case CertificateStep.Ask(var certificate) -> advance(certificate, this::asked);
+        case CertificateStep.Advise(var certificate) -> advance(certificate, this::advised);
+        case CertificateStep.UpdateAccount(var account) -> results.add(updated(account));
+      }
+      return List.copyOf(results);
+    }
+
+    private void advance(Certificate before, Progress progress) throws InterruptedException {
       Certificate after;
       try {
-        after =
-            switch (step) {
-              case CertificateStep.Issue _ -> issued(before);
-              case CertificateStep.PlaceOrder _ -> ordered(before);
-              case CertificateStep.Ask _ -> asked(before);
-              case CertificateStep.Advise _ -> advised(before);
-            };
+        after = progress.of(before);
       } catch (AcmeException refused) {
         after = refused(before, refused);
       } catch (IOException | CaException e) {
         after = failed(before, reason(e));
       }
-      results.add(after.withUpdatedAt(clock.instant()));
-      return List.copyOf(results);
+      if (!after.equals(before)) {
+        results.add(after.withUpdatedAt(clock.instant()));
+      }
     }
 
+    private AcmeAccount updated(AcmeAccount account) throws InterruptedException {
+      try (var client = client()) {
+        client.changeEmail(config.email());
+        return account.withEmail(config.email(), clock.instant());
+      } catch (IOException | CaException e) {
+        LOG.log(Level.WARNING, () -> "the authority has not taken --acme-email: " + reason(e));
+        return account.withNextTry(clock.instant().plus(ACCOUNT_PAUSE));
+      }
+    }
+
+    /// A known certificate keeps its source until its content is replaced.
     private Certificate orNew(Optional<Certificate> known, CertificateSource source) {
-      return known
-          .map(certificate -> certificate.withSource(source))
-          .orElseGet(() -> Certificate.of(ids.get(), clock.instant(), host, source));
+      return known.orElseGet(() -> Certificate.of(ids.get(), clock.instant(), host, source));
     }
 
     private String reason(Exception e) {
@@ -174,13 +193,15 @@ public final class AcmeWorker implements CertificateWorker {
                     results.add(made);
                     return made;
                   });
-      return holding(certificate, keys.issue(authority, host, now));
+      return holding(certificate, keys.issue(authority, host, now))
+          .withSource(CertificateSource.LOCAL)
+          .withDirectory(Optional.empty());
     }
 
     /// The certificate with new content; nothing is in the way any more.
     private Certificate holding(Certificate certificate, WebCertificate content) {
       var life = Duration.between(content.notBefore(), content.notAfter());
-      return certificate
+      return withoutProblem(certificate)
           .withHosts(content.hosts())
           .withChainPem(content.chainPem())
           .withKeyPem(content.keyPem())
@@ -189,10 +210,11 @@ public final class AcmeWorker implements CertificateWorker {
           .withNotBefore(Optional.of(content.notBefore()))
           .withNotAfter(Optional.of(content.notAfter()))
           .withRenewAt(Optional.of(content.notBefore().plus(life.multipliedBy(2).dividedBy(3))))
-          .withOrder(Optional.empty())
-          .withProblem("")
-          .withFailures(0)
-          .withNextTry(Optional.empty());
+          .withOrder(Optional.empty());
+    }
+
+    private Certificate withoutProblem(Certificate certificate) {
+      return certificate.withProblem("").withFailures(0).withNextTry(Optional.empty());
     }
 
     private Certificate ordered(Certificate certificate)
@@ -212,6 +234,9 @@ public final class AcmeWorker implements CertificateWorker {
         }
       }
       try (var client = client()) {
+        if (state.object(AcmeAccount.KIND, config.directory()).isEmpty()) {
+          return certificate; // The new account goes into the log first.
+        }
         var wanted =
             Value.noFields()
                 .with(
@@ -222,9 +247,10 @@ public final class AcmeWorker implements CertificateWorker {
         if (!certificate.renewalId().isEmpty() && !client.url("renewalInfo").isEmpty()) {
           wanted = wanted.with("replaces", certificate.renewalId());
         }
-        var answer = newOrder(client, wanted);
+        var open = openOrder(client);
+        var orderUrl = open.isPresent() ? open.get() : newOrder(client, wanted).location();
         var challenges = new ArrayList<Challenge>();
-        for (var url : answer.json().get("authorizations").texts()) {
+        for (var url : client.read(orderUrl).json().get("authorizations").texts()) {
           var authorization = client.read(url).json();
           if (!authorization.get("status").text().equals("valid")) {
             // Port 443 may be open where port 80 is not.
@@ -237,12 +263,33 @@ public final class AcmeWorker implements CertificateWorker {
             .withOrder(
                 Optional.of(
                     new Order(
-                        answer.location(),
+                        orderUrl,
                         config.directory(),
                         Pem.write(keys.generate().getPrivate()),
                         challenges)))
             .withNextTry(Optional.empty());
       }
+    }
+
+    /// The URL of an order for the host that the authority has and the log has missed. Let's
+    /// Encrypt lists no orders. It answers a repeated order with the first one.
+    private Optional<String> openOrder(AcmeClient client) throws InterruptedException {
+      try {
+        for (var url : client.orders().reversed().stream().limit(RECENT_ORDERS).toList()) {
+          var order = client.read(url).json();
+          var names =
+              order.get("identifiers").items().stream()
+                  .map(each -> each.get("value").text())
+                  .toList();
+          if (names.equals(List.of(host))
+              && List.of("pending", "ready").contains(order.get("status").text())) {
+            return Optional.of(url);
+          }
+        }
+      } catch (IOException e) { // A second order is better than no certificate.
+        LOG.log(Level.INFO, () -> "the authority does not list its orders: " + reason(e));
+      }
+      return Optional.empty();
     }
 
     private AcmeClient.Answer newOrder(AcmeClient client, Value wanted)
@@ -301,7 +348,10 @@ public final class AcmeWorker implements CertificateWorker {
           case "valid" -> {
             var chain = client.read(document.get("certificate").text()).body();
             return withAdvice(
-                holding(certificate, WebCertificate.read(chain, order.keyPem())), client);
+                holding(certificate, WebCertificate.read(chain, order.keyPem()))
+                    .withSource(CertificateSource.ACME)
+                    .withDirectory(Optional.of(order.directory())),
+                client);
           }
           case "invalid" -> throw verdict(client, document);
           default -> {} // pending, processing
@@ -336,7 +386,7 @@ public final class AcmeWorker implements CertificateWorker {
     private Certificate advised(Certificate certificate)
         throws IOException, InterruptedException, CaException {
       try (var client = client()) {
-        return withAdvice(certificate, client);
+        return withAdvice(withoutProblem(certificate), client);
       }
     }
 
@@ -381,8 +431,8 @@ public final class AcmeWorker implements CertificateWorker {
                   "account %s at %s; terms of service: %s"
                       .formatted(url, config.directory(), client.terms()));
           results.add(
-              AcmeAccount.of(
-                  config.directory(), clock.instant(), url, Pem.write(key.getPrivate())));
+              AcmeAccount.of(config.directory(), clock.instant(), url, Pem.write(key.getPrivate()))
+                  .withEmail(config.email(), clock.instant()));
         }
         return client;
       } catch (IOException | InterruptedException | RuntimeException e) {

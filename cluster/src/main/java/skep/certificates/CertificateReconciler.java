@@ -11,9 +11,12 @@ import skep.certificates.CertificateStep.Advise;
 import skep.certificates.CertificateStep.Ask;
 import skep.certificates.CertificateStep.Issue;
 import skep.certificates.CertificateStep.PlaceOrder;
+import skep.certificates.CertificateStep.UpdateAccount;
 import skep.ingress.table.IngressRouter;
+import skep.model.AcmeAccount;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
+import skep.model.CertificateChoice;
 import skep.model.Cluster;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.AcmeConfig;
@@ -79,19 +82,13 @@ public final class CertificateReconciler {
     state.all(Certificate.KIND).values().forEach(each -> known.put(each.name(), each));
     hosts.forEach(
         (host, source) -> reconciler.next(host, source, Optional.ofNullable(known.get(host))));
+    reconciler.account();
     return new CertificatePlan(reconciler.steps, reconciler.wakeAt);
   }
 
   /// Hosts of HTTPS routes, each with where its certificate comes from unless a user gives one.
   static SortedMap<String, CertificateSource> hosts(ClusterState state) {
-    boolean isPublicOnly =
-        state
-            .cluster()
-            .map(Cluster::spec)
-            .flatMap(ClusterSpec::acme)
-            .orElse(AcmeConfig.DEFAULTS)
-            .url()
-            .isEmpty();
+    boolean isPublicOnly = config(state).url().isEmpty();
     var hosts = new TreeMap<String, CertificateSource>();
     for (var route : IngressRouter.httpRoutes(state)) {
       var tls = route.spec().tls();
@@ -106,6 +103,25 @@ public final class CertificateReconciler {
       }
     }
     return hosts;
+  }
+
+  /// The swarm's settings for its ACME authority.
+  public static AcmeConfig config(ClusterState state) {
+    return state
+        .cluster()
+        .map(Cluster::spec)
+        .flatMap(ClusterSpec::acme)
+        .orElse(AcmeConfig.DEFAULTS);
+  }
+
+  /// Whether a certificate may stay until its renewal. One that a user has added or imported may.
+  ///
+  /// @param wanted where the host's certificates come from
+  /// @param directory of the swarm's authority
+  static boolean fits(Certificate certificate, CertificateSource wanted, String directory) {
+    return wanted == CertificateSource.LOCAL
+        || (certificate.source() != CertificateSource.LOCAL
+            && certificate.directory().map(directory::equals).orElse(true));
   }
 
   /// Whether an authority on the Internet can know the host.
@@ -125,14 +141,21 @@ public final class CertificateReconciler {
       }
       return;
     }
+    var all = state.all(Certificate.KIND).values();
+    var directory = config(state).directory();
+    boolean isOfOtherAuthority =
+        CertificateChoice.best(all, host, RouteSpec.AUTOMATIC, now)
+            .filter(best -> !fits(best, source, directory))
+            .isPresent();
     var usable =
-        state.all(Certificate.KIND).values().stream()
+        all.stream()
+            .filter(certificate -> fits(certificate, source, directory))
             .filter(certificate -> certificate.covers(host, now))
             .filter(
                 certificate -> !certificate.renewAt().map(at -> !now.isBefore(at)).orElse(false))
             .findFirst();
-    if (usable.isPresent()) {
-      keep(usable.get());
+    if (usable.isPresent() && !isOfOtherAuthority) {
+      keep(usable.get(), host);
     } else if (waiting.isPresent()) {
       wake(waiting.get());
     } else if (source == CertificateSource.LOCAL) {
@@ -151,16 +174,36 @@ public final class CertificateReconciler {
     }
   }
 
-  private void keep(Certificate certificate) {
+  private void keep(Certificate certificate, String host) {
     certificate.notAfter().ifPresent(this::wake);
     certificate.renewAt().ifPresent(this::wake);
-    if (certificate.source() == CertificateSource.ACME && certificate.adviceAt().isPresent()) {
-      var adviceAt = certificate.adviceAt().get();
-      if (now.isBefore(adviceAt)) {
-        wake(adviceAt);
-      } else if (steps.stream().noneMatch(step -> step.host().equals(certificate.name()))) {
-        steps.add(new Advise(certificate));
-      }
+    if (certificate.source() == CertificateSource.ACME
+        && fits(certificate, CertificateSource.ACME, config(state).directory())) {
+      certificate
+          .nextTry()
+          .or(certificate::adviceAt)
+          .ifPresent(at -> schedule(new Advise(certificate), at));
+    } else if (certificate.source() == CertificateSource.LOCAL && certificate.name().equals(host)) {
+      // An order has failed and is no longer wanted. A new certificate clears its problem.
+      certificate
+          .nextTry()
+          .ifPresent(at -> schedule(new Issue(host, Optional.of(certificate)), at));
+    }
+  }
+
+  private void account() {
+    var config = config(state);
+    state
+        .object(AcmeAccount.KIND, config.directory())
+        .filter(account -> !account.email().equals(Optional.of(config.email())))
+        .ifPresent(account -> schedule(new UpdateAccount(account), account.nextTry().orElse(now)));
+  }
+
+  private void schedule(CertificateStep step, Instant at) {
+    if (now.isBefore(at)) {
+      wake(at);
+    } else if (steps.stream().noneMatch(other -> other.host().equals(step.host()))) {
+      steps.add(step);
     }
   }
 

@@ -1,6 +1,7 @@
 package skep.certificates;
 
 import java.util.Optional;
+import skep.model.AcmeAccount;
 import skep.model.Certificate;
 
 /// The next thing to do for the certificate of one host. Each can be repeated: what a leader did
@@ -15,7 +16,8 @@ public sealed interface CertificateStep {
   /// @param known what is stored of the host
   record Issue(String host, Optional<Certificate> known) implements CertificateStep {}
 
-  /// Make sure that the host leads to the swarm, then order a certificate.
+  /// Make sure that the host leads to the swarm, then order a certificate. Without an account it
+  /// only makes one: the next leader finds an order only by an account that is in the log.
   ///
   /// @param known what is stored of the host
   record PlaceOrder(String host, Optional<Certificate> known) implements CertificateStep {}
@@ -33,6 +35,14 @@ public sealed interface CertificateStep {
     @Override
     public String host() {
       return certificate.name();
+    }
+  }
+
+  /// Give the authority the swarm's e-mail address. The authority stands in place of a host.
+  record UpdateAccount(AcmeAccount account) implements CertificateStep {
+    @Override
+    public String host() {
+      return account.id();
     }
   }
 }

@@ -18,8 +18,6 @@ import skep.model.AcmeAccount;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
-import skep.model.ClusterSpec;
-import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.Service;
 import skep.model.WebAuthority;
 import skep.store.Batch;
@@ -131,13 +129,7 @@ public final class CertificateIssuer implements Store.Listener {
     if (step instanceof CertificateStep.Issue) {
       return !state.all(WebAuthority.KIND).isEmpty();
     }
-    var directory =
-        state
-            .cluster()
-            .map(Cluster::spec)
-            .flatMap(ClusterSpec::acme)
-            .orElse(AcmeConfig.DEFAULTS)
-            .directory();
+    var directory = CertificateReconciler.config(state).directory();
     return state.object(AcmeAccount.KIND, directory).isPresent();
   }
 

@@ -251,6 +251,7 @@ final class ControlHandler {
             given.chainPem(),
             given.keyPem(),
             given.issuer(),
+            given.directory(),
             given.renewalId(),
             given.notBefore(),
             given.notAfter(),

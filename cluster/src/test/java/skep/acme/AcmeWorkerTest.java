@@ -11,26 +11,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.acme.NameProbe.NameResult;
 import skep.ca.web.WebCertificate;
+import skep.ca.web.WebKey;
+import skep.certificates.CertificateReconciler;
 import skep.certificates.CertificateStep;
 import skep.ingress.tls.HostCertificates;
 import skep.model.AcmeAccount;
 import skep.model.Certificate;
+import skep.model.Certificate.CertificateSource;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec;
+import skep.model.ClusterSpec.AcmeConfig;
+import skep.model.ModelJson;
 import skep.reconcile.World;
+import skep.text.Value;
 
 /// The protocol, against Let's Encrypt's own authority for tests.
 class AcmeWorkerTest {
@@ -73,26 +84,74 @@ class AcmeWorkerTest {
 
   @BeforeEach
   void swarm() {
+    configure(pebble.config());
+  }
+
+  private void configure(AcmeConfig config) {
     world.put(
         new Cluster(
             "swarm1",
             Version.NONE,
             world.now(),
             world.now(),
-            ClusterSpec.defaults().withAcme(Optional.of(pebble.config())),
+            ClusterSpec.defaults().withAcme(Optional.of(config)),
             Optional.empty(),
             false,
             Optional.empty()));
   }
 
   /// Each step by another leader, which knows only what is in the log.
-  private Certificate step(CertificateStep step) throws Exception {
+  private List<ClusterObject> carryOut(CertificateStep step) throws Exception {
     var worker = new AcmeWorker(new SecureRandom(), InstantSource.system(), (_, _) -> finding);
-    var results = worker.carryOut(step, world.state()).get(60, TimeUnit.SECONDS);
+    return worker.carryOut(step, world.state()).get(60, TimeUnit.SECONDS);
+  }
+
+  private void store(List<ClusterObject> results) {
     world.put(results.toArray(ClusterObject[]::new));
-    var certificate = world.state().object(Certificate.KIND, results.getLast().id()).orElseThrow();
-    ANSWERS.replace("swarm1", List.of(certificate));
-    return certificate;
+    ANSWERS.replace("swarm1", List.copyOf(world.state().all(Certificate.KIND).values()));
+  }
+
+  /// Repeats a step that has only made the account.
+  private Certificate step(CertificateStep step) throws Exception {
+    var results = carryOut(step);
+    store(results);
+    return results.getLast() instanceof AcmeAccount ? step(step) : stored(step.host());
+  }
+
+  private Certificate stored(String host) {
+    return world.state().all(Certificate.KIND).values().stream()
+        .filter(each -> each.name().equals(host))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void route(String label) {
+    world.service(
+        World.spec("web", World.global())
+            .withLabels(new TreeMap<>(Map.of("skep.route." + HOST, label))));
+  }
+
+  private List<CertificateStep> planned() {
+    return CertificateReconciler.plan(world.state(), world.state().revision(), Instant.now())
+        .steps();
+  }
+
+  private void settle() throws Exception {
+    for (int i = 0; i < 5 && !planned().isEmpty(); i++) {
+      store(carryOut(planned().getFirst()));
+    }
+    assertThat(planned()).isEmpty();
+  }
+
+  private AcmeAccount account() {
+    return world.state().object(AcmeAccount.KIND, pebble.config().directory()).orElseThrow();
+  }
+
+  private AcmeClient client() throws Exception {
+    var key = new WebKey(new SecureRandom()).pair(account().keyPem());
+    var client = new AcmeClient(pebble.config().directory(), pebble.config().caPem(), key);
+    client.use(account().url());
+    return client;
   }
 
   @Test
@@ -145,5 +204,121 @@ class AcmeWorkerTest {
     assertThat(failed.order()).isEmpty();
     assertThat(Duration.between(InstantSource.system().instant(), failed.nextTry().orElseThrow()))
         .isBetween(Duration.ofSeconds(50), Duration.ofSeconds(60));
+  }
+
+  /// The steps make the account, the order and the certificate.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void a_leader_that_dies_before_it_stores_a_step_costs_no_order(int storedSteps) throws Exception {
+    long before = pebble.orders();
+    route("80");
+    for (int i = 0; i < storedSteps; i++) {
+      store(carryOut(planned().getFirst()));
+    }
+    var _ = carryOut(planned().getFirst());
+    settle();
+
+    assertThat(stored(HOST).status(Instant.now())).isEqualTo("valid");
+    assertThat(pebble.orders()).isEqualTo(before + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"asked", "ready", "finalized"})
+  void a_leader_that_dies_while_the_authority_works_costs_no_order(String last) throws Exception {
+    long before = pebble.orders();
+    route("80");
+    var order = step(planned().getFirst()).order().orElseThrow();
+    try (var client = client()) {
+      client.post(order.challenges().getFirst().url(), Value.noFields());
+      for (int i = 0;
+          !last.equals("asked")
+              && !client.read(order.url()).json().get("status").text().equals("ready");
+          i++) {
+        assertThat(i).isLessThan(200);
+        Thread.sleep(50); // until the authority has looked
+      }
+      if (last.equals("finalized")) {
+        var keys = new WebKey(new SecureRandom());
+        var request = AcmeClient.base64(keys.request(keys.pair(order.keyPem()), List.of(HOST)));
+        client.post(
+            client.read(order.url()).json().get("finalize").text(),
+            Value.noFields().with("csr", request));
+      }
+    }
+    settle();
+
+    assertThat(stored(HOST).status(Instant.now())).isEqualTo("valid");
+    assertThat(pebble.orders()).isEqualTo(before + 1);
+  }
+
+  /// Pebble lists three orders on a page.
+  @Test
+  void a_lost_order_is_found_among_those_of_other_hosts() throws Exception {
+    long before = pebble.orders();
+    for (int i = 0; i < 4; i++) {
+      var _ = step(new CertificateStep.PlaceOrder(i + HOST, Optional.empty()));
+    }
+    route("80");
+    var _ = carryOut(planned().getFirst());
+    settle();
+
+    assertThat(stored(HOST).status(Instant.now())).isEqualTo("valid");
+    assertThat(pebble.orders()).isEqualTo(before + 5);
+  }
+
+  @Test
+  void a_local_certificate_serves_until_the_ordered_one_is_there() throws Exception {
+    route("80,tls=local");
+    var local = step(planned().getFirst());
+    route("80");
+    finding = new NameResult.Elsewhere("DNS does not know " + HOST);
+    var failed = step(planned().getFirst());
+    assertThat(failed.chainPem()).isEqualTo(local.chainPem());
+
+    finding = new NameResult.Ours();
+    world.put(failed.withNextTry(Optional.empty()));
+    settle();
+
+    assertThat(stored(HOST).issuer()).contains("Pebble");
+    assertThat(stored(HOST).source()).isEqualTo(CertificateSource.ACME);
+    configure(AcmeConfig.DEFAULTS);
+    assertThat(planned()).singleElement().isInstanceOf(CertificateStep.PlaceOrder.class);
+  }
+
+  @Test
+  void advice_waits_after_a_failure_and_then_clears_it() throws Exception {
+    route("80");
+    settle();
+    world.put(stored(HOST).withAdviceAt(Optional.of(Instant.EPOCH)));
+    configure(new AcmeConfig(pebble.config().email(), pebble.config().url(), ""));
+    var failed = step(planned().getFirst());
+    assertThat(failed.problem()).isNotEmpty();
+    assertThat(planned()).isEmpty();
+
+    configure(pebble.config());
+    var advised = step(new CertificateStep.Advise(failed));
+
+    assertThat(advised.problem()).isEmpty();
+    assertThat(advised.failures()).isZero();
+    assertThat(advised.nextTry()).isEmpty();
+  }
+
+  @Test
+  void the_authority_gets_a_new_address() throws Exception {
+    var _ = step(new CertificateStep.PlaceOrder(HOST, Optional.empty()));
+    for (var email : List.of("new@example.com", "")) {
+      configure(new AcmeConfig(email, pebble.config().url(), pebble.config().caPem()));
+      settle();
+      try (var client = client()) {
+        assertThat(client.read(account().url()).json().get("contact").texts())
+            .isEqualTo(email.isEmpty() ? List.of() : List.of("mailto:" + email));
+      }
+      assertThat(ModelJson.read(AcmeAccount.class, ModelJson.write(account())).email())
+          .contains(email);
+    }
+
+    configure(new AcmeConfig("no address", pebble.config().url(), pebble.config().caPem()));
+    settle();
+    assertThat(account().nextTry()).isPresent();
   }
 }

@@ -10,9 +10,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.AcmeAccount;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Certificate.Order;
+import skep.model.ClusterSpec.AcmeConfig;
 import skep.reconcile.World;
 
 class CertificateReconcilerTest {
@@ -146,5 +148,54 @@ class CertificateReconcilerTest {
   })
   void a_name_is_public_or_not(String host, boolean isPublic) {
     assertThat(CertificateReconciler.isPublic(host)).isEqualTo(isPublic);
+  }
+
+  @Test
+  void failed_advice_is_waited_out() {
+    hosts.put(HOST, CertificateSource.ACME);
+    world.put(
+        certificate(CertificateSource.ACME, 90)
+            .withAdviceAt(Optional.of(world.now()))
+            .withNextTry(Optional.of(world.now().plusSeconds(60))));
+
+    assertThat(plan()).isEqualTo(" @PT1M");
+    world.pass(Duration.ofSeconds(60));
+    assertThat(plan()).startsWith("Advise");
+  }
+
+  @Test
+  void a_certificate_of_another_authority_is_replaced() {
+    hosts.put(HOST, CertificateSource.ACME);
+    var ordered = certificate(CertificateSource.ACME, 90);
+
+    world.put(certificate(CertificateSource.LOCAL, 90));
+    assertThat(plan()).isEqualTo("PlaceOrder app.example.com");
+    world.put(ordered.withDirectory(Optional.of("https://staging.test")));
+    assertThat(plan()).isEqualTo("PlaceOrder app.example.com");
+    world.put(ordered.withDirectory(Optional.of(AcmeConfig.LETS_ENCRYPT)));
+    assertThat(plan()).isEqualTo(" @PT1440H");
+  }
+
+  @Test
+  void a_host_that_is_local_again_loses_the_problem_of_its_order() {
+    hosts.put(HOST, CertificateSource.LOCAL);
+    world.put(
+        certificate(CertificateSource.LOCAL, 90)
+            .withProblem("no")
+            .withNextTry(Optional.of(world.now())));
+
+    assertThat(plan()).startsWith("Issue");
+  }
+
+  @Test
+  void an_account_follows_the_swarms_address() {
+    var account = AcmeAccount.of(AcmeConfig.LETS_ENCRYPT, world.now(), "url", "key");
+
+    world.put(account.withEmail("", world.now()));
+    assertThat(plan()).isEmpty();
+    world.put(account.withEmail("old@example.com", world.now()));
+    assertThat(plan()).startsWith("UpdateAccount");
+    world.put(account.withNextTry(world.now().plusSeconds(60)));
+    assertThat(plan()).isEqualTo(" @PT1M");
   }
 }
