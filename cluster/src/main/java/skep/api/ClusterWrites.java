@@ -28,6 +28,7 @@ import skep.manager.ControlException.Kind;
 import skep.manager.ControlRequest;
 import skep.manager.LeaderLoop.Preview;
 import skep.manager.Lookup;
+import skep.manager.RouteRules;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
@@ -66,7 +67,8 @@ record ClusterWrites(ManagerAccess manager) {
     var given = withCredentials(call, call.body(ServiceSpec.class));
     var spec = given.name().isEmpty() ? given.withName(RandomName.next(RANDOM)) : given;
     var request = new ControlRequest.CreateService(spec);
-    var warnings = manager.state().socketAccess().warning(spec).stream().toList();
+    var warnings = new ArrayList<>(RouteRules.warnings(manager.state(), spec));
+    manager.state().socketAccess().warning(spec).ifPresent(warnings::add);
     return submit(call, request, id -> ApiResponse.json(201, new ServiceCreated(id, warnings)));
   }
 
@@ -78,10 +80,11 @@ record ClusterWrites(ManagerAccess manager) {
         isRollback
             ? previousSpec(service, call.id())
             : withCredentials(call, call.body(ServiceSpec.class, Optional.of(service.spec())));
+    var warnings = RouteRules.warnings(manager.state(), spec);
     return submit(
         call,
         new ControlRequest.UpdateService(call.id(), version, spec, isRollback),
-        _ -> ApiResponse.json(200, new ServiceUpdated(List.of())));
+        _ -> ApiResponse.json(200, new ServiceUpdated(warnings)));
   }
 
   CompletableFuture<ApiResponse> createFile(ObjectKind<? extends StoredFile> kind, Call call) {

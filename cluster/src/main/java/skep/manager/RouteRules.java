@@ -1,17 +1,21 @@
 package skep.manager;
 
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.ingress.table.IngressRouter;
 import skep.manager.ControlException.Kind;
 import skep.model.Fields;
 import skep.model.PortConfig;
 import skep.model.RouteLabels;
 import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.store.ClusterState;
 
 /// Rules for the HTTP routes of services. What is wrong with labels of skep is refused before
 /// anything is stored. Labels of Traefik are never refused, since Traefik may be there to read
 /// them.
-final class RouteRules {
+public final class RouteRules {
   private RouteRules() {}
 
   /// @param service as it would be stored
@@ -37,6 +41,34 @@ final class RouteRules {
         }
       }
     }
+  }
+
+  /// What the nodes do not do as Traefik's labels ask for it. Empty while a service publishes port
+  /// 80 or 443, because that service reads the labels.
+  ///
+  /// @param spec of a new service, or in place of the one with its name
+  public static List<String> warnings(ClusterState state, ServiceSpec spec) {
+    if (!RouteLabels.areIn(spec.labels())
+        || IngressRouter.httpPort(spec.endpointSpec().ports()).isPresent()) {
+      return List.of();
+    }
+    var shared = new TreeMap<String, String>();
+    for (var other : state.services().values()) {
+      if (!other.name().equals(spec.name())) {
+        if (IngressRouter.httpPort(other.ports()).isPresent()) {
+          return List.of();
+        }
+        shared.putAll(RouteLabels.shared(other.labels()));
+      }
+    }
+    var read = RouteLabels.read(spec.labels(), shared);
+    var closed =
+        read.routes().stream()
+            .filter(route -> !route.closed().isEmpty())
+            .map(route -> "route %s is closed: clients get 503".formatted(route.match()));
+    return Stream.concat(read.notes().stream(), closed)
+        .map(text -> "service %s: %s".formatted(spec.name(), text))
+        .toList();
   }
 
   private static void refuseRouteOf(Service owner, Service service) {

@@ -56,6 +56,7 @@ final class StackDeployment {
     if (wanted.prunes()) {
       prune();
     }
+    wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     return new StackChanges(changes, unchanged, warnings);
   }
 

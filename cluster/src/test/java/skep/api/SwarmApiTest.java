@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -346,6 +347,28 @@ class SwarmApiTest {
     assertThat(response.text()).isEqualTo("{\"ID\":\"made-id\",\"Warnings\":[]}");
     assertThat(manager.requestIds).containsExactly("r1");
     assertThat(manager.submitted.getFirst()).isInstanceOf(ControlRequest.CreateService.class);
+  }
+
+  @Test
+  void create_and_update_warn_of_a_closed_route() {
+    var labels =
+        Map.of(
+            "traefik.http.routers.r.rule",
+            "Host(`a.test`)",
+            "traefik.http.routers.r.middlewares",
+            "m",
+            "traefik.http.middlewares.m.forwardauth.address",
+            "http://sso",
+            "traefik.http.services.s.loadbalancer.server.port",
+            "80");
+    var spec =
+        ModelJson.write(
+            SampleSwarm.service("x", "web", 1).spec().withLabels(new TreeMap<>(labels)));
+
+    for (var path : List.of("/services/create", "/services/web/update?version=1")) {
+      assertThat(call("POST", path, spec).text())
+          .contains("m.forwardauth.address may protect", "service web: route a.test is closed");
+    }
   }
 
   @Test

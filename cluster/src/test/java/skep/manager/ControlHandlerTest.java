@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -103,6 +104,19 @@ class ControlHandlerTest {
 
     draft.put(old.withDescription(NodeDescription.ofLevel(Feature.LEVEL)));
     handler.allManagersKnow(feature);
+  }
+
+  @Test
+  void a_deployed_stack_warns_of_labels_that_are_not_served() {
+    var own = new Draft(ClusterState.EMPTY);
+    own.put(StoredObjects.cluster());
+    var spec = WEB.withLabels(new TreeMap<>(Map.of("traefik.http.routers.r.rule", "nonsense(")));
+    var stack =
+        new ControlRequest.DeployStack(
+            "shop", List.of(), List.of(), List.of(), List.of(spec), false);
+
+    assertThat(new ControlHandler(own, NOW, () -> "fresh", GROUP).handle(stack))
+        .contains("service web: router r is not served");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package skep.manager;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,5 +71,17 @@ class RouteRulesTest {
     draft.put(service("traefik", Map.of(), PortConfig.of("tcp", 443, 443, "ingress")));
 
     accepts(service("web", labels));
+  }
+
+  @Test
+  void nothing_is_warned_of_while_traefik_reads_the_labels() {
+    var spec = service("web", Map.of("traefik.http.routers.r.rule", "nonsense(")).spec();
+
+    assertThat(RouteRules.warnings(draft.state(), spec))
+        .singleElement()
+        .asString()
+        .startsWith("service web: router r is not served");
+    draft.put(service("traefik", Map.of(), PortConfig.of("tcp", 443, 443, "ingress")));
+    assertThat(RouteRules.warnings(draft.state(), spec)).isEmpty();
   }
 }
