@@ -34,6 +34,12 @@ public record RouteInfo(
   /// Nodes answer the route.
   public static final String SERVING = "serving";
 
+  /// HTTPS fails until the host's certificate comes. Nothing is in its way.
+  public static final String ORDERING = "ordering";
+
+  /// HTTPS fails because the host has no valid certificate. The notes say what is in the way.
+  public static final String NO_CERTIFICATE = "no certificate";
+
   /// A label that protects is not supported, so clients are refused.
   public static final String CLOSED = "closed";
 
@@ -48,6 +54,11 @@ public record RouteInfo(
     notes = JsonDefaults.list(notes);
     tasks = JsonDefaults.list(tasks);
     nodes = JsonDefaults.list(nodes);
+  }
+
+  /// Whether clients are refused until somebody helps.
+  public boolean refusesClients() {
+    return state.equals(CLOSED) || state.equals(NO_CERTIFICATE);
   }
 
   /// A task that answers the route.

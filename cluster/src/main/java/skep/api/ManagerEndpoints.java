@@ -67,7 +67,10 @@ record ManagerEndpoints(InstantSource clock) {
   CompletableFuture<ApiResponse> routes(ManagerAccess manager) {
     return manager
         .ingress()
-        .thenApply(facts -> ApiResponse.json(200, new RouteView(manager.state(), facts).routes()));
+        .thenApply(
+            facts ->
+                ApiResponse.json(
+                    200, new RouteView(manager.state(), facts).routes(clock.instant())));
   }
 
   /// Adds headers with the age of the data to `response`.

@@ -1,11 +1,13 @@
 package skep.api;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import skep.certificates.RouteCertificates;
 import skep.client.RouteInfo;
 import skep.client.RouteInfo.RequestsOfNode;
 import skep.client.RouteInfo.RouteTask;
@@ -27,7 +29,8 @@ import skep.store.ClusterState;
 /// State of the HTTP routes for people: what services ask for, with the nodes' reports.
 record RouteView(ClusterState state, IngressFacts facts) {
 
-  List<RouteInfo> routes() {
+  List<RouteInfo> routes(Instant now) {
+    var certificates = new RouteCertificates(state, now);
     var owners = new TreeMap<Match, HttpRoute>();
     IngressRouter.wantedRoutes(state).forEach(route -> owners.put(route.match(), route));
     var taken = IngressRouter.httpPortOwner(state);
@@ -35,12 +38,14 @@ record RouteView(ClusterState state, IngressFacts facts) {
     var all = new ArrayList<RouteInfo>();
     for (var service : state.services().values()) {
       var read = RouteLabels.read(service.labels(), shared);
+      var notes = new ArrayList<>(read.faults());
+      notes.addAll(read.notes());
       for (var spec : read.routes()) {
-        all.add(info(service, spec, owners.get(spec.match()), taken, read.notes()));
+        all.add(info(service, spec, owners.get(spec.match()), taken, certificates, notes));
       }
-      if (read.routes().isEmpty() && !read.notes().isEmpty()) {
+      if (read.routes().isEmpty() && !notes.isEmpty()) {
         var nothing = RouteSpec.of(new Match("", ""), 0);
-        all.add(info(service, nothing, null, taken, read.notes()));
+        all.add(info(service, nothing, null, taken, certificates, notes));
       }
     }
     all.sort(Comparator.comparing(RouteInfo::route).thenComparing(RouteInfo::service));
@@ -52,6 +57,7 @@ record RouteView(ClusterState state, IngressFacts facts) {
       RouteSpec spec,
       @Nullable HttpRoute owner,
       Optional<Service> taken,
+      RouteCertificates certificates,
       List<String> labelNotes) {
     var notes = new ArrayList<String>();
     var state = RouteInfo.SERVING;
@@ -70,6 +76,16 @@ record RouteView(ClusterState state, IngressFacts facts) {
     }
     notes.addAll(labelNotes);
     boolean isServed = state.equals(RouteInfo.SERVING) || state.equals(RouteInfo.CLOSED);
+    if (state.equals(RouteInfo.SERVING)) {
+      var health = certificates.of(spec);
+      notes.addAll(health.notes());
+      state =
+          switch (health.coverage()) {
+            case COVERED -> RouteInfo.SERVING;
+            case ORDERING -> RouteInfo.ORDERING;
+            case MISSING -> RouteInfo.NO_CERTIFICATE;
+          };
+    }
     var recent = isServed ? recent(spec.match()) : List.<Recent>of();
     return new RouteInfo(
         spec.match().toString(),

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.NodeUsage;
 import skep.client.NodeUsage.TaskUsage;
 import skep.client.RouteInfo;
@@ -19,6 +21,8 @@ import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RecentRequests;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.model.Certificate;
+import skep.model.Certificate.CertificateSource;
 import skep.model.Node.NodeRole;
 import skep.model.PortConfig;
 import skep.model.RouteSpec.Match;
@@ -73,12 +77,12 @@ class RouteViewTest {
   }
 
   private List<RouteInfo> routes() {
-    return new RouteView(draft.state(), facts()).routes();
+    return new RouteView(draft.state(), facts()).routes(Instant.EPOCH);
   }
 
   @Test
   void a_route_has_the_rates_of_all_nodes_and_what_keeps_one_from_answering() {
-    service("web", Map.of("skep.route.a.test", "80"));
+    service("web", Map.of("skep.route.a.test", "80/http"));
 
     var route = routes().getFirst();
 
@@ -147,5 +151,45 @@ class RouteViewTest {
             "skep_node_cpu_ratio{node=\"host-n1\"} 0.125\n# HELP",
             "skep_task_memory_bytes{node=\"host-n1\",service=\"web\",task=\"web.1\"} 7\n",
             "skep_route_answer_seconds_count{node=\"host-n1\",route=\"a.test\"} 1000\n");
+  }
+
+  private static Certificate certificate(String host, CertificateSource source, int secondsLeft) {
+    return Certificate.of(host, Instant.EPOCH, host, source)
+        .withHosts(List.of(host))
+        .withIssuer("a CA")
+        .withNotAfter(Optional.of(Instant.EPOCH.plusSeconds(secondsLeft)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ok.com    | 80              | serving        | no task runs
+          ok.com    | 80,cert=ok.com  | serving        | no task runs
+          new.com   | 80,tls=off      | serving        | no task runs
+          new.com   | 80              | ordering       | a certificate is being ordered
+          old.com   | 80              | ordering       | has expired; a certificate is being ordered
+          old.com   | 80,cert=old.com | no certificate | certificate old.com has expired
+          away.com  | 80              | no certificate | certificate: DNS leads elsewhere
+          *.new.com | 80              | no certificate | a name with *: use `skep certificate add`
+          new.com   | 80,cert=x       | no certificate | x does not exist: use `skep certificate add`
+          new.com   | 80,cert=ok.com  | no certificate | certificate ok.com is not for new.com
+          ok.com    | 80,cert=x       | serving        | clients get certificate ok.com
+          own.com   | 80              | serving        | of a CA; a certificate is being ordered
+          """)
+  void a_route_says_how_its_certificate_is(String host, String label, String state, String note) {
+    draft.put(certificate("ok.com", CertificateSource.GIVEN, 60));
+    draft.put(certificate("old.com", CertificateSource.GIVEN, -60));
+    draft.put(certificate("own.com", CertificateSource.LOCAL, 60));
+    draft.put(
+        Certificate.of("away", Instant.EPOCH, "away.com", CertificateSource.ACME)
+            .withProblem("DNS leads elsewhere"));
+    service("web", Map.of("skep.route." + host, label));
+
+    var route = routes().getFirst();
+
+    assertThat(route.state()).isEqualTo(state);
+    assertThat(String.join("; ", route.notes())).endsWith(note);
   }
 }

@@ -2,12 +2,12 @@ package skep.tui.lists;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import skep.client.RouteInfo;
 import skep.model.Certificate;
+import skep.model.CertificateChoice;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
@@ -43,7 +43,7 @@ public final class RouteTables {
                 (RouteInfo route) ->
                     Cell.of(route.p95Millis() == 0 ? "" : "<" + route.p95Millis() + "ms"),
                 route -> (double) route.p95Millis()),
-            Column.wide("NOTE", 10, 1, (RouteInfo route) -> note(route, sight))),
+            Column.wide("NOTE", 10, 1, (RouteInfo route) -> note(route))),
         sight.swarm().routes(),
         route -> new Ref(Ref.Kind.ROUTE, route.route()));
   }
@@ -58,7 +58,10 @@ public final class RouteTables {
 
   /// A route that only redirects has no target and needs no task.
   private static Cell tasks(RouteInfo route) {
-    boolean isMissing = isServing(route) && route.tasks().isEmpty() && route.targetPort() != 0;
+    boolean isOpen =
+        List.of(RouteInfo.SERVING, RouteInfo.ORDERING, RouteInfo.NO_CERTIFICATE)
+            .contains(route.state());
+    boolean isMissing = isOpen && route.tasks().isEmpty() && route.targetPort() != 0;
     return new Cell(String.valueOf(route.tasks().size()), isMissing ? Style.BAD : Style.PLAIN);
   }
 
@@ -74,7 +77,9 @@ public final class RouteTables {
     }
     var found = certificateOf(route, sight);
     if (found.isEmpty()) {
-      return new Cell("none yet", Style.WARN);
+      return route.state().equals(RouteInfo.NO_CERTIFICATE)
+          ? new Cell("missing", Style.BAD)
+          : new Cell("none yet", Style.WARN);
     }
     var left = Duration.between(sight.now(), found.get().notAfter().orElse(sight.now()));
     if (!left.isPositive()) {
@@ -93,40 +98,28 @@ public final class RouteTables {
     return days == 0 ? left.toHours() + " hours" : days + (days == 1 ? " day" : " days");
   }
 
-  /// The one that lasts longest among those for the host; else the one that is to be had.
+  /// The one that clients get; else the one that is to be had.
   private static Optional<Certificate> certificateOf(RouteInfo route, DashRows sight) {
     int slash = route.route().indexOf('/');
     var host = slash < 0 ? route.route() : route.route().substring(0, slash);
-    return sight.swarm().objects().certificates().values().stream()
-        .filter(
-            certificate ->
-                certificate.isFor(host)
-                    || certificate.name().equals(host)
-                    || certificate.name().equals(route.tls()))
-        .max(Comparator.comparing(certificate -> certificate.notAfter().orElse(sight.now())));
+    var all = sight.swarm().objects().certificates().values();
+    return CertificateChoice.best(all, host, route.tls(), sight.now())
+        .or(() -> all.stream().filter(each -> each.name().equals(host)).findFirst());
   }
 
-  private static Cell note(RouteInfo route, DashRows sight) {
+  private static Cell note(RouteInfo route) {
     var notes = new ArrayList<>(route.notes());
     for (var node : route.nodes()) {
       if (!node.text().isEmpty()) {
         notes.add(node.node() + ": " + node.text());
       }
     }
-    if (!route.tls().isEmpty()) {
-      certificateOf(route, sight)
-          .map(Certificate::problem)
-          .filter(problem -> !problem.isEmpty())
-          .ifPresent(problem -> notes.add("certificate: " + problem));
-    }
     if (!isServing(route)) {
       notes.addFirst(route.state());
     }
     return notes.isEmpty()
         ? Cell.dim(String.join(",", route.options()))
-        : new Cell(
-            String.join("; ", notes),
-            route.state().equals(RouteInfo.CLOSED) ? Style.BAD : Style.WARN);
+        : new Cell(String.join("; ", notes), route.refusesClients() ? Style.BAD : Style.WARN);
   }
 
   private static String rate(double perSecond) {

@@ -222,7 +222,7 @@ public final class TroubleTable {
     return Optional.of(
         new Trouble(
             new Ref(Ref.Kind.ROUTE, route.route()),
-            route.state().equals(RouteInfo.CLOSED) ? Tone.BAD : Tone.WARNING,
+            route.refusesClients() ? Tone.BAD : Tone.WARNING,
             route.route().isEmpty() ? route.service() : route.route(),
             "",
             notes.isEmpty() ? route.state() : notes,

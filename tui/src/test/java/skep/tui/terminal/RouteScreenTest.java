@@ -15,6 +15,7 @@ import skep.model.Certificate.CertificateSource;
 import skep.model.ModelJson;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.lists.RouteTables;
 import skep.tui.lists.Table;
@@ -40,7 +41,8 @@ final class RouteScreenTest {
             "Tasks":[{"TaskID":"t-api-1","Task":"api.1","Node":"m1","Address":"192.0.2.11:40002"}],
             "Nodes":[{"NodeID":"m2","Node":"m2","Text":"another program has port 443"}]},
            {"Route":"new.example.com","ServiceID":"s-web","Service":"web","TargetPort":80,
-            "Tls":"auto","State":"serving","Notes":["no task runs"]},
+            "Tls":"auto","State":"no certificate",
+            "Notes":["certificate: the name leads to 203.0.113.9, which is no node"]},
            {"Route":"old.example.com","ServiceID":"s-web","Service":"web","TargetPort":80,
             "Tls":"auto","State":"closed","Notes":["label ipallowlist is not supported"]},
            {"Route":"wiki.lan","ServiceID":"s-db","Service":"db","TargetPort":80,"Tls":"",
@@ -103,8 +105,9 @@ final class RouteScreenTest {
         .containsExactly(
             "61 days|sticky",
             "61 days|m2: another program has port 443",
-            "missing|no task runs; certificate: the name leads to 203.0.113.9, which is no node",
+            "missing|no certificate; certificate: the name leads to 203.0.113.9, which is no node",
             "expired|closed; label ipallowlist is not supported",
             "http only|");
+    assertThat(table.cell(2, 7).style()).isEqualTo(Style.BAD);
   }
 }
