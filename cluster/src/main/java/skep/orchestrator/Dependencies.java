@@ -75,8 +75,10 @@ public final class Dependencies implements Reconciler {
             : Math.max(1, tasks.stream().filter(Task::isLive).count());
     long completed = tasks.stream().filter(task -> task.state() == TaskState.COMPLETE).count();
     boolean isJob = other.spec().mode().isJob();
+    // A service that starts again has a new task, and that one is waited for.
+    boolean hasEnded = tasks.stream().allMatch(task -> task.state().isTerminal());
     return switch (condition) {
-      case SERVICE_STARTED -> running > 0 || wanted == 0 || (isJob && completed > 0);
+      case SERVICE_STARTED -> running > 0 || wanted == 0 || (completed > 0 && (isJob || hasEnded));
       case SERVICE_HEALTHY -> running >= wanted;
       case SERVICE_COMPLETED_SUCCESSFULLY -> completed >= (isJob ? wanted : 1);
     };

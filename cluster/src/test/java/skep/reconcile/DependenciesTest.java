@@ -131,4 +131,29 @@ final class DependenciesTest {
     world.remove(Service.KIND, "db");
     assertThat(awaited()).isEmpty();
   }
+
+  @Test
+  void a_service_that_has_completed_for_good_has_started() {
+    var once = new RestartPolicy(RestartCondition.NONE, Optional.empty(), 0, Optional.empty());
+    var init = spec("init", 1);
+    world.service(init.withTaskTemplate(init.taskTemplate().withRestartPolicy(once)));
+    var dependencies = new TreeMap<String, DependencyCondition>();
+    dependencies.put("init", DependencyCondition.SERVICE_STARTED);
+    dependencies.put("db", DependencyCondition.SERVICE_STARTED);
+    world.service(spec("web", 1).withDependsOn(dependencies));
+    world.settle();
+
+    report(TaskState.COMPLETE, newest("init").id());
+    assertThat(awaited()).isEqualTo("waits for db to start");
+    report(TaskState.RUNNING, "t1");
+    assertThat(awaited()).isEmpty();
+  }
+
+  @Test
+  void a_service_that_completed_and_starts_again_is_waited_for() {
+    report(TaskState.COMPLETE, "t1", "t2");
+    web(DependencyCondition.SERVICE_STARTED);
+
+    assertThat(awaited()).isEqualTo("waits for db to start");
+  }
 }
