@@ -131,9 +131,9 @@ services:
             - app
           Target: demo_default
       Placement:
-        Platforms:
-          - Architecture: arm64
-            OS: linux
+        Constraints:
+          - "node.platform.os==linux"
+          - "node.platform.arch==aarch64"
       Resources:
         Limits:
           MemoryBytes: 1073741824

@@ -53,6 +53,7 @@ public final class ComposeProject {
 
   private final Source source;
   private final ComposeFaults faults;
+  private Variables known = new Variables(new TreeMap<>());
   private Mapping tree = new Mapping(new LinkedHashMap<>(), ComposeNode.Place.NOWHERE);
 
   private ComposeProject(Source source, ComposeFaults faults) {
@@ -86,9 +87,9 @@ public final class ComposeProject {
     return source.files();
   }
 
-  /// A variable of the caller, for secrets and configs that are made of one.
+  /// A variable of the caller or of `.env`, for secrets and configs that are made of one.
   Optional<String> variable(String name) {
-    return Optional.ofNullable(source.environment().get(name));
+    return known.value(name);
   }
 
   /// Warnings, for example of keys without effect, sorted by file and line.
@@ -130,13 +131,13 @@ public final class ComposeProject {
     var directory =
         first.equals("-") ? source.directory() : parent(resolve(source.directory(), first));
     var client = new Variables(source.environment());
-    var variables = client.over(dotEnv(directory + "/.env", client));
+    known = client.over(dotEnv(directory + "/.env", client));
     var paths =
         source.composeFiles().stream()
             .map(file -> file.equals("-") ? file : resolve(source.directory(), file))
             .toList();
-    tree = merged(paths, directory, variables, new ArrayDeque<>());
-    tree = wanted(tree, variables);
+    tree = merged(paths, directory, known, new ArrayDeque<>());
+    tree = wanted(tree, known);
     References.check(tree, faults);
   }
 

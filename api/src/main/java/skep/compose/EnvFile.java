@@ -7,8 +7,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// Reader of environment files. There are two formats: in Docker's, the value is everything after
-/// the `=`; Compose's has quotes, comments and variables.
+/// the `=`; Compose's has quotes, comments and variables. A fault quotes no line and no value: they
+/// may be secrets.
 final class EnvFile {
+  private static final String NO_VARIABLE = "the line is not NAME=VALUE";
   private static final Pattern NAME = Pattern.compile("(?:export\\s+)?([\\w.\\-\\[\\]]+)[ \\t]*");
   private static final Pattern ESCAPE = Pattern.compile("\\\\([abfnrtv\"\\\\$])");
 
@@ -61,7 +63,7 @@ final class EnvFile {
       int equals = line.indexOf('=');
       var name = equals < 0 ? line : line.substring(0, equals);
       if (name.isEmpty() || name.chars().anyMatch(Character::isWhitespace)) {
-        fault(number, "'%s' is not a name of a variable".formatted(name));
+        fault(number, NO_VARIABLE);
       } else if (equals < 0) {
         client.value(name).ifPresent(value -> values.put(name, value));
       } else {
@@ -105,7 +107,7 @@ final class EnvFile {
     var name = NAME.matcher(text).region(from, text.length());
     int end = lineEnd(from);
     if (!name.lookingAt()) {
-      fault(line(from), "'%s' is not NAME=VALUE".formatted(text.substring(from, end).strip()));
+      fault(line(from), NO_VARIABLE);
       return end;
     }
     int at = name.end();
@@ -114,7 +116,7 @@ final class EnvFile {
       return end;
     }
     if (text.charAt(at) != '=' && text.charAt(at) != ':') {
-      fault(line(from), "'%s' is not NAME=VALUE".formatted(text.substring(from, end).strip()));
+      fault(line(from), NO_VARIABLE);
       return end;
     }
     at++;
@@ -164,8 +166,10 @@ final class EnvFile {
   private void put(int from, String name, String value) {
     try {
       values.put(name, client.over(values).fill(value, _ -> {}));
-    } catch (IllegalArgumentException e) {
-      fault(line(from), name + ": " + e.getMessage());
+    } catch (IllegalArgumentException _) {
+      fault(
+          line(from),
+          name + ": a ${...} cannot be filled in; set its variable, or write $$ for a dollar sign");
     }
   }
 }

@@ -217,15 +217,16 @@ final class LongForms {
       fields.put("source", ComposeNode.text(source, place));
     }
     fields.put("target", ComposeNode.text(parts.length > 1 ? parts[1] : parts[0], place));
+    var bind = new LinkedHashMap<String, ComposeNode>();
     for (var option : parts.length > 2 ? List.of(parts[2].split(",", -1)) : List.<String>of()) {
       if (option.equals("ro")) {
         fields.put("read_only", scalar(Value.of(true), place));
       } else if (option.equals("nocopy")) {
         fields.put("volume", field("nocopy", Value.of(true), place));
       } else if (PROPAGATIONS.contains(option)) {
-        fields.put("bind", field("propagation", Value.of(option), place));
+        bind.put("propagation", ComposeNode.text(option, place));
       } else if (option.equalsIgnoreCase("z")) {
-        fields.put("bind", field("selinux", Value.of(option), place));
+        bind.put("selinux", ComposeNode.text(option, place));
       } else if (List.of("cached", "delegated", "consistent").contains(option)) {
         fields.put("consistency", ComposeNode.text(option, place));
       } else if (!option.equals("rw")) {
@@ -233,6 +234,9 @@ final class LongForms {
             "'%s' is no option of a volume; ro, rw, nocopy, z and %s are"
                 .formatted(option, String.join(", ", PROPAGATIONS)));
       }
+    }
+    if (!bind.isEmpty()) {
+      fields.put("bind", new Mapping(bind, place));
     }
     return new Mapping(fields, place);
   }

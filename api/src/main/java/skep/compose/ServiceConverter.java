@@ -99,6 +99,9 @@ final class ServiceConverter {
       fault("image", "'%s' is not a name of an image".formatted(image));
     }
     ignored("build", "the image is pulled, not built");
+    if (service.texts("entrypoint").isEmpty()) {
+      ignored("entrypoint", "an empty one means the image's own; write [\"\"] for none");
+    }
     if (service.has("network_mode") && hostMode().isEmpty()) {
       ignored("network_mode", "the service is in the networks of the stack");
     }
@@ -413,8 +416,19 @@ final class ServiceConverter {
     var type = volume.has("type") ? volume.text("type") : "volume";
     var source = volume.text("source");
     boolean isNamed = type.equals("volume") && !source.isEmpty();
+    var bind = volume.fields("bind");
+    var label = bind.get("selinux");
+    if (label != null) {
+      faults.warn(
+          volume.place(),
+          path("volumes"),
+          "the option %s has no effect: set the label on the nodes"
+              .formatted(label.toValue().text()));
+    }
     for (var options : List.of("bind", "volume", "tmpfs", "image")) {
-      if (volume.has(options) && !options.equals(type)) {
+      // The z of `data:/x:z` stands under bind, also for a volume.
+      boolean isOnlyLabel = options.equals("bind") && label != null && bind.size() == 1;
+      if (volume.has(options) && !options.equals(type) && !isOnlyLabel) {
         fault(volume, "%s options do not fit a mount of type %s".formatted(options, type));
       }
     }
@@ -435,13 +449,6 @@ final class ServiceConverter {
     return switch (type) {
       case "volume" -> isNamed ? mount.with("VolumeOptions", named(options, source)) : mount;
       case "bind" -> {
-        if (options.has("selinux")) {
-          var label = options.text("selinux");
-          faults.warn(
-              volume.place(),
-              path("volumes"),
-              "the option %s has no effect: set the label on the nodes".formatted(label));
-        }
         var bound =
             mount
                 .withFilled("BindOptions.Propagation", Value.of(options.text("propagation")))
@@ -728,21 +735,36 @@ final class ServiceConverter {
         placement.items("preferences").stream()
             .map(each -> ServiceParts.spread(each.text("spread")))
             .toList();
+    var constraints = new ArrayList<>(placement.texts("constraints"));
+    constraints.addAll(platform());
     return new Document()
-        .with("Constraints", texts(placement, "constraints"))
+        .with("Constraints", Value.ofTexts(constraints))
         .with("Preferences", new Value.Items(preferences))
         .with("MaxReplicas", texts(placement, "max_replicas_per_node"))
-        .with("Platforms", platforms())
         .value();
   }
 
-  private Value platforms() {
-    var platform = service.text("platform").split("/", -1);
-    return platform.length < 2
-        ? Value.nothing()
-        : new Value.Items(
-            List.of(
-                new Document().with("Architecture", platform[1]).with("OS", platform[0]).value()));
+  /// `OS[/ARCHITECTURE[/VARIANT]]` as constraints. The field `Platforms` is not the place for it:
+  /// that belongs to the image, and every client replaces it with the registry's answer.
+  private List<String> platform() {
+    var parts = service.text("platform").split("/", -1);
+    if (parts[0].isEmpty()) {
+      return List.of();
+    }
+    var os = "node.platform.os==" + parts[0];
+    if (parts.length == 1) {
+      return List.of(os);
+    }
+    // Engines name their architecture as `uname -m` does.
+    var architecture =
+        switch (parts[1]) {
+          case "amd64" -> "x86_64";
+          case "arm64" -> "aarch64";
+          case "386" -> "i686";
+          case "arm" -> "arm%sl".formatted(parts.length > 2 ? parts[2] : "v7");
+          default -> parts[1];
+        };
+    return List.of(os, "node.platform.arch==" + architecture);
   }
 
   private Value update(String key) {

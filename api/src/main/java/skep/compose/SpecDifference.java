@@ -87,7 +87,7 @@ public final class SpecDifference {
   }
 
   private static void differences(String path, Value before, Value after, List<String> details) {
-    if (before.equals(after) || (!before.isTrue() && !after.isTrue())) {
+    if (before.equals(after) || (isAbsent(before) && isAbsent(after))) {
       return;
     }
     if (before instanceof Value.Fields(var old) && after instanceof Value.Fields(var now)) {
@@ -106,12 +106,23 @@ public final class SpecDifference {
     boolean isHidden = name.startsWith("Env") || name.startsWith("PullOptions");
     details.add(
         isHidden
-            ? name + (before.isTrue() ? after.isTrue() ? " changed" : " removed" : " added")
+            ? name + (before.isPresent() ? after.isPresent() ? " changed" : " removed" : " added")
             : "%s: %s -> %s".formatted(name, shown(before), shown(after)));
   }
 
+  /// An empty list or mapping asks for nothing. An empty text, 0 and false are values.
+  private static boolean isAbsent(Value value) {
+    return switch (value) {
+      case Value.Nothing _, Value.Items _, Value.Fields _ -> !value.isTrue();
+      case Value.Text _, Value.Num _, Value.Bool _ -> false;
+    };
+  }
+
   private static String shown(Value value) {
-    var text = value.isTrue() ? value.text() : "none";
+    if (isAbsent(value)) {
+      return "none";
+    }
+    var text = value.text().isEmpty() ? "\"\"" : value.text();
     return text.length() > SHOWN_MAX ? text.substring(0, SHOWN_MAX) + "..." : text;
   }
 }

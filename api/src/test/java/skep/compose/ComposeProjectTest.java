@@ -386,4 +386,64 @@ class ComposeProjectTest {
     assertThat(text.toString().lines().count()).isGreaterThan(1_100);
     assertThat(best / 1_000_000).as("milliseconds").isLessThan(300);
   }
+
+  @Test
+  void a_fault_in_a_file_of_variables_does_not_quote_the_line() {
+    files.put("/work/.env", "!hunter2\nPASSWORD hunter2\nKEY=a${hunter2!}\n");
+    files.put("/work/raw.env", "PASSWORD hunter2\n");
+
+    assertThat(faults("services: {a: {image: x, env_file: raw.env}}"))
+        .contains(".env:1", ".env:2", ".env:3", "raw.env:1")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void a_secret_takes_its_variable_from_dot_env_unless_the_caller_has_it() throws Exception {
+    files.put("/work/.env", "A=file\nB=file\n");
+    environment.put("B", "caller");
+
+    assertThat(
+            faults(
+                """
+                services: {web: {image: x, secrets: [a, b]}}
+                secrets: {a: {environment: A}, b: {environment: B}}
+                """))
+        .isEmpty();
+    assertThat(converted("secrets.demo_a.Data"))
+        .asBase64Decoded()
+        .asString(UTF_8)
+        .isEqualTo("file");
+    assertThat(converted("secrets.demo_b.Data"))
+        .asBase64Decoded()
+        .asString(UTF_8)
+        .isEqualTo("caller");
+  }
+
+  /// A part of the document that `/work/stack.yml` becomes.
+  private String converted(String path) throws ComposeException {
+    return StackSpecs.read("demo", source("stack.yml")).toValue().at(path).text();
+  }
+
+  @Test
+  void the_option_z_is_warned_of_and_leaves_the_rest_of_the_mount() throws Exception {
+    assertThat(
+            faults(
+                """
+                services: {a: {image: x, volumes: ["data:/x:Z", "/a:/b:rshared,z"]}}
+                volumes: {data: }
+                """))
+        .contains("the option Z has no effect", "the option z has no effect");
+    assertThat(converted("services.demo_a.TaskTemplate.ContainerSpec.Mounts"))
+        .contains("demo_data", "\"Propagation\":\"rshared\"");
+  }
+
+  @Test
+  void an_empty_entrypoint_is_warned_of() throws Exception {
+    for (var empty : List.of("[]", "''")) {
+      assertThat(faults("services: {a: {image: x, entrypoint: %s}}".formatted(empty)))
+          .startsWith("stack.yml:1: services.a.entrypoint: has no effect");
+    }
+    assertThat(faults("services: {a: {image: x, entrypoint: ['']}}")).isEmpty();
+    assertThat(converted("services.demo_a.TaskTemplate.ContainerSpec.Command")).isEqualTo("[\"\"]");
+  }
 }

@@ -26,6 +26,12 @@ class SpecDifferenceTest {
           'Env':['A=1','A=2']               | 'Env':['A=2']                      |
           'Env':['A=1']                     | 'Env':['A=2']                      | Env.A changed
           'Env':['A=1']                     | 'Image':''                         | Env.A removed
+          'Env':[]                          | 'Env':['A=']                       | Env.A added
+          'Env':['A=']                      | 'Env':[]                           | Env.A removed
+          'Env':['A=']                      | 'Env':['A=1']                      | Env.A changed
+          'Labels':{'a':'1'}                | 'Labels':{'a':'1','b':''}          | Labels.b: none -> ""
+          'Image':''                        | 'StopGracePeriod':0                | StopGracePeriod: none -> 0
+          'Image':''                        | 'Args':[],'Labels':{},'User':'','TTY':false,'Privileges':{'NoNewPrivileges':false} |
           'Image':'a:1'                     | 'Image':'a:2'                      | Image: a:1 -> a:2
           'Args':['a','b']                  | 'Args':['b','a']                   | Args: ["a","b"] -> ["b","a"]
           'Mounts':[{'Target':'/a'},{'Target':'/b'}] | 'Mounts':[{'Target':'/b'},{'Target':'/a'}] |

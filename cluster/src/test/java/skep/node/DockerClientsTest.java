@@ -25,6 +25,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -32,9 +34,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.agent.Ingress;
 import skep.client.ApiClient;
+import skep.client.StackDocument.StackChanges;
+import skep.compose.ComposeProject.Source;
+import skep.compose.StackSpecs;
 import skep.engine.embedded.EmbeddedEngine;
 import skep.model.ModelJson;
 import skep.model.Service;
+import skep.text.JsonText;
 
 /// Docker's own clients against daemons in this process: the docker program, the Python library and
 /// docker-java form a swarm each and change services in it. A client that is not installed is
@@ -180,6 +186,52 @@ final class DockerClientsTest {
     docker(daemon, "service rm other");
     assertThat(docker(daemon, "stack rm shop")).contains("Removing config shop_site");
     assertThat(docker(daemon, "config ls -q") + docker(daemon, "secret ls -q")).isEmpty();
+  }
+
+  @Test
+  void what_the_docker_program_deployed_is_no_change_for_skep() throws Exception {
+    assumeTrue(isOnPath("docker"), "no docker program on the PATH");
+    var daemon = start("alpha");
+    docker(daemon, "swarm init --listen-addr %1$s --advertise-addr %1$s".formatted(Demo.address()));
+    var yaml =
+        """
+        services:
+          plain: {image: nginx}
+          zeros:
+            image: nginx
+            environment: {NOTHING: ""}
+            labels: [empty]
+            init: false
+            stop_grace_period: 0s
+            healthcheck: {test: "true", interval: 0s, start_period: 0s, retries: 0}
+            deploy:
+              restart_policy: {delay: 0s, window: 0s, max_attempts: 0}
+              update_config: {parallelism: 0, delay: 0s, monitor: 0s}
+        """;
+    var file = Files.writeString(directory.resolve("stack.yml"), yaml);
+    docker(daemon, "stack deploy --resolve-image never -c " + file + " shop");
+
+    assertThat(differences(daemon, yaml)).isEmpty();
+    assertThat(differences(daemon, yaml.replace("stop_grace_period", "#").replace("labels", "#")))
+        .containsExactly("Labels.empty: \"\" -> none", "StopGracePeriod: 0 -> none");
+  }
+
+  /// What `skep stack diff` finds.
+  private static List<String> differences(URI daemon, String yaml) throws Exception {
+    var source =
+        new Source(
+            List.of("stack.yml"),
+            "/",
+            new TreeMap<>(),
+            List.of(),
+            path -> Optional.of(yaml.getBytes(UTF_8)).filter(_ -> path.equals("/stack.yml")));
+    var document = JsonText.write(StackSpecs.read("shop", source).toValue());
+    var answer =
+        ApiClient.unix(Path.of(daemon.getPath()))
+            .post("/skep/stacks/shop?dryRun=1", document, "diff");
+    return ModelJson.read(StackChanges.class, answer.body()).changes().stream()
+        .flatMap(change -> change.details().stream())
+        .toList();
   }
 
   @Test

@@ -119,7 +119,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     return CompletableFuture.completedFuture(
         new NodeDescription(
             node,
-            new Platform(System.getProperty("os.arch", ""), "linux"),
+            new Platform(System.getProperty("os.arch", "").replace("amd64", "x86_64"), "linux"),
             new Resources(runtime.availableProcessors() * 1_000_000_000L, runtime.maxMemory()),
             new EngineDescription(
                 "embedded-" + version, new TreeMap<>(), List.of(new Plugin("Network", "host"))),
