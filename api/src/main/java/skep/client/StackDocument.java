@@ -11,7 +11,7 @@ import skep.model.ServiceSpec;
 import skep.model.StoredFile.FileSpec;
 
 /// Body of `POST /skep/stacks/{name}`: all objects that a stack is to have, by name. The leader
-/// compares them with those that it has and commits the difference as one change. Services name
+/// compares them with those that it has and changes all services at once, or none. Services name
 /// their networks, secrets and configs by name.
 @Json
 public record StackDocument(

@@ -160,9 +160,13 @@ public record ContainerSpec(
       return new Mount("bind", source, target, true, none, none, none, none);
     }
 
+    /// The options for each type of mount, absent ones too.
+    public Stream<Value> options() {
+      return Stream.of(volumeOptions, bindOptions, tmpfsOptions, imageOptions);
+    }
+
     private boolean hasOptions() {
-      return Stream.of(volumeOptions, bindOptions, tmpfsOptions, imageOptions)
-          .anyMatch(Value::isPresent);
+      return options().anyMatch(Value::isPresent);
     }
   }
 

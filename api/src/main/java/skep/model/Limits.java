@@ -16,6 +16,10 @@ public final class Limits {
   /// Limit of a stack that is sent as one document, with its secrets and configs in base64.
   public static final int STACK_BYTES_MAX = 8 << 20;
 
+  /// Limit of the services that one deployment changes. They share an entry of the log, which has 4
+  /// MiB. The rest is for the addresses and ports that the leader gives them.
+  public static final int STACK_SERVICES_BYTES_MAX = 3 << 20;
+
   /// Limit of a backup that is restored.
   public static final int BACKUP_BYTES_MAX = 64 << 20;
 

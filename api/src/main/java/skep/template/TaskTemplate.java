@@ -90,9 +90,21 @@ public final class TaskTemplate implements UnaryOperator<String> {
             container.env().stream(),
             Stream.of(container.hostname()),
             container.mounts().stream().map(ContainerSpec.Mount::source),
-            container.mounts().stream().map(ContainerSpec.Mount::target))
+            container.mounts().stream().map(ContainerSpec.Mount::target),
+            container.mounts().stream()
+                .flatMap(ContainerSpec.Mount::options)
+                .flatMap(TaskTemplate::texts),
+            texts(container.options()))
         .flatMap(texts -> texts)
         .forEach(template::apply);
+  }
+
+  /// All texts in a value, at any depth.
+  private static Stream<String> texts(Value value) {
+    return value instanceof Value.Text(var text)
+        ? Stream.of(text)
+        : Stream.concat(value.items().stream(), value.fields().values().stream())
+            .flatMap(TaskTemplate::texts);
   }
 
   /// Files with their templates expanded.

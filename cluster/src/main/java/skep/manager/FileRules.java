@@ -76,7 +76,6 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     // Services that were rolled back to this data, or never left it, are up to date again.
     var known = versions(before).filter(version -> version.spec().isSameData(spec)).findFirst();
     var actions = new ArrayList<StoreAction>();
-    known.ifPresent(version -> actions.add(new StoreAction.Remove(FileVersion.KIND, version.id())));
     var earlier = earlierData(before, now);
     earlier.ifPresent(actions::add);
     var gone = new ArrayList<ClusterObject>(known.stream().toList());
@@ -86,6 +85,8 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     requireRoom(spec, gone);
     var versionId = known.map(FileVersion::id).orElseGet(ids);
     actions.add(new StoreAction.Put(before.withSpec(spec, versionId, now)));
+    // An entry of the log may end after any action, so data has its new place first.
+    known.ifPresent(version -> actions.add(new StoreAction.Remove(FileVersion.KIND, version.id())));
     return actions;
   }
 
@@ -127,8 +128,8 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
                   String.join(", ", users)));
     }
     var actions = new ArrayList<StoreAction>();
-    actions.add(new StoreAction.Remove(file.kind(), file.id()));
     earlierData(file, now).ifPresent(actions::add);
+    actions.add(new StoreAction.Remove(file.kind(), file.id()));
     return actions;
   }
 

@@ -352,7 +352,10 @@ public final class LeaderLoop implements Store.Listener {
       }
       return;
     }
-    var proposal = PendingBatch.of(batch, asked);
+    var proposal =
+        inputs.stream().anyMatch(LeaderLoop::isDeployment)
+            ? PendingBatch.ofDeployment(batch, asked)
+            : PendingBatch.of(batch, asked);
     var written = store.propose(proposal.piece());
     isProposing = true;
     planned(dirty, plan);
@@ -370,12 +373,21 @@ public final class LeaderLoop implements Store.Listener {
     agenda.planned(dirty, plan);
   }
 
+  /// A deployment has a pass of its own: other requests would disturb the order of its changes, and
+  /// add to its entry of the log.
   private List<LeaderInput> nextInputs() {
+    if (!queue.isEmpty() && isDeployment(queue.element())) {
+      return List.of(queue.remove());
+    }
     var inputs = new ArrayList<LeaderInput>();
-    while (inputs.size() < inputsMax && !queue.isEmpty()) {
+    while (inputs.size() < inputsMax && !queue.isEmpty() && !isDeployment(queue.element())) {
       inputs.add(queue.remove());
     }
     return inputs;
+  }
+
+  private static boolean isDeployment(LeaderInput input) {
+    return input instanceof Asked asked && asked.request() instanceof ControlRequest.DeployStack;
   }
 
   /// Requests come before observations, so that their changes are together, see {@link

@@ -1,7 +1,9 @@
 package skep.manager;
 
 import java.util.List;
+import skep.model.Service;
 import skep.store.Batch;
+import skep.store.StoreAction;
 
 /// A pass's batch while it is written to the log, in as many entries as its size needs. Each piece
 /// is consistent by itself.
@@ -11,16 +13,30 @@ import skep.store.Batch;
 ///
 /// @param batch the whole batch; changes by requests come first
 /// @param asked number of actions that requests caused
+/// @param whole actions that stay in one piece, whatever its size
 /// @param from index of the first action in the next piece
 /// @param size limit of actions in one piece
 /// @param written pieces that are already in the log
-record PendingBatch(Batch batch, int asked, int from, int size, int written) {
+record PendingBatch(Batch batch, int asked, Span whole, int from, int size, int written) {
 
   /// Actions in one log entry. Managers keep the newest hundred entries in memory.
   private static final int ACTIONS_MAX = 250;
 
+  /// The actions from index `from` to the one before `to`.
+  record Span(int from, int to) {
+    static final Span NONE = new Span(0, 0);
+  }
+
   static PendingBatch of(Batch batch, int asked) {
-    return new PendingBatch(batch, asked, 0, ACTIONS_MAX, 0);
+    return new PendingBatch(batch, asked, Span.NONE, 0, ACTIONS_MAX, 0);
+  }
+
+  /// The batch of a stack's deployment. All services that it changes are in one piece.
+  static PendingBatch ofDeployment(Batch batch, int asked) {
+    var kinds = batch.actions().stream().limit(asked).map(StoreAction::kind).toList();
+    int first = kinds.indexOf(Service.KIND);
+    var services = first < 0 ? Span.NONE : new Span(first, kinds.lastIndexOf(Service.KIND) + 1);
+    return new PendingBatch(batch, asked, services, 0, ACTIONS_MAX, 0);
   }
 
   Batch piece() {
@@ -47,19 +63,23 @@ record PendingBatch(Batch batch, int asked, int from, int size, int written) {
   }
 
   boolean isDivisible() {
-    return end() - from > 1;
+    return end() - from > 1 && halved().end() < end();
   }
 
   PendingBatch next() {
-    return new PendingBatch(batch, asked, end(), size, written + 1);
+    return new PendingBatch(batch, asked, whole, end(), size, written + 1);
   }
 
   /// The same batch in smaller pieces, after the store refused this one as too large.
   PendingBatch halved() {
-    return new PendingBatch(batch, asked, from, (end() - from) / 2, written);
+    return new PendingBatch(batch, asked, whole, from, (end() - from) / 2, written);
   }
 
   private int end() {
-    return Math.min(from + size, batch.actions().size());
+    int end = Math.min(from + size, batch.actions().size());
+    if (end <= whole.from() || end >= whole.to()) {
+      return end;
+    }
+    return from < whole.from() ? whole.from() : whole.to();
   }
 }

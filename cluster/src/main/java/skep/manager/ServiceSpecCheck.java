@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -22,6 +23,7 @@ import skep.model.TaskSpec;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.template.TaskTemplate;
 import skep.template.Template.TemplateException;
+import skep.text.ClosestWord;
 
 /// Validates service specs before they are stored, with swarmkit's texts (its
 /// `manager/controlapi/service.go`).
@@ -39,6 +41,18 @@ final class ServiceSpecCheck {
       Pattern.compile(
           "([a-zA-Z0-9-]*[.:A-Z][a-zA-Z0-9.:-]*/)?[a-z0-9][a-z0-9._/-]*("
               + ":[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?(@sha256:[0-9a-f]{64})?");
+
+  /// The capabilities of Linux, and Docker's word for all of them.
+  private static final List<String> CAPABILITIES =
+      List.of(
+          """
+          ALL AUDIT_CONTROL AUDIT_READ AUDIT_WRITE BLOCK_SUSPEND BPF CHECKPOINT_RESTORE CHOWN
+          DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID IPC_LOCK IPC_OWNER KILL LEASE LINUX_IMMUTABLE
+          MAC_ADMIN MAC_OVERRIDE MKNOD NET_ADMIN NET_BIND_SERVICE NET_BROADCAST NET_RAW PERFMON
+          SETFCAP SETGID SETPCAP SETUID SYS_ADMIN SYS_BOOT SYS_CHROOT SYS_MODULE SYS_NICE SYS_PACCT
+          SYS_PTRACE SYS_RAWIO SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG SYSLOG WAKE_ALARM
+          """
+              .split("\\s"));
 
   private static final Duration HEALTH_PERIOD_MIN = Duration.ofMillis(1);
   private static final long CPU_MIN_NANOS = 1_000_000;
@@ -146,10 +160,18 @@ final class ServiceSpecCheck {
     few("labels", container.labels().size());
     var targets = new TreeSet<String>();
     for (var mount : container.mounts()) {
+      // Only the node knows what a template makes.
+      if (!mount.target().startsWith("/") && !mount.target().startsWith("{{")) {
+        throw invalid(
+            "ContainerSpec: invalid mount target, must be an absolute path: "
+                + Limits.shortened(mount.target()));
+      }
       if (!targets.add(mount.target())) {
         throw invalid("ContainerSpec: duplicate mount point: " + mount.target());
       }
     }
+    container.capabilityAdd().forEach(ServiceSpecCheck::capability);
+    container.capabilityDrop().forEach(ServiceSpecCheck::capability);
     container.healthcheck().ifPresent(ServiceSpecCheck::health);
     ContainerOption.problem(container.options())
         .ifPresent(
@@ -161,6 +183,15 @@ final class ServiceSpecCheck {
       if (!targets.add(file.path())) {
         throw invalid("ContainerSpec: duplicate mount point: " + file.path());
       }
+    }
+  }
+
+  private static void capability(String given) {
+    var shown = Limits.shortened(given);
+    var name = shown.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", "");
+    if (!CAPABILITIES.contains(name)) {
+      var meant = ClosestWord.of(name, CAPABILITIES).map("; did you mean %s?"::formatted);
+      throw invalid("ContainerSpec: unknown capability " + shown + meant.orElse(""));
     }
   }
 

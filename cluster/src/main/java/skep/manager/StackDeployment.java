@@ -13,6 +13,8 @@ import skep.manager.ControlException.Kind;
 import skep.manager.ControlRequest.DeployStack;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.Limits;
+import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Network.NetworkSpec;
 import skep.model.Service;
@@ -23,6 +25,7 @@ import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.store.Draft;
+import skep.store.StoreAction;
 
 /// Compares the objects that a stack is to have with those that it has, and changes the draft by
 /// the same requests that users send for single objects. Objects without a difference are not
@@ -43,6 +46,9 @@ final class StackDeployment {
     this.handler = handler;
   }
 
+  /// The log gets the changes in this order: what services need, all services, and what they need
+  /// no more. {@link PendingBatch} keeps the services in one entry.
+  ///
   /// @throws ControlException with everything that is refused
   StackChanges run() {
     wanted.networks().forEach(this::network);
@@ -51,13 +57,34 @@ final class StackDeployment {
     refuse();
     missing();
     refuse();
+    // A renamed service needs the ports and routes that it had under its old name.
+    prune(Service.KIND, wanted.services().stream().map(ServiceSpec::name).toList());
     wanted.services().forEach(this::service);
     refuse();
-    if (wanted.prunes()) {
-      prune();
-    }
+    prune(Network.KIND, wanted.networks().stream().map(NetworkSpec::name).toList());
+    prune(Secret.KIND, wanted.secrets().stream().map(FileSpec::name).toList());
+    prune(Config.KIND, wanted.configs().stream().map(FileSpec::name).toList());
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
-    return new StackChanges(changes, unchanged, warnings);
+    var answer = new StackChanges(changes, unchanged, warnings);
+    requireOneEntry(answer);
+    return answer;
+  }
+
+  /// Refuses changes of services that do not fit into one entry of the log, with the answer.
+  private void requireOneEntry(StackChanges answer) {
+    long bytes = ModelJson.bytes(answer).length;
+    for (var action : draft.batch().actions()) {
+      if (action instanceof StoreAction.Put(Service service)) {
+        bytes += ModelJson.bytes(service).length;
+      }
+    }
+    if (bytes > Limits.STACK_SERVICES_BYTES_MAX) {
+      throw new ControlException(
+          Kind.INVALID,
+          "the changed services have %d kB with their previous specs; at most %d kB change at once"
+              .formatted(bytes >> 10, Limits.STACK_SERVICES_BYTES_MAX >> 10),
+          "change fewer services at a time, or move long values into configs; nothing was changed");
+    }
   }
 
   private void refuse() {
@@ -219,16 +246,12 @@ final class StackDeployment {
     return draft.state().object(Network.KIND, target).map(Network::name).orElse(target);
   }
 
-  /// Removes the stack's objects that are in no file. Those that other services use are kept, and
-  /// named.
-  private void prune() {
-    prune(Service.KIND, wanted.services().stream().map(ServiceSpec::name).toList());
-    prune(Network.KIND, wanted.networks().stream().map(NetworkSpec::name).toList());
-    prune(Secret.KIND, wanted.secrets().stream().map(FileSpec::name).toList());
-    prune(Config.KIND, wanted.configs().stream().map(FileSpec::name).toList());
-  }
-
+  /// Removes the stack's objects that are in no file, if that is asked for. Those that other
+  /// services use are kept, and named.
   private void prune(ObjectKind<?> kind, List<String> names) {
+    if (!wanted.prunes()) {
+      return;
+    }
     var kept = new TreeSet<>(names);
     for (var object : List.copyOf(draft.state().all(kind).values())) {
       if (!isOwn(object) || isLeaving(object) || kept.contains(object.name())) {

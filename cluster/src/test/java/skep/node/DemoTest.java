@@ -191,8 +191,8 @@ final class DemoTest {
     var smaller = "services: {web: {image: nginx, environment: {A: 1}}}";
     assertThat(deploy("prune=1", smaller))
         .containsExactly(
-            "update service shop_web",
             "remove service shop_old",
+            "update service shop_web",
             "remove network shop_back",
             "remove config shop_site");
 

@@ -97,6 +97,19 @@ class UnixApiServerTest {
   }
 
   @Test
+  void a_stack_may_have_eight_mebibytes() {
+    var longest = "{}" + " ".repeat(Limits.STACK_BYTES_MAX - 2);
+
+    client.post("/skep/stacks/shop", longest, "fits");
+    var refusal =
+        catchThrowableOfType(
+            ApiException.class, () -> client.post("/skep/stacks/shop", longest + " ", "too-long"));
+
+    assertThat(refusal.status()).isEqualTo(413);
+    assertThat(api.manager.requestIds).containsExactly("fits");
+  }
+
+  @Test
   void changes_stream_until_the_reader_closes() throws Exception {
     var lines = new Lines();
     try (var stream = client.stream("/skep/events?since=1", lines)) {
