@@ -50,6 +50,11 @@ public final class RouteLabels {
     return hasOwn(labels) || !beginningWith(TraefikLabels.PREFIX, labels).isEmpty();
   }
 
+  /// Whether the label of this name says something about routes, to skep or to Traefik.
+  public static boolean isAboutRoutes(String name) {
+    return name.startsWith(PREFIX) || name.startsWith(TraefikLabels.PREFIX);
+  }
+
   /// Whether labels of skep ask for routes, not only those of Traefik.
   public static boolean hasOwn(SortedMap<String, String> labels) {
     return !beginningWith(PREFIX, labels).isEmpty();

@@ -16,7 +16,6 @@ import skep.model.ModelJson;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.service.ServiceSpecEdit.RegistryAuth;
 import skep.text.Value;
 
 /// Resolves the tags of images to digests, so that all tasks of a service run the same image. The
@@ -31,12 +30,15 @@ public final class ImageResolver {
 
   /// Asks for all of `images` at once.
   ///
+  /// @param logins of `--with-registry-auth`, by registry
   /// @throws UserError when a registry says that there is no such image
-  public ImageResolver(CommandContext session, Collection<String> images) {
+  public ImageResolver(
+      CommandContext session, Collection<String> images, Map<String, String> logins) {
     var questions = new ArrayList<TaggedImage>();
     for (var image : new TreeSet<>(images)) {
       if (!image.contains("@")) {
-        questions.add(new TaggedImage(image, credentials(session, image)));
+        var login = logins.get(RegistryAuth.registry(image));
+        questions.add(new TaggedImage(image, login == null ? credentials(session, image) : login));
       }
     }
     if (!questions.isEmpty()) {
@@ -67,7 +69,11 @@ public final class ImageResolver {
 
   /// The service's image is the only one.
   static Value pinned(CommandContext session, Value spec) {
-    return new ImageResolver(session, List.of(spec.at(IMAGE).text())).pinned(spec);
+    var image = spec.at(IMAGE).text();
+    var login = spec.at("TaskTemplate.ContainerSpec.PullOptions.RegistryAuth").text();
+    Map<String, String> logins =
+        login.isEmpty() ? Map.of() : Map.of(RegistryAuth.registry(image), login);
+    return new ImageResolver(session, List.of(image), logins).pinned(spec);
   }
 
   private static List<ResolvedImage> answers(CommandContext session, ResolveImages questions) {
@@ -84,10 +90,10 @@ public final class ImageResolver {
     }
   }
 
-  /// Empty also if the login is in a credential helper: most images need none.
+  /// Asks no credential helper: it may want a passphrase, and most images need no login.
   private static String credentials(CommandContext session, String image) {
     try {
-      return RegistryAuth.of(image, session.console().environment());
+      return RegistryAuth.inFile(image, session.console().environment());
     } catch (UserError _) {
       return "";
     }

@@ -451,8 +451,15 @@ public final class ServiceCommands {
 
     public static void print(CommandContext session, Arguments arguments, List<Service> services) {
       var sorted = new ArrayList<>(services);
-      sorted.sort(Comparator.comparing(Service::name, NaturalOrder.ORDER));
+      sorted.sort(
+          Comparator.comparing(ServiceRows::group, NaturalOrder.ORDER)
+              .thenComparing(Service::name, NaturalOrder.ORDER));
       OutputFlags.list(session, arguments, LISTING, sorted.stream().map(ServiceRows::row).toList());
+    }
+
+    /// The services of a stack stand together, where their names begin.
+    private static String group(Service service) {
+      return service.stack().isEmpty() ? service.name() : service.stack() + "_";
     }
 
     private static Value.Fields row(Service service) {

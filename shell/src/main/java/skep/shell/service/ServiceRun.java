@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import skep.client.ApiException;
@@ -16,6 +17,7 @@ import skep.client.ExecSpec;
 import skep.client.LogLine;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
+import skep.model.RouteLabels;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
@@ -83,7 +85,7 @@ public final class ServiceRun {
       spec =
           spec.with(
               CONTAINER + ".PullOptions.RegistryAuth",
-              ServiceSpecEdit.RegistryAuth.of(image, session.console().environment()));
+              RegistryAuth.of(image, session.console().environment()));
     }
     var created = session.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
     var run = new ServiceRun(session, JsonText.read(created).get("ID").text());
@@ -108,15 +110,15 @@ public final class ServiceRun {
     }
   }
 
-  /// A job with one task. It is in no stack, publishes no port, and the service's names do not lead
-  /// to it.
+  /// A job with one task. It is in no stack, publishes no port, and the service's names and routes
+  /// do not lead to it.
   ///
   /// @param command empty: the container waits for a command
   static Value spec(Value service, List<String> command, List<String> environment) {
     var suffix =
         "-run-" + Integer.toHexString(ThreadLocalRandom.current().nextInt(0x1000, 0x10000));
     var name = service.get("Name").text();
-    var labels = new LinkedHashMap<>(service.get("Labels").fields());
+    var labels = withoutRoutes(service.get("Labels"));
     labels.remove(STACK);
     var variables = new ArrayList<>(service.at(CONTAINER + ".Env").texts());
     variables.addAll(environment);
@@ -126,6 +128,9 @@ public final class ServiceRun {
                 "Name",
                 name.substring(0, Math.min(name.length(), NAME_MAX - suffix.length())) + suffix)
             .with("Labels", new Value.Fields(labels))
+            .with(
+                CONTAINER + ".Labels",
+                new Value.Fields(withoutRoutes(service.at(CONTAINER + ".Labels"))))
             .with("Mode", Value.noFields().with("ReplicatedJob.TotalCompletions", 1))
             .with("EndpointSpec", Value.nothing())
             .with("SkepDependsOn", Value.nothing())
@@ -148,6 +153,12 @@ public final class ServiceRun {
             .with(CONTAINER + ".TTY", false)
             .with(CONTAINER + ".StopSignal", "SIGKILL")
         : spec.with(CONTAINER + ".Args", Value.ofTexts(command)).with(CONTAINER + ".TTY", false);
+  }
+
+  private static Map<String, Value> withoutRoutes(Value labels) {
+    var kept = new LinkedHashMap<>(labels.fields());
+    kept.keySet().removeIf(RouteLabels::isAboutRoutes);
+    return kept;
   }
 
   /// The task when its container runs or has ended.

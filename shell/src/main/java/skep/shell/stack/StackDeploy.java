@@ -1,18 +1,25 @@
 package skep.shell.stack;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Collection;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
+import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Service;
+import skep.model.Service.ServiceStatus;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
@@ -20,12 +27,13 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.service.ImageResolver;
-import skep.shell.service.ServiceSpecEdit.RegistryAuth;
+import skep.shell.service.RegistryAuth;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.view.ServiceHealth.ServiceState;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader
-/// compares the whole stack with what it has, and changes all of it at once or nothing.
+/// compares the whole stack with what it has, and changes all services at once or none.
 final class StackDeploy {
   static final Option RESOLVE_IMAGE =
       Option.value(
@@ -39,7 +47,7 @@ final class StackDeploy {
   private StackDeploy() {}
 
   static Exit diff(CommandContext session, Arguments arguments) {
-    var changes = compared(session, arguments, true);
+    var changes = compared(session, arguments, specs(session, arguments), true);
     show(session, changes);
     boolean isPending = !changes.changes().isEmpty() && arguments.isOn("--exit-code");
     return isPending ? Exit.CHANGES_PENDING : Exit.OK;
@@ -47,7 +55,8 @@ final class StackDeploy {
 
   static Exit run(CommandContext session, Arguments arguments) {
     boolean isDry = arguments.isOn("--dry-run");
-    var changes = compared(session, arguments, isDry);
+    var specs = specs(session, arguments);
+    var changes = compared(session, arguments, specs, isDry);
     if (isDry) {
       show(session, changes);
       return Exit.OK;
@@ -57,27 +66,59 @@ final class StackDeploy {
     if (changes.changes().isEmpty()) {
       session.line("%s is as its files say".formatted(stack));
     }
-    var changed = new TreeMap<String, String>();
+    if (arguments.isOn("--detach")) {
+      return Exit.OK;
+    }
+    var awaited = awaited(session, stack, specs.services().keySet(), changes);
+    return awaited.isEmpty() ? Exit.OK : StackWait.run(session, arguments, stack, awaited);
+  }
+
+  /// Ids by name of the services to wait for: the changed ones, and those that are not settled.
+  ///
+  /// @param names of the services in the files
+  private static SortedMap<String, String> awaited(
+      CommandContext session, String stack, Set<String> names, StackChanges changes) {
+    var awaited = new TreeMap<String, String>();
     for (var change : changes.changes()) {
-      if (change.kind().equals("service") && !change.action().equals(StackChange.REMOVE)) {
-        changed.put(change.name(), change.id());
+      if (change.kind().equals("service") && names.contains(change.name())) {
+        awaited.put(change.name(), change.id());
       }
     }
-    return arguments.isOn("--detach") || changed.isEmpty()
-        ? Exit.OK
-        : StackWait.run(session, arguments, stack, changed);
+    if (awaited.size() < names.size()) {
+      session.list(Service.class, servicesOf(stack).with("status", "true")).stream()
+          .filter(service -> names.contains(service.name()) && !isSettled(service))
+          .forEach(service -> awaited.put(service.name(), service.id()));
+    }
+    return awaited;
+  }
+
+  /// Whether a service runs, has completed or is to have no tasks. A job that runs is not settled.
+  private static boolean isSettled(Service service) {
+    var word = service.serviceStatus().map(ServiceStatus::state).orElse("");
+    return Stream.of(ServiceState.values())
+        .filter(state -> state != ServiceState.RUNNING || !service.spec().mode().isJob())
+        .anyMatch(state -> state.isSettled() && state.word().equalsIgnoreCase(word));
+  }
+
+  private static ApiPath servicesOf(String stack) {
+    return ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
+  }
+
+  private static StackSpecs specs(CommandContext session, Arguments arguments) {
+    return ComposeFlags.specs(session, arguments, StackCommands.checked(arguments.positional(0)));
   }
 
   /// @param isDry whether the leader only says what it would change
-  private static StackChanges compared(CommandContext session, Arguments arguments, boolean isDry) {
-    var stack = StackCommands.checked(arguments.positional(0));
-    var specs = ComposeFlags.specs(session, arguments, stack);
+  private static StackChanges compared(
+      CommandContext session, Arguments arguments, StackSpecs specs, boolean isDry) {
+    var stack = arguments.positional(0);
     var services = new TreeMap<>(specs.services());
-    var images = new ImageResolver(session, toResolve(session, arguments, services));
-    services.replaceAll((_, service) -> images.pinned(service));
+    var logins = new TreeMap<String, String>();
     if (arguments.isOn("--with-registry-auth")) {
-      services.replaceAll((_, service) -> withCredentials(session, service));
+      services.replaceAll((_, service) -> withCredentials(session, service, logins));
     }
+    var images = new ImageResolver(session, toResolve(session, arguments, services), logins);
+    services.replaceAll((_, service) -> images.pinned(service));
     var document = specs.toValue().with("services", new Value.Fields(services));
     var changes = send(session, stack, document, arguments.isOn("--prune"), isDry);
     changes.warnings().forEach(warning -> session.warn("warning: " + warning));
@@ -93,12 +134,10 @@ final class StackDeploy {
     switch (when) {
       case "always" -> {}
       case "never" -> images.clear();
-      case "changed" -> {
-        var stack = ClusterObject.STACK_LABEL + "=" + arguments.positional(0);
-        session.list(Service.class, ApiPath.of("services").filter("label", stack)).stream()
-            .map(service -> service.spec().taskTemplate().containerSpec().image())
-            .forEach(image -> images.remove(image.replaceFirst("@.*", "")));
-      }
+      case "changed" ->
+          session.list(Service.class, servicesOf(arguments.positional(0))).stream()
+              .map(service -> service.spec().taskTemplate().containerSpec().image())
+              .forEach(image -> images.remove(image.replaceFirst("@.*", "")));
       default ->
           throw UserError.usage(
               "Invalid option %s for flag --resolve-image".formatted(when),
@@ -107,11 +146,15 @@ final class StackDeploy {
     return images;
   }
 
-  private static Value withCredentials(CommandContext session, Value service) {
+  /// @param logins those found so far, by registry
+  private static Value withCredentials(
+      CommandContext session, Value service, Map<String, String> logins) {
     var image = service.at(IMAGE).text();
     return service.with(
         "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth",
-        RegistryAuth.of(image, session.console().environment()));
+        logins.computeIfAbsent(
+            RegistryAuth.registry(image),
+            _ -> RegistryAuth.of(image, session.console().environment())));
   }
 
   /// Has the leader make a stack what `document` says.
@@ -127,11 +170,12 @@ final class StackDeploy {
       path.with("dryRun", "1");
     }
     var text = JsonText.write(document);
-    if (text.length() > Limits.STACK_BYTES_MAX) {
+    int bytes = text.getBytes(UTF_8).length;
+    if (bytes > Limits.STACK_BYTES_MAX) {
       throw new UserError(
           Exit.FAILED,
           "the stack has %d kB with its secrets and configs; at most %d kB can be deployed at once"
-              .formatted(text.length() / 1024, Limits.STACK_BYTES_MAX / 1024),
+              .formatted(bytes / 1024, Limits.STACK_BYTES_MAX / 1024),
           "create the largest first, with `skep config create NAME FILE`, and declare them as"
               + " external; nothing was changed");
     }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.text.JsonText;
 
 class ServiceToolsTest {
   private static final String SERVICE =
@@ -229,5 +231,33 @@ class ServiceToolsTest {
   @Test
   void a_run_ends_with_the_exit_code_of_its_command() {
     Run.of(runs("failed", 42), "run web false").exits(42).prints("migrated\n");
+  }
+
+  @Test
+  void a_run_has_none_of_the_routes_of_its_service() {
+    var labels =
+        JsonText.read(
+            """
+            {"skep.route.a.test":"80","traefik.enable":"true","team":"shop"}""");
+    var service =
+        JsonText.read(SERVICE)
+            .get("Spec")
+            .with("Labels", labels)
+            .with("TaskTemplate.ContainerSpec.Labels", labels);
+
+    var spec = ServiceRun.spec(service, List.of("true"), List.of());
+
+    assertThat(spec.get("Labels").fields()).containsOnlyKeys("team");
+    assertThat(spec.at("TaskTemplate.ContainerSpec.Labels").fields()).containsOnlyKeys("team");
+  }
+
+  @Test
+  void ps_and_why_say_for_which_service_a_task_waits() {
+    var held = task("t1", 1, "new", "running", "waits for shop_database to be healthy");
+    var api = web(held.replace("\"NodeID\":\"n1\",", "")).on("GET /services", "[" + SERVICE + "]");
+
+    assertThat(Run.of(api, "service ps web").exits(0).out()).contains("waits for shop_database");
+    assertThat(Run.of(api, "service why web").exits(0).out())
+        .contains("web.1  new for about a minute: waits for shop_database to be healthy\n");
   }
 }

@@ -1,15 +1,22 @@
 package skep.shell.stack;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.text.JsonText;
 
 class StackCommandsTest {
   private @TempDir Path directory;
@@ -28,6 +35,12 @@ class StackCommandsTest {
      {"Image":"%2$s:latest","Labels":{"com.docker.stack.namespace":"shop"}}}}}\
     """
         .formatted(name, image);
+  }
+
+  /// A service of the image `web` with its state, as a list has it.
+  private static String listed(String name, String state) {
+    return JsonText.write(
+        JsonText.read(service(name, "web")).with("ServiceStatus.SkepState", state));
   }
 
   private static String running(String service) {
@@ -95,7 +108,8 @@ class StackCommandsTest {
             "POST /skep/stacks/shop",
             changes(
                 "update service db Image: redis:latest -> postgres:latest", "remove service old"))
-        .on("POST /skep/stacks/shop", changes());
+        .on("POST /skep/stacks/shop", changes())
+        .on("GET /services", "[%s]".formatted(listed("db", "running")));
 
     Run.of(api, "stack diff --exit-code --prune -c " + file + " shop")
         .exits(10)
@@ -128,7 +142,7 @@ class StackCommandsTest {
              {"Image":"own:latest","Error":"docker.io does not answer within 3 s"}]""")
         .on("POST /skep/images/resolve", "[{\"Image\":\"own:latest\",\"Missing\":true}]")
         .on("POST /skep/stacks/shop", changes())
-        .on("GET /services", "[%s]".formatted(service("a", "web")));
+        .on("GET /services", "[%s]".formatted(listed("a", "running")));
 
     Run.of(api, "stack deploy -c " + file + " shop")
         .exits(0)
@@ -226,5 +240,138 @@ class StackCommandsTest {
     Run.of(api, "secret rm token").exits(0).prints("token\n");
     assertThat(Run.of(api, "secret create token /none").exits(1).err())
         .contains("error reading content from \"/none\": no such file or directory");
+  }
+
+  @Test
+  void a_broken_stack_fails_again_though_nothing_changes() throws Exception {
+    api.on("POST /skep/stacks/shop", changes())
+        .on("GET /services", "[%s]".formatted(listed("a", "failing")))
+        .on("GET /services/id-a", service("a", "web"))
+        .on("GET /nodes", "[]")
+        .on("GET /tasks", "[]");
+    var file = file("services: {a: {image: web}}");
+
+    assertThat(Run.of(api, "stack deploy --timeout 3s -c " + file + " shop").exits(5).err())
+        .contains("not converged within 3s: shop_a");
+    Run.of(api, "stack deploy --detach -c " + file + " shop").exits(0);
+  }
+
+  @Test
+  void unchanged_services_that_run_or_have_ended_or_are_in_no_file_take_no_time() throws Exception {
+    var services =
+        List.of(
+            listed("a", "running"),
+            listed("b", "complete"),
+            listed("c", "stopped"),
+            listed("old", "failing"));
+    api.on("POST /skep/stacks/shop", changes()).on("GET /services", services.toString());
+    var file = file("services: {a: {image: web}, b: {image: web}, c: {image: web}}");
+
+    var run = Run.of(api, "stack deploy -c " + file + " shop").exits(0);
+
+    assertThat(run.now()).isEqualTo(Run.START);
+  }
+
+  @Test
+  void the_platforms_of_an_image_leave_the_platform_of_the_file() throws Exception {
+    api.on("POST /skep/stacks/shop", changes())
+        .on(
+            "POST /skep/images/resolve",
+            """
+            [{"Image":"web:latest","Digest":"sha256:ab","Platforms":[{"OS":"linux"}]}]""");
+    var file = file("services: {a: {image: web, platform: linux/amd64}}");
+
+    Run.of(api, "stack deploy -d -c " + file + " shop").exits(0);
+
+    assertThat(api.body("POST /skep/stacks/shop")).contains("node.platform.arch==x86_64");
+  }
+
+  /// Deploys two services of `reg.test`, with `script` as the credential helper `test`.
+  private Run deployWithLogin(String flags, String config, String script) throws IOException {
+    Files.writeString(directory.resolve("config.json"), config.replace('\'', '"'));
+    var helper =
+        Files.writeString(directory.resolve("docker-credential-test"), "#!/bin/sh\n" + script);
+    assertThat(helper.toFile().setExecutable(true)).isTrue();
+    var file = file("services: {a: {image: reg.test/a}, b: {image: reg.test/b}}");
+    return Run.in(
+        Map.of("DOCKER_CONFIG", directory.toString(), "PATH", directory.toString()),
+        api.on("POST /skep/stacks/shop", changes()),
+        "stack deploy -d %s -c %s shop".formatted(flags, file));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          {'auths':{'reg.test':{'auth':'bWU6cHc='}}} | exit 1 | "username":"me","password":"pw"
+          {'credsStore':'test'} | echo '{"Username":"me","Secret":"pw"}' | "username":"me","password":"pw"
+          {'credsStore':'x','credHelpers':{'reg.test':'test'}} | echo '{"Username":"<token>","Secret":"t"}' | "identitytoken":"t"
+          {'credsStore':'test'} | echo credentials not found in native keychain; exit 1 | {}
+          """)
+  void the_login_comes_from_the_file_or_from_a_helper(String config, String script, String login)
+      throws Exception {
+    deployWithLogin("--with-registry-auth", config, "read host\n" + script).exits(0);
+
+    var sent =
+        JsonText.read(api.body("POST /skep/stacks/shop"))
+            .at("services.shop_b.TaskTemplate.ContainerSpec.PullOptions.RegistryAuth")
+            .text();
+    assertThat(new String(Base64.getUrlDecoder().decode(sent), UTF_8)).contains(login);
+    assertThat(api.body("POST /skep/images/resolve")).contains(sent);
+  }
+
+  @Test
+  void a_helper_is_asked_once_for_a_registry_and_only_with_the_flag() throws Exception {
+    var script = "read host; echo $1 $host >> $0.asked; echo {}";
+
+    deployWithLogin("", "{'credsStore':'test'}", script).exits(0);
+    deployWithLogin("--with-registry-auth", "{'credsStore':'test'}", script).exits(0);
+
+    assertThat(directory.resolve("docker-credential-test.asked")).hasContent("get reg.test");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "absent, exit 0, it is not on the PATH",
+    "test, echo locked; exit 1, locked",
+    "test, echo hunter2, its answer is not JSON"
+  })
+  void a_helper_that_fails_ends_the_command(String name, String script, String reason)
+      throws Exception {
+    var run =
+        deployWithLogin(
+            "--with-registry-auth", "{'credsStore':'%s'}".formatted(name), "read host\n" + script);
+
+    assertThat(run.exits(1).err())
+        .contains("docker-credential-" + name, reason)
+        .doesNotContain("hunter2");
+    assertThat(api.calls).noneMatch(call -> call.startsWith("POST /skep/stacks"));
+  }
+
+  @Test
+  void a_stack_above_eight_mebibytes_is_not_sent() throws Exception {
+    Files.write(directory.resolve("big"), new byte[1_000_000]);
+    var file =
+        file(
+            """
+            services: {web: {image: x, configs: [a, b, c, d, e, f, g]}}
+            configs: {a: &big {file: big}, b: *big, c: *big, d: *big, e: *big, f: *big, g: *big}
+            """);
+
+    assertThat(Run.of(api, "stack deploy -c " + file + " shop").exits(1).err())
+        .contains("at most 8192 kB can be deployed at once", "skep config create");
+    assertThat(api.calls).noneMatch(call -> call.startsWith("POST /skep/stacks"));
+  }
+
+  @Test
+  void the_services_of_a_stack_stand_together_in_the_list() {
+    var ofAnother = service("eu_db", "x").replace("\"shop\"", "\"shop_eu\"");
+    api.on("GET /services", List.of(service("web", "x"), ofAnother, service("db", "x")).toString());
+
+    Run.of(api, "service ls --format '{{.Stack}} {{.Name}}'")
+        .prints("shop shop_db\nshop shop_web\nshop_eu shop_eu_db\n");
+    assertThat(Run.of(api, "service ls --format wide").exits(0).out()).contains("STACK");
   }
 }

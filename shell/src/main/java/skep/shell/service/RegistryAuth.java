@@ -1,0 +1,144 @@
+package skep.shell.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.stream.Stream;
+import skep.model.Limits;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// The login for an image's registry, where `docker login` left it: in `~/.docker/config.json`, or
+/// with a credential helper that this file names.
+public final class RegistryAuth {
+  private static final String DOCKER_HUB = "https://index.docker.io/v1/";
+
+  /// A helper may ask for a passphrase.
+  private static final Duration HELPER_LIMIT = Duration.ofMinutes(2);
+
+  private RegistryAuth() {}
+
+  /// Docker's `X-Registry-Auth` document in base64; an empty one when there is no login.
+  ///
+  /// @throws UserError when the file cannot be read or the helper fails
+  public static String of(String image, Map<String, String> environment) {
+    var config = config(environment);
+    var registry = registry(image);
+    var helper =
+        config.get("credHelpers").fields().getOrDefault(registry, config.get("credsStore"));
+    var login =
+        helper.isTrue()
+            ? fromHelper("docker-credential-" + helper.text(), registry, environment)
+            : Value.noFields();
+    return encoded(login.isTrue() ? login : fromFile(config, registry), registry);
+  }
+
+  /// As [#of], but no helper is asked.
+  static String inFile(String image, Map<String, String> environment) {
+    var registry = registry(image);
+    return encoded(fromFile(config(environment), registry), registry);
+  }
+
+  /// The key of the registry in the file: the first part of the name when it looks like a host.
+  public static String registry(String image) {
+    int slash = image.indexOf('/');
+    var first = slash < 0 ? "" : image.substring(0, slash);
+    boolean isHost = first.contains(".") || first.contains(":") || first.equals("localhost");
+    return isHost && !first.equals("docker.io") ? first : DOCKER_HUB;
+  }
+
+  private static Value config(Map<String, String> environment) {
+    var directory =
+        environment.getOrDefault(
+            "DOCKER_CONFIG", environment.getOrDefault("HOME", "") + "/.docker");
+    var file = Path.of(directory, "config.json");
+    try {
+      return Files.exists(file) ? JsonText.read(Files.readString(file)) : Value.noFields();
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserError(Exit.FAILED, "cannot read " + file + ": " + e.getMessage(), "");
+    }
+  }
+
+  private static Value fromFile(Value config, String registry) {
+    var auth = config.get("auths").get(registry).get("auth").text();
+    var login = new String(Base64.getDecoder().decode(auth), UTF_8);
+    int colon = login.indexOf(':');
+    return login(login.substring(0, Math.max(0, colon)), login.substring(colon + 1));
+  }
+
+  private static Value fromHelper(String helper, String registry, Map<String, String> environment) {
+    var program =
+        Stream.of(environment.getOrDefault("PATH", "").split(":"))
+            .map(directory -> Path.of(directory, helper))
+            .filter(path -> path.isAbsolute() && Files.isExecutable(path))
+            .findFirst()
+            .orElseThrow(() -> failed(helper, registry, "it is not on the PATH"));
+    try {
+      var answer = JsonText.read(ask(program, registry));
+      return login(answer.get("Username").text(), answer.get("Secret").text());
+    } catch (IOException e) {
+      throw failed(helper, registry, String.valueOf(e.getMessage()));
+    } catch (IllegalArgumentException _) {
+      // The parser's message may quote the password.
+      throw failed(helper, registry, "its answer is not JSON");
+    } catch (InterruptedException _) {
+      throw new UserError(Exit.INTERRUPTED, helper + " was interrupted", "");
+    }
+  }
+
+  /// The answer of a helper; an empty document when it has no login.
+  private static String ask(Path program, String registry)
+      throws IOException, InterruptedException {
+    var process =
+        new ProcessBuilder(program.toString(), "get").redirectError(Redirect.INHERIT).start();
+    try {
+      try (var input = process.getOutputStream()) {
+        input.write(registry.getBytes(UTF_8));
+      }
+      if (!process.waitFor(HELPER_LIMIT)) {
+        throw new IOException("it does not answer within %d s".formatted(HELPER_LIMIT.toSeconds()));
+      }
+      var answer = new String(process.getInputStream().readAllBytes(), UTF_8);
+      if (process.exitValue() == 0) {
+        return answer;
+      }
+      if (answer.startsWith("credentials not found")) {
+        return "{}";
+      }
+      var reason = answer.lines().findFirst().orElse("it ends with code " + process.exitValue());
+      throw new IOException(Limits.shortened(reason));
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private static UserError failed(String helper, String registry, String reason) {
+    return new UserError(
+        Exit.FAILED,
+        "%s gives no login for %s: %s".formatted(helper, registry, reason),
+        "try `docker login`, or see credsStore and credHelpers in Docker's config.json");
+  }
+
+  /// The user `<token>` stands for a token in place of a password.
+  private static Value login(String user, String secret) {
+    if (secret.isEmpty() && user.isEmpty()) {
+      return Value.noFields();
+    }
+    return user.equals("<token>")
+        ? Value.noFields().with("identitytoken", secret)
+        : Value.noFields().with("username", user).with("password", secret);
+  }
+
+  private static String encoded(Value login, String registry) {
+    var document = login.isTrue() ? login.with("serveraddress", registry) : login;
+    return Base64.getUrlEncoder().encodeToString(JsonText.write(document).getBytes(UTF_8));
+  }
+}
