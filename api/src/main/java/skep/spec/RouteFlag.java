@@ -71,6 +71,8 @@ public record RouteFlag(String label, String value) {
     }
     if (!port.isEmpty()) {
       options.addFirst(port + (isPlain ? "/http" : ""));
+    } else if (isPlain) {
+      options.add("tls=off");
     }
     return of(place, String.join(",", options));
   }

@@ -123,6 +123,13 @@ class RouteLabelsTest {
   }
 
   @Test
+  void a_redirect_may_be_without_tls() {
+    var flag = RouteFlag.parse("host=www.a.test,redirect=a.test,tls=off", _ -> List.of());
+
+    assertThat(RouteLabels.route("www.a.test", flag.value()).wantsTls()).isFalse();
+  }
+
+  @Test
   void routers_of_tcp_are_named() {
     var labels = labels("traefik.tcp.routers.db.rule=HostSNI(`*`)");
 

@@ -15,10 +15,12 @@ public final class RequestLog {
   /// Longer paths are shortened, which bounds the memory.
   private static final int PATH_CHARS_MAX = 500;
 
-  private final List<LoggedRequest> kept = new ArrayList<>();
+  /// Entries are written over: new ones would live just long enough to fill the heap with garbage.
+  private final List<Entry> kept = new ArrayList<>();
+
   private long count;
   private int readers;
-  private Instant last = Instant.EPOCH;
+  private long lastEpochNanos;
 
   /// @param time when the answer ended; later than that of all earlier ones
   /// @param taskId that answered; empty: the node itself
@@ -30,15 +32,42 @@ public final class RequestLog {
   /// @param missed how many were dropped before they could be read
   public record Unseen(List<LoggedRequest> requests, long next, long missed) {}
 
-  private synchronized void add(String taskId, AnsweredRequest request) {
-    var now = Instant.now();
-    last = now.isAfter(last) ? now : last.plusNanos(1);
-    var logged = new LoggedRequest(last, taskId, request);
-    if (kept.size() < SIZE) {
-      kept.add(logged);
-    } else {
-      kept.set((int) (count % SIZE), logged);
+  private static final class Entry {
+    private String client = "";
+    private String method = "";
+    private String host = "";
+    private String path = "";
+    private String taskId = "";
+    private int status;
+    private long bytes;
+    private long micros;
+    private long epochNanos;
+    private boolean isCut;
+
+    LoggedRequest logged() {
+      var request = new AnsweredRequest(client, method, host, path, status, bytes, micros, isCut);
+      return new LoggedRequest(Instant.EPOCH.plusNanos(epochNanos), taskId, request);
     }
+  }
+
+  private synchronized void add(OpenRequest request, boolean isCut) {
+    if (count < SIZE) {
+      kept.add(new Entry());
+    }
+    var now = Instant.now();
+    lastEpochNanos =
+        Math.max(now.getEpochSecond() * 1_000_000_000 + now.getNano(), lastEpochNanos + 1);
+    var entry = kept.get((int) (count % SIZE));
+    entry.client = request.client;
+    entry.method = request.method;
+    entry.host = request.host;
+    entry.path = request.path;
+    entry.taskId = request.taskId;
+    entry.status = request.status;
+    entry.bytes = request.bytes;
+    entry.micros = (System.nanoTime() - request.begunNanos) / 1000;
+    entry.epochNanos = lastEpochNanos;
+    entry.isCut = isCut;
     count++;
     if (readers > 0) {
       notifyAll();
@@ -61,7 +90,7 @@ public final class RequestLog {
     long first = Math.max(from, count - kept.size());
     var unseen = new ArrayList<LoggedRequest>();
     for (long i = first; i < count; i++) {
-      unseen.add(kept.get((int) (i % SIZE)));
+      unseen.add(kept.get((int) (i % SIZE)).logged());
     }
     return new Unseen(unseen, Math.max(count, from), first - from);
   }
@@ -93,7 +122,7 @@ public final class RequestLog {
       begin();
       this.method = method;
       this.host = host;
-      this.path = path;
+      this.path = path.length() > PATH_CHARS_MAX ? path.substring(0, PATH_CHARS_MAX) + "..." : path;
     }
 
     private void begin() {
@@ -128,17 +157,7 @@ public final class RequestLog {
     public void end(boolean isCut) {
       if (isOpen) {
         isOpen = false;
-        add(
-            taskId,
-            new AnsweredRequest(
-                client,
-                method,
-                host,
-                path.length() > PATH_CHARS_MAX ? path.substring(0, PATH_CHARS_MAX) + "..." : path,
-                status,
-                bytes,
-                (System.nanoTime() - begunNanos) / 1000,
-                isCut));
+        add(this, isCut);
       }
     }
   }

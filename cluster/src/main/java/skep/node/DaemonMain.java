@@ -9,23 +9,36 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
 import skep.agent.Ingress;
 import skep.api.CommandHandler;
-import skep.client.SwarmRequests.InitRequest;
 import skep.engine.Engine;
 import skep.engine.docker.DockerEngine;
+import skep.heap.HeapGrowth;
+import skep.ingress.table.IngressTable;
+import skep.loop.ThreadLoop;
 import skep.model.ClusterSpec.CaConfig;
+import skep.model.ModelJson;
+import skep.model.Task;
 import skep.overlay.Overlay;
 import skep.overlay.linux.LinuxOverlay;
+import skep.transport.WebSocketConnector;
 
 /// The `skep daemon` command: runs until it is told to stop.
 public final class DaemonMain {
   /// How long a stop waits for a daemon that is still starting; systemd allows 30 s in all.
   private static final int START_SECONDS = 20;
+
+  private static final int HEAP_GROWTH_BYTES = 2 << 20;
+  private static final int HEAP_CHECK_SECONDS = 10;
 
   private DaemonMain() {}
 
@@ -61,6 +74,7 @@ public final class DaemonMain {
       throws IOException {
     DaemonLog.toStandardError();
     spareManagement();
+    var heap = new HeapGrowth(HEAP_GROWTH_BYTES);
     var state = state(environment);
     var settings =
         new NodeSettings(
@@ -105,17 +119,30 @@ public final class DaemonMain {
     }
     System.getLogger(DaemonMain.class.getName())
         .log(Level.INFO, () -> "skep " + version + " answers on " + settings.socket());
-    var why = stopped.join();
+    var why = awaitStop(stopped, heap);
     if (!why.isEmpty()) {
       throw new IOException(why);
     }
   }
 
-  /// Starts a daemon twice, as the manager of a swarm of its own on loopback, so that a JVM that
-  /// writes an archive of classes at its end has seen what the start of a daemon needs. Reads from
+  /// Keeps the heap small while it waits.
+  private static String awaitStop(CompletableFuture<String> stopped, HeapGrowth heap) {
+    while (true) {
+      try {
+        return stopped.get(HEAP_CHECK_SECONDS, TimeUnit.SECONDS);
+      } catch (TimeoutException running) {
+        heap.limit();
+      } catch (InterruptedException | ExecutionException bug) {
+        throw new IllegalStateException(bug);
+      }
+    }
+  }
+
+  /// Loads what the start of every node needs, for a JVM that writes an archive of classes at its
+  /// end. All of an archive stays in memory, so it has nothing that only managers need. Reads from
   /// the Docker Engine and leaves nothing behind.
   ///
-  /// @throws IOException when the swarm cannot be made
+  /// @throws IOException when no daemon can start, or the Engine does not answer
   public static void rehearse(Map<String, String> environment, String version) throws IOException {
     DaemonLog.toStandardError();
     DaemonLog.onlyTrouble();
@@ -129,16 +156,15 @@ public final class DaemonMain {
             DockerEngine::ofEnvironment,
             _ -> Ingress.NONE,
             version);
-    try {
-      try (var first = new Daemon(settings)) {
-        var address = Demo.address();
-        var init =
-            new InitRequest(address, address, false, false, Optional.empty(), Optional.empty());
-        Demo.await(first.node().init(init));
-      }
-      try (var second = new Daemon(settings)) {
-        second.node().awaitActive();
-      }
+    try (var _ = new Daemon(settings);
+        var loop = new ThreadLoop("skep-rehearsal", _ -> {});
+        var _ = new WebSocketConnector(SSLContext.getDefault(), loop);
+        var engine = DockerEngine.ofEnvironment("rehearsal")) {
+      CompletableFuture.allOf(engine.describe(), engine.containers(), engine.networks()).join();
+      ModelJson.readList(Task.class, "[]");
+      ModelJson.readList(IngressTable.class, "[]");
+    } catch (NoSuchAlgorithmException | CompletionException e) {
+      throw new IOException(e);
     } finally {
       Demo.delete(directory);
     }

@@ -177,7 +177,7 @@ public final class Demo implements AutoCloseable {
     }
   }
 
-  static <T> T await(CompletableFuture<T> step) throws IOException {
+  private static <T> T await(CompletableFuture<T> step) throws IOException {
     return await(step, "formed");
   }
 

@@ -255,11 +255,6 @@ final class SwarmNode implements NodeControl, AutoCloseable {
     return member.api().handle(request);
   }
 
-  /// Waits until the swarm knows this node, for at most 20 s.
-  void awaitActive() {
-    member.awaitActive();
-  }
-
   /// Announces that this host ends: the node's tasks are replaced at once.
   void announceEnd() {
     member.parts().ifPresent(parts -> parts.agent().sayGoodbye());

@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -21,11 +20,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.ingress.table.IngressTable;
-import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
-import skep.model.ModelJson;
-import skep.model.RouteLabels;
 import skep.node.Demo;
 
 /// `launch.sh` has the daemon of a real swarm run what only reads. In Java's place is a program
@@ -143,24 +137,6 @@ class LauncherTest {
 
     Files.write(copy, new byte[100]);
     assertThat(run("sh", environment, "--context", "prod", "node", "ls").exit()).isEqualTo(JAVA);
-  }
-
-  @Test
-  void a_daemon_has_the_second_compiler_where_it_answered_requests_by_host_name() throws Exception {
-    var route = new HttpRoute(RouteLabels.route("a.test", "80"), "s1", "web", List.of());
-
-    assertThat(compilerOfDaemon(List.of())).isEqualTo("-XX:TieredStopAtLevel=1");
-    assertThat(compilerOfDaemon(List.of(route))).isEqualTo("-XX:TieredStopAtLevel=4");
-  }
-
-  private static String compilerOfDaemon(List<HttpRoute> served) throws Exception {
-    var table = new IngressTable(1, List.of(), HttpPorts.DEFAULT, served);
-    Files.write(directory.resolve("ingress.json"), ModelJson.bytes(table));
-    var environment = Map.of("SKEP_STATE", directory.toString(), "SKEP_JAR", jar.toString());
-    assertThat(run("sh", environment, "daemon").exit()).isEqualTo(JAVA);
-    return Arrays.stream(Files.readString(directory.resolve("options")).split(" "))
-        .filter(option -> option.startsWith("-XX:TieredStopAtLevel"))
-        .reduce("", (_, last) -> last);
   }
 
   /// The launcher asks a daemon only for nouns that it may run, since asking takes a moment.

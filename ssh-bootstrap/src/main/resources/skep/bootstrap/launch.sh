@@ -96,14 +96,10 @@ daemon)
   options="
     -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4
     -XX:ReservedCodeCacheSize=32m
-    -XX:+UseCompactObjectHeaders -Xss512k -Xms8m -Xmn3m -Xmx256m -XX:MinHeapFreeRatio=10
-    -XX:MaxHeapFreeRatio=25 -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000
-    -XX:+ExitOnOutOfMemoryError -Djavax.net.ssl.trustStore=NONE -XX:-CreateCoredumpOnCrash"
-  # A node that answers requests by host name (its last table of ports tells) has the JVM's second
-  # compiler, too: a third less CPU for each request, for more memory. The last option counts.
-  if grep -qs '"HttpRoutes":\[{' "${SKEP_STATE:-/var/lib/skep}/ingress.json"; then
-    options="$options -XX:TieredStopAtLevel=4"
-  fi
+    -XX:+UseCompactObjectHeaders -Xss512k -Xms8m -Xmn3m -Xmx256m -XX:MinHeapFreeRatio=0
+    -XX:MaxHeapFreeRatio=5 -XX:MarkSweepDeadRatio=0 -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000
+    -XX:+ExitOnOutOfMemoryError -Djavax.net.ssl.trustStore=NONE -XX:-CreateCoredumpOnCrash
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
   ;;
 demo)
   # five daemons in one process

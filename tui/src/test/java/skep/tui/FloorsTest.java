@@ -37,6 +37,7 @@ final class FloorsTest {
                 "skep.client..",
                 "skep.view..",
                 "skep.watch..",
+                "skep.heap",
                 "skep.model..",
                 "java..",
                 "org.jspecify..",

@@ -45,6 +45,8 @@ final class JettyServers {
     var http = new HttpConfiguration();
     http.setSendServerVersion(false);
     http.setSendDateHeader(false);
+    // Else each connection that is kept gets a cache of its own.
+    http.setHeaderCacheSize(0);
     // `//services` means `/services`, as in Docker.
     http.setUriCompliance(
         UriCompliance.DEFAULT.with("skep", UriCompliance.Violation.AMBIGUOUS_EMPTY_SEGMENT));

@@ -5,6 +5,7 @@ import io.netty.internal.tcnative.SSL;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
 import skep.ingress.tls.TlsLibrary.TlsCertificate;
@@ -27,6 +28,9 @@ final class BoringConnection implements TlsConnection {
   /// Has native memory that `ssl` uses.
   private final TlsCertificate certificate;
 
+  private final BufferAddress receivedAt = new BufferAddress();
+  private final BufferAddress toSendAt = new BufferAddress();
+
   private boolean isReady;
   private boolean isBlocked;
   private boolean isClosed;
@@ -41,7 +45,7 @@ final class BoringConnection implements TlsConnection {
   public int read(ByteBuffer received, long plain, int room) throws TlsException {
     requireOpen();
     if (received.hasRemaining()) {
-      SSL.bioSetByteBuffer(bio, address(received), received.remaining(), false);
+      SSL.bioSetByteBuffer(bio, receivedAt.of(received), received.remaining(), false);
     }
     int bytes = SSL.readFromSSL(ssl, plain, room);
     if (received.hasRemaining()) {
@@ -86,7 +90,7 @@ final class BoringConnection implements TlsConnection {
       if (part <= 0) {
         break;
       }
-      SSL.bioSetByteBuffer(bio, address(toSend), toSend.remaining(), true);
+      SSL.bioSetByteBuffer(bio, toSendAt.of(toSend), toSend.remaining(), true);
       int written = SSL.writeToSSL(ssl, plain + done, part);
       sent(toSend);
       if (written <= 0) {
@@ -109,7 +113,7 @@ final class BoringConnection implements TlsConnection {
     if (!toSend.hasRemaining()) {
       return;
     }
-    SSL.bioSetByteBuffer(bio, address(toSend), toSend.remaining(), true);
+    SSL.bioSetByteBuffer(bio, toSendAt.of(toSend), toSend.remaining(), true);
     SSL.bioFlushByteBuffer(bio);
     int result = 1;
     if (isBlocked) {
@@ -166,10 +170,22 @@ final class BoringConnection implements TlsConnection {
     }
   }
 
-  private static long address(ByteBuffer buffer) {
-    if (!buffer.isDirect()) {
-      throw new IllegalArgumentException("the buffer is not direct");
+  /// The address of a buffer's position. An owner passes the same buffer each time, so the library
+  /// is asked once.
+  private static final class BufferAddress {
+    private @Nullable ByteBuffer known;
+    private long begin;
+
+    @SuppressWarnings("ReferenceEquality") // equal buffers have equal bytes, not equal addresses
+    long of(ByteBuffer buffer) {
+      if (buffer != known) {
+        if (!buffer.isDirect()) {
+          throw new IllegalArgumentException("the buffer is not direct");
+        }
+        known = buffer;
+        begin = Buffer.address(buffer);
+      }
+      return begin + buffer.position();
     }
-    return Buffer.address(buffer) + buffer.position();
   }
 }

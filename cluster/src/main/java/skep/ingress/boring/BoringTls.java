@@ -73,19 +73,16 @@ public final class BoringTls implements TlsLibrary {
       if (packed == null) {
         throw new IOException("there is no BoringSSL for this platform (" + name + ")");
       }
-      var bytes = packed.readAllBytes();
+      var written = directory.resolve("tcnative.new");
+      Files.copy(packed, written, StandardCopyOption.REPLACE_EXISTING);
       var file = directory.resolve(name);
-      if (Files.exists(file) && Files.mismatch(file, written(directory, bytes)) < 0) {
-        Files.delete(directory.resolve("tcnative.new"));
+      if (Files.exists(file) && Files.mismatch(file, written) < 0) {
+        Files.delete(written);
         return file;
       }
       // In the place of an older one, which another daemon may have loaded.
-      return Files.move(written(directory, bytes), file, StandardCopyOption.ATOMIC_MOVE);
+      return Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
     }
-  }
-
-  private static Path written(Path directory, byte[] bytes) throws IOException {
-    return Files.write(directory.resolve("tcnative.new"), bytes);
   }
 
   @Override

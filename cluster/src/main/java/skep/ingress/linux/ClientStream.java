@@ -1,9 +1,5 @@
 package skep.ingress.linux;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
-import java.lang.foreign.MemorySegment;
-
 /// The bytes of a client's connection in the clear, whether the client speaks TLS or not. Results
 /// are those of system calls: a number of bytes, or the negated error number, {@link
 /// Syscalls.Errno#EAGAIN} when the caller has to wait for epoll. A TLS handshake happens inside
@@ -40,10 +36,10 @@ interface ClientStream {
   /// to leave, see {@link #flush}.
   long write(long buffer, int length);
 
-  /// The same for a part of an array, by way of `buffer`.
-  default long write(byte[] bytes, int from, int length, MemorySegment buffer) {
-    MemorySegment.copy(bytes, from, buffer, JAVA_BYTE, 0, length);
-    return write(buffer.address(), length);
+  /// The same for a part of an array, by way of the loop's buffer.
+  default long write(byte[] bytes, int from, int length, EpollLoop loop) {
+    loop.bytes().put(0, bytes, from, length);
+    return write(loop.buffer().address(), length);
   }
 
   /// Sends encrypted bytes that the socket did not accept before. 0 when nothing is left.

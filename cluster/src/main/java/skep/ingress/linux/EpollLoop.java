@@ -1,9 +1,9 @@
 package skep.ingress.linux;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-
 import java.lang.System.Logger.Level;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +38,8 @@ final class EpollLoop {
   private final TaskDialer dialer;
   private final MemorySegment events = sys.allocate((long) MAX_EVENTS * Libc.EPOLL_EVENT_BYTES);
   private final MemorySegment buffer = sys.allocate(BUFFER_BYTES);
+  private final ByteBuffer bytes = buffer.asByteBuffer();
+  private final ByteBuffer eventBytes = events.asByteBuffer().order(ByteOrder.nativeOrder());
   private final Datagrams datagrams = new Datagrams(sys, buffer);
   private final int epoll;
   private final int wake;
@@ -99,6 +101,11 @@ final class EpollLoop {
   /// Scratch buffer, valid during one call.
   MemorySegment buffer() {
     return buffer;
+  }
+
+  /// The memory of {@link #buffer}, for copies: a segment's checks cost more than a short copy.
+  ByteBuffer bytes() {
+    return bytes;
   }
 
   Datagrams datagrams() {
@@ -221,10 +228,10 @@ final class EpollLoop {
     int ready = sys.await(epoll, events.address(), MAX_EVENTS, timeout);
     nowNanos = System.nanoTime();
     for (int i = 0; i < ready; i++) {
-      long at = (long) i * Libc.EPOLL_EVENT_BYTES;
-      var watched = slots.at(events.get(Libc.EPOLL_DATA, at + Libc.EPOLL_DATA_OFFSET));
+      int at = i * Libc.EPOLL_EVENT_BYTES;
+      var watched = slots.at(eventBytes.getLong(at + Libc.EPOLL_DATA_OFFSET));
       if (watched != null) {
-        dispatch(watched, events.get(JAVA_INT, at));
+        dispatch(watched, eventBytes.getInt(at));
       }
     }
     attempts.expire(nowNanos);

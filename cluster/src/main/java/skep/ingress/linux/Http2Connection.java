@@ -1,9 +1,6 @@
 package skep.ingress.linux;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
 import java.lang.System.Logger.Level;
-import java.lang.foreign.MemorySegment;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.http2.Http2Stream;
 import skep.ingress.http2.Http2Violation;
@@ -124,7 +121,7 @@ abstract class Http2Connection extends HttpEnd {
     if (bytes == 0) {
       return false;
     }
-    MemorySegment.copy(loop.buffer(), JAVA_BYTE, 0, http.scratch, 0, bytes);
+    loop.bytes().get(0, http.scratch, 0, bytes);
     if (unused() == 0) {
       int used = session.receive(http.scratch, 0, bytes, loop.nowNanos());
       keep(http.scratch, used, bytes);

@@ -1,9 +1,6 @@
 package skep.ingress.linux;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
 import java.lang.System.Logger.Level;
-import java.lang.foreign.MemorySegment;
 import java.util.SortedMap;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.ResponseHead;
@@ -51,7 +48,7 @@ final class Http2Exchange implements ClientStream {
     int read = stream.read(bytes, length);
     connection.soon();
     if (read > 0) {
-      MemorySegment.copy(bytes, 0, connection.loop.buffer(), JAVA_BYTE, 0, read);
+      connection.loop.bytes().put(0, bytes, 0, read);
     }
     return switch (read) {
       case Http2Stream.NOTHING_YET -> Errno.EAGAIN;
@@ -73,12 +70,12 @@ final class Http2Exchange implements ClientStream {
   @Override
   public long write(long buffer, int length) {
     var bytes = connection.http.exchanged();
-    MemorySegment.copy(connection.loop.buffer(), JAVA_BYTE, 0, bytes, 0, length);
-    return write(bytes, 0, length, connection.loop.buffer());
+    connection.loop.bytes().get(0, bytes, 0, length);
+    return write(bytes, 0, length, connection.loop);
   }
 
   @Override
-  public long write(byte[] bytes, int from, int length, MemorySegment buffer) {
+  public long write(byte[] bytes, int from, int length, EpollLoop loop) {
     try {
       int written = stream.write(bytes, from, from + length);
       connection.soon();

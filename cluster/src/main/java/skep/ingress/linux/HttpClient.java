@@ -1,8 +1,5 @@
 package skep.ingress.linux;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
-import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.RequestLog.OpenRequest;
@@ -232,7 +229,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
       if (unused() == 0) {
         deadlineNanos = loop.nowNanos() + HEAD_NANOS;
       }
-      MemorySegment.copy(loop.buffer(), JAVA_BYTE, 0, http.scratch, 0, bytes);
+      loop.bytes().get(0, http.scratch, 0, bytes);
       keep(http.scratch, 0, bytes);
       skipEmptyLines();
     }
@@ -512,12 +509,12 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
       if (!requestBody.isChunked()) {
         int taken = requestBody.take(bytes);
         if (taken < bytes) {
-          MemorySegment.copy(loop.buffer(), JAVA_BYTE, taken, http.scratch, 0, bytes - taken);
+          loop.bytes().get(taken, http.scratch, 0, bytes - taken);
           keep(http.scratch, 0, bytes - taken);
         }
         return sentBody(by, by.sendBuffer(taken), taken);
       }
-      MemorySegment.copy(loop.buffer(), JAVA_BYTE, 0, http.scratch, 0, bytes);
+      loop.bytes().get(0, http.scratch, 0, bytes);
       int taken = requestBody.take(http.scratch, 0, bytes);
       keep(http.scratch, taken, bytes);
       return sentBody(by, by.sendBuffer(taken), taken);
@@ -570,7 +567,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
     if (bytes == 0) {
       return 0;
     }
-    MemorySegment.copy(loop.buffer(), JAVA_BYTE, 0, http.scratch, 0, bytes);
+    loop.bytes().get(0, http.scratch, 0, bytes);
     // Usually all of a head comes at once, and is read where it is.
     byte[] from = http.scratch;
     int begin = 0;
@@ -695,7 +692,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
     }
     int taken;
     if (responseBody.isChunked()) {
-      MemorySegment.copy(loop.buffer(), JAVA_BYTE, 0, http.scratch, 0, bytes);
+      loop.bytes().get(0, http.scratch, 0, bytes);
       taken = responseBody.take(http.scratch, 0, bytes);
     } else {
       taken = responseBody.take(bytes);

@@ -260,7 +260,7 @@ abstract class HttpEnd implements ReadyHandler {
 
   /// Bytes accepted; 0 when the socket is full; negative: broken.
   private int write(byte[] bytes, int from, int length) {
-    return isWritable ? accepted(stream.write(bytes, from, length, loop.buffer()), length) : 0;
+    return isWritable ? accepted(stream.write(bytes, from, length, loop), length) : 0;
   }
 
   /// @param result of a stream's `write`
