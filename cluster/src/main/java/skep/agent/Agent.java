@@ -254,7 +254,7 @@ public final class Agent {
     if (!session.isEstablished() || !reports.hasUnsent()) {
       return;
     }
-    var period = reports.isAwaited() ? REPORT_PERIOD : STEP_PERIOD;
+    var period = reports.isAwaited(runner.isStarting()) ? REPORT_PERIOD : STEP_PERIOD;
     long due = reportedNanos + period.toNanos();
     if (reportTimer.isPresent() && reportDueNanos - due <= 0) {
       return;
@@ -475,10 +475,14 @@ public final class Agent {
     }
 
     /// Whether anything unsent says more than which step of its start a task has reached.
-    boolean isAwaited() {
+    ///
+    /// @param areMoreStarting then running tasks wait for them, so that the tables of all nodes
+    ///   change once for many tasks
+    boolean isAwaited(boolean areMoreStarting) {
       return entries.values().stream()
           .filter(entry -> entry.sentIn == UNSENT)
           .map(entry -> entry.status.state())
+          .filter(state -> state != TaskState.RUNNING || !areMoreStarting)
           .anyMatch(state -> state != TaskState.PREPARING && state != TaskState.STARTING);
     }
 

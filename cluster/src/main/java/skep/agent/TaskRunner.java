@@ -47,6 +47,7 @@ final class TaskRunner {
   private final CallLimit pulls = new CallLimit(CallLimit.MAX_PULLS);
   private final CallLimit stops = new CallLimit(CallLimit.MAX_STOPS);
   private final CallLimit others = new CallLimit(CallLimit.MAX_OTHERS);
+  private int starts;
   private boolean isListed;
   private boolean isListing;
   private boolean isEngineReachable = true;
@@ -233,6 +234,11 @@ final class TaskRunner {
     }
   }
 
+  /// Whether the engine is starting a container now.
+  boolean isStarting() {
+    return starts > 0;
+  }
+
   boolean isEngineReachable() {
     return isEngineReachable;
   }
@@ -326,13 +332,15 @@ final class TaskRunner {
     }
     if (operation instanceof EngineOperation.Inspect) {
       task.markFresh();
+    } else if (operation instanceof EngineOperation.Start) {
+      starts++;
     }
     task.see(task.seen().withRunning(Optional.of(operation)).withProgress(""));
     var _ =
         calls
             .call(operation, task.fileData(), progressOf(task, operation))
             .exceptionally(error -> known -> failed(known, operation, EngineCalls.cause(error)))
-            .thenAccept(change -> loop.execute(() -> ended(task, lane, change)));
+            .thenAccept(change -> loop.execute(() -> ended(task, operation, change)));
   }
 
   private Consumer<String> progressOf(AssignedTask task, EngineOperation operation) {
@@ -349,7 +357,11 @@ final class TaskRunner {
             });
   }
 
-  private void ended(AssignedTask task, CallLimit lane, EngineCalls.Change change) {
+  private void ended(AssignedTask task, EngineOperation operation, EngineCalls.Change change) {
+    if (operation instanceof EngineOperation.Start) {
+      starts--;
+    }
+    var lane = laneOf(operation);
     lane.leave();
     task.see(task.seen().withRunning(Optional.empty()).withProgress(""));
     change.apply(task);

@@ -105,6 +105,22 @@ class AgentTest implements AgentListener {
   }
 
   @Test
+  void tasks_that_start_together_share_reports_and_the_last_is_reported_at_once() {
+    await(() -> managers.session.isPresent());
+    for (int i = 1; i <= 4; i++) {
+      engine.startTimes.add(Duration.ofMillis(2000 + 110 * i));
+      managers.assign(Tasks.assigned("t" + i, "nginx:1"));
+    }
+    world.runFor(Duration.ofSeconds(2));
+    managers.heard.clear();
+
+    world.runFor(Duration.ofMillis(600));
+
+    assertThat(List.of("t1", "t2", "t3", "t4")).allMatch(id -> isAt(id, TaskState.RUNNING));
+    assertThat(managers.heard).filteredOn(AgentMessage.Report.class::isInstance).hasSize(2);
+  }
+
+  @Test
   void a_task_whose_network_cannot_be_had_is_rejected_with_the_reason() {
     await(() -> managers.session.isPresent());
     var place = Task.NetworkAttachment.of("net1", List.of("10.0.1.18/24"));

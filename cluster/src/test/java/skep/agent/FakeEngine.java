@@ -35,6 +35,10 @@ final class FakeEngine implements Engine {
   private final SimScheduler world;
   private final TreeMap<String, TaskContainer> containers = new TreeMap<>();
   private final List<EngineListener> listeners = new ArrayList<>();
+
+  /// How long the next starts take.
+  final List<Duration> startTimes = new ArrayList<>();
+
   private String version = "28.0";
   private boolean isDown;
   int running;
@@ -206,7 +210,7 @@ final class FakeEngine implements Engine {
   @Override
   public CompletableFuture<Void> start(String containerId) {
     return after(
-        LATENCY,
+        startTimes.isEmpty() ? LATENCY : startTimes.removeFirst(),
         () -> {
           var found = need(containerId);
           boolean isChecked = found.taskId().startsWith("checked");

@@ -130,6 +130,12 @@ public final class SwarmBenchmark {
     await(START_LIMIT, "its containers run", () -> containers(1, 2, 3) == MANY);
     skep.shell(1, stack + "rm bench").ok();
     await(START_LIMIT, "its containers are gone", () -> containers(1, 2, 3) == 0);
+    await(
+        START_LIMIT,
+        "its network is gone",
+        () ->
+            IntStream.of(1, 2, 3)
+                .allMatch(host -> docker(host, "network", "ls", "-qf", "name=bench_").isBlank()));
     return taken;
   }
 
