@@ -75,6 +75,9 @@ final class TraefikLabels {
   /// Rules of routers that protect and are not served.
   private final List<String> unservedRules = new ArrayList<>();
 
+  /// Rules of HTTPS routers for parts of Traefik. A redirect to them does not lead to the task.
+  private final List<String> internalRules = new ArrayList<>();
+
   private TraefikLabels(SortedMap<String, String> given, SortedMap<String, String> shared) {
     this.labels = inLowerCase(given);
     this.shared = shared;
@@ -98,7 +101,9 @@ final class TraefikLabels {
   private void finish() {
     for (var redirect : redirects) {
       var other = routes.get(redirect.match());
-      if (other == null || !other.wantsTls()) {
+      boolean isInternal =
+          internalRules.stream().anyMatch(rule -> mayOverlap(rule, redirect.match()));
+      if (other == null ? !isInternal : !other.wantsTls()) {
         add(redirect);
       }
     }
@@ -151,17 +156,20 @@ final class TraefikLabels {
   private void router(String name) {
     var prefix = ROUTERS + name + ".";
     var target = label(prefix + "service");
+    boolean isTls =
+        isSecure(label(prefix + "entrypoints"))
+            || (!RouteLabels.beginningWith(prefix + "tls", labels).isEmpty()
+                && !label(prefix + "tls").equals("false"));
     if (target.endsWith("@internal")) {
       notes.add(prefix + "service=" + target + " is a part of Traefik and is not there");
+      if (isTls) {
+        internalRules.add(label(prefix + "rule"));
+      }
       return;
     }
     if (redirectsAll(prefix)) {
       return;
     }
-    boolean isTls =
-        isSecure(label(prefix + "entrypoints"))
-            || (!RouteLabels.beginningWith(prefix + "tls", labels).isEmpty()
-                && !label(prefix + "tls").equals("false"));
     // Until its middlewares are read, a router may protect.
     boolean mayProtect = true;
     try {

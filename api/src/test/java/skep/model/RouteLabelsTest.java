@@ -198,6 +198,8 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) && ClientIP(`10.0.0.1`) ~ ^^
           r.rule=Host(`a.test` ~ ^^
           r.rule=Host(`a.test`) & r.service=api@internal ~ ^^
+          r.rule=Host(`a.test`) & r.service=api@internal & r.tls=true & s.rule=Host(`a.test`) & s.middlewares=https-redirect ~ ^^
+          r.rule=Host(`a.test`) & r.service=api@internal & r.tls=true & s.rule=Host(`b.test`) & s.middlewares=https-redirect ~ b.test -> 80 auto
           r.rule=Host(`a.test`) & traefik.enable=false ~ ^^
           """)
   void labels_of_traefik(String text, String expected) {
