@@ -14,6 +14,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.format.Listing;
@@ -25,11 +26,9 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
-import skep.text.Value;
 
 /// `skep context ...`: swarms by name. Also the other end of an API call by sudo.
 public final class ContextCommands {
-  private static final Listing LISTING = Listing.of("Name", "Name Managers");
 
   public static final Option SSH_CONFIG = value("--ssh-config", "path", "Instead of ~/.ssh/config");
 
@@ -184,32 +183,28 @@ public final class ContextCommands {
   private static Exit runList(CommandContext session, Arguments arguments, Contexts contexts)
       throws IOException {
     var used = contexts.inUse().orElse(DaemonEndpoint.DEFAULT);
-    var rows = new ArrayList<Value.Fields>();
-    rows.add(row(DaemonEndpoint.DEFAULT, used, "unix:///run/skep/skep.sock"));
+    var managers = new LinkedHashMap<String, String>();
+    managers.put(DaemonEndpoint.DEFAULT, "unix:///run/skep/skep.sock");
     for (var name : contexts.names()) {
       var urls =
           contexts.read(name).stream()
               .flatMap(context -> context.managers().stream())
               .map(Contexts.Way::url)
               .toList();
-      rows.add(row(name, used, String.join(",", urls)));
+      managers.put(name, String.join(",", urls));
     }
+    var listing =
+        Listing.of(managers.entrySet())
+            .column("Name", each -> each.getKey() + (each.getKey().equals(used) ? " *" : ""))
+            .column("Managers", each -> each.getValue());
     session
         .console()
         .out()
         .print(
             arguments.isOn("--quiet")
-                ? LISTING.renderQuiet(rows).replace(" *", "")
-                : LISTING.render(arguments.text("--format"), rows));
+                ? listing.renderQuiet().replace(" *", "")
+                : listing.render(arguments.text("--format")));
     return Exit.OK;
-  }
-
-  private static Value.Fields row(String name, String used, String managers) {
-    var row =
-        Value.noFields()
-            .with("Name", name.equals(used) ? name + " *" : name)
-            .with("Managers", managers);
-    return new Value.Fields(row.fields());
   }
 
   private static Contexts.Context known(Contexts contexts, String name) throws IOException {

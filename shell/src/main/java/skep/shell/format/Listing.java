@@ -1,10 +1,11 @@
 package skep.shell.format;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import skep.shell.format.TextTable.Spacing;
 import skep.template.Template;
@@ -13,31 +14,48 @@ import skep.text.Value;
 import skep.text.YamlText;
 import skep.view.DisplayWidth;
 
-/// Rows of one kind and the formats they can be shown in.
+/// A list of objects and the formats that it can be shown in. One call adds a column to the table,
+/// to JSON and YAML, and to templates. `-q` prints the first column.
 ///
-/// @param headers header of each field a template can name; empty: a field without a header
-/// @param columns of the default table
-/// @param quiet the field that `-q` prints
-public record Listing(Map<String, String> headers, List<Column> columns, String quiet) {
+/// @param <T> the object of a row
+public final class Listing<T> {
+  private final List<T> objects;
+  private final List<Column<T>> columns = new ArrayList<>();
+  private Function<T, String> mark = _ -> "";
 
-  /// One column of the default table.
-  public record Column(String header, Function<Value.Fields, String> cell) {}
+  /// @param header empty: the field is in no table
+  /// @param isWide whether only the wide table has it
+  private record Column<T>(String field, String header, boolean isWide, Function<T, Value> value) {}
 
-  /// A table that shows its fields as they are, each under its name: `DesiredState` as DESIRED
-  /// STATE.
-  ///
-  /// @param fields their names, with spaces between; `Rate=CONN/S` for another header
-  public static Listing of(String quiet, String fields) {
-    var headers = new LinkedHashMap<String, String>();
-    var columns = new ArrayList<Column>();
-    for (var given : fields.split(" ")) {
-      int equals = given.indexOf('=');
-      var field = equals < 0 ? given : given.substring(0, equals);
-      var header = equals < 0 ? header(given) : given.substring(equals + 1);
-      headers.put(field, header);
-      columns.add(new Column(header, row -> row.get(field).text()));
-    }
-    return new Listing(headers, columns, quiet);
+  private Listing(List<T> objects) {
+    this.objects = objects;
+  }
+
+  public static <T> Listing<T> of(Collection<T> objects) {
+    return new Listing<>(List.copyOf(objects));
+  }
+
+  /// A column whose header is the field's name: `DesiredState` as DESIRED STATE.
+  public Listing<T> column(String field, Function<T, String> text) {
+    return column(field, header(field), text);
+  }
+
+  public Listing<T> column(String field, String header, Function<T, String> text) {
+    columns.add(new Column<>(field, header, false, text.andThen(Value::of)));
+    return this;
+  }
+
+  /// A column that the default table leaves out.
+  public Listing<T> wide(String field, Function<T, String> text) {
+    columns.add(new Column<>(field, header(field), true, text.andThen(Value::of)));
+    return this;
+  }
+
+  /// A field that is true or false. Tables show it as `*` in their first column.
+  public Listing<T> marked(String field, Predicate<T> isMarked) {
+    columns.add(new Column<>(field, "", true, object -> Value.of(isMarked.test(object))));
+    mark = object -> isMarked.test(object) ? " *" : "  ";
+    return this;
   }
 
   private static String header(String field) {
@@ -61,80 +79,84 @@ public record Listing(Map<String, String> headers, List<Column> columns, String 
         || format.startsWith("table ");
   }
 
-  /// The text of `rows` in `format`: empty or `table` for the table, `wide` for all its columns
-  /// uncut, `json`, `yaml`, `name`, `table TEMPLATE` or `TEMPLATE`.
+  /// The text in `format`: empty or `table` for the table, `wide` for all its columns uncut,
+  /// `json`, `yaml`, `name`, `table TEMPLATE` or `TEMPLATE`.
   ///
   /// @param width of the terminal, in columns; 0: not known, or none
   /// @param isColoured whether a table shows in red what is wrong
   /// @throws skep.template.Template.TemplateException when the template does not fit
-  public String render(String format, List<Value.Fields> rows, int width, boolean isColoured) {
+  public String render(String format, int width, boolean isColoured) {
     switch (format) {
       case "", "table" -> {
-        return FitToWidth.render(table(columns, rows), width, isColoured);
+        return FitToWidth.render(table(false), width, isColoured);
       }
       case "wide" -> {
-        return TextTable.render(table(allColumns(), rows), Spacing.DOCKER, isColoured);
+        return TextTable.render(table(true), Spacing.DOCKER, isColoured);
       }
       case "json" -> {
-        return lines(rows, JsonText::writeSorted);
+        return lines(rows(), JsonText::writeSorted);
       }
       case "yaml" -> {
-        return YamlText.write(new Value.Items(List.copyOf(rows)));
+        return YamlText.write(new Value.Items(List.copyOf(rows())));
       }
       case "name" -> {
-        return lines(rows, this::name);
+        return lines(rows(), this::name);
       }
       default -> {}
     }
     if (format.startsWith("table ")) {
-      return templateTable(plain(format.substring("table ".length())), rows);
+      return templateTable(plain(format.substring("table ".length())));
     }
-    return lines(Template.compile(plain(format)).renderRows(rows));
+    return lines(Template.compile(plain(format)).renderRows(rows()));
   }
 
   /// The same where no terminal looks at it.
-  public String render(String format, List<Value.Fields> rows) {
-    return render(format, rows, 0, false);
+  public String render(String format) {
+    return render(format, 0, false);
   }
 
-  /// One value of the quiet field per line.
-  public String renderQuiet(List<Value.Fields> rows) {
-    return lines(rows, row -> row.get(quiet).text());
+  /// The first column, one value per line.
+  public String renderQuiet() {
+    return lines(objects.stream().map(columns.getFirst().value()).map(Value::text).toList());
   }
 
   /// What people call the object, else what `-q` prints.
   private String name(Value.Fields row) {
     var name = row.get("Name").isPresent() ? row.get("Name") : row.get("Hostname");
-    return name.isPresent() ? name.text().replaceFirst("^ \\\\_ ", "") : row.get(quiet).text();
+    return name.isPresent()
+        ? name.text().replaceFirst("^ \\\\_ ", "")
+        : row.get(columns.getFirst().field()).text();
   }
 
-  /// The table's own, then the fields it leaves out.
-  private List<Column> allColumns() {
-    var all = new ArrayList<>(columns);
-    headers.forEach(
-        (field, header) -> {
-          if (!header.isEmpty() && columns.stream().noneMatch(c -> c.header().equals(header))) {
-            all.add(new Column(header, row -> row.get(field).text()));
-          }
-        });
-    return all;
+  private List<Value.Fields> rows() {
+    return objects.stream().map(object -> row(column -> column.value().apply(object))).toList();
   }
 
-  private static List<List<String>> table(List<Column> columns, List<Value.Fields> rows) {
+  private Value.Fields row(Function<Column<T>, Value> value) {
+    var fields = new LinkedHashMap<String, Value>();
+    columns.forEach(column -> fields.put(column.field(), value.apply(column)));
+    return new Value.Fields(fields);
+  }
+
+  private List<List<String>> table(boolean isWide) {
+    var shown =
+        columns.stream()
+            .filter(column -> isWide ? !column.header().isEmpty() : !column.isWide())
+            .toList();
     var lines = new ArrayList<List<String>>();
-    lines.add(columns.stream().map(Column::header).toList());
-    for (var row : rows) {
-      lines.add(columns.stream().map(column -> column.cell().apply(row)).toList());
+    lines.add(shown.stream().map(Column::header).toList());
+    for (var object : objects) {
+      var cells = new ArrayList<String>();
+      shown.forEach(column -> cells.add(column.value().apply(object).text()));
+      cells.set(0, cells.getFirst() + mark.apply(object));
+      lines.add(cells);
     }
     return lines;
   }
 
-  private String templateTable(String source, List<Value.Fields> rows) {
-    var header = new LinkedHashMap<String, Value>();
-    headers.forEach((field, title) -> header.put(field, Value.of(title)));
-    var all = new ArrayList<Value.Fields>();
-    all.add(new Value.Fields(header));
-    all.addAll(rows);
+  private String templateTable(String source) {
+    var all = new ArrayList<>(rows());
+    all.addFirst(row(column -> Value.of(column.header())));
     return TextTable.render(
         Template.compile(source).renderRows(all).stream().map(Listing::cells).toList());
   }

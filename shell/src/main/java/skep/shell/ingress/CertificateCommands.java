@@ -33,7 +33,6 @@ import skep.view.NaturalOrder;
 /// `skep certificate ...`: by which every node serves HTTPS.
 public final class CertificateCommands {
   private static final List<String> FILTERS = List.of("id", "name", "source");
-  private static final Listing LISTING = Listing.of("Name", "Name Source Issuer Expires Status");
   private static final String CERTIFICATES = "certificates";
 
   private CertificateCommands() {}
@@ -156,21 +155,15 @@ public final class CertificateCommands {
     var certificates = new ArrayList<>(session.list(Certificate.class, path));
     certificates.sort(Comparator.comparing(Certificate::name, NaturalOrder.ORDER));
     var now = session.pacer().now();
-    OutputFlags.list(
-        session,
-        arguments,
-        LISTING,
-        certificates.stream()
-            .map(
-                certificate ->
-                    OutputFlags.row(
-                        "ID", certificate.id(),
-                        "Name", certificate.name(),
-                        "Source", certificate.source().wire(),
-                        "Issuer", certificate.issuer(),
-                        "Expires", expires(certificate, now),
-                        "Status", certificate.status(now)))
-            .toList());
+    var listing =
+        Listing.of(certificates)
+            .column("Name", certificate -> certificate.name())
+            .column("Source", certificate -> certificate.source().wire())
+            .column("Issuer", certificate -> certificate.issuer())
+            .column("Expires", certificate -> expires(certificate, now))
+            .column("Status", certificate -> certificate.status(now))
+            .wide("ID", certificate -> certificate.id());
+    OutputFlags.list(session, arguments, listing);
     return Exit.OK;
   }
 

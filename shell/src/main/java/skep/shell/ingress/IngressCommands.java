@@ -36,10 +36,6 @@ import skep.view.SafeText;
 
 /// `skep ingress ...`: the ports that every node answers.
 public final class IngressCommands {
-  private static final Listing LISTING =
-      Listing.of("Port", "Port Service Target Tasks Nodes Rate=CONN/S Active Options Note");
-
-  private static final Listing ANSWERS = Listing.of("Node", "Node Address Answer");
 
   private IngressCommands() {}
 
@@ -61,8 +57,7 @@ public final class IngressCommands {
             .reads()
             .runs(
                 (session, arguments) -> {
-                  var rows = ports(session).stream().map(IngressCommands::row).toList();
-                  OutputFlags.list(session, arguments, LISTING, rows);
+                  OutputFlags.list(session, arguments, listing(ports(session)));
                   return Exit.OK;
                 }),
         Command.of("ingress test", "Ask every node for a published port and show who answers")
@@ -78,18 +73,24 @@ public final class IngressCommands {
     return session.list(IngressPort.class, ApiPath.of("skep", "ingress"));
   }
 
-  private static Value.Fields row(IngressPort port) {
-    long serving = port.nodes().stream().filter(IngressCommands::isServing).count();
-    return OutputFlags.row(
-        "Port", name(port),
-        "Service", port.service(),
-        "Target", port.targetPort() + "/" + port.protocol(),
-        "Tasks", String.valueOf(port.backends().size()),
-        "Nodes", serving + "/" + port.nodes().size(),
-        "Rate", String.format(Locale.ROOT, "%.1f", port.connectionsPerSecond()),
-        "Active", String.valueOf(port.active()),
-        "Options", String.join(",", port.options()),
-        "Note", String.join("; ", notes(port)));
+  private static Listing<IngressPort> listing(List<IngressPort> ports) {
+    return Listing.of(ports)
+        .column("Port", port -> name(port))
+        .column("Service", port -> port.service())
+        .column("Target", port -> port.targetPort() + "/" + port.protocol())
+        .column("Tasks", port -> String.valueOf(port.backends().size()))
+        .column("Nodes", port -> serving(port) + "/" + port.nodes().size())
+        .column(
+            "Rate",
+            "CONN/S",
+            port -> String.format(Locale.ROOT, "%.1f", port.connectionsPerSecond()))
+        .column("Active", port -> String.valueOf(port.active()))
+        .column("Options", port -> String.join(",", port.options()))
+        .column("Note", port -> String.join("; ", notes(port)));
+  }
+
+  private static long serving(IngressPort port) {
+    return port.nodes().stream().filter(IngressCommands::isServing).count();
   }
 
   static String name(IngressPort port) {
@@ -140,13 +141,12 @@ public final class IngressCommands {
     }
     var timeout = arguments.duration("--timeout").orElse(PortQuestion.TIMEOUT);
     var answers = PortQuestion.askAll(port, timeout);
-    var rows = new ArrayList<Value.Fields>();
-    for (var answer : answers) {
-      rows.add(
-          OutputFlags.row(
-              "Node", answer.node(), "Address", answer.address(), "Answer", answer.text()));
-    }
-    session.console().out().print(ANSWERS.render(arguments.text("--format"), rows));
+    var listing =
+        Listing.of(answers)
+            .column("Node", answer -> answer.node())
+            .column("Address", answer -> answer.address())
+            .column("Answer", answer -> answer.text());
+    session.console().out().print(listing.render(arguments.text("--format")));
     long answered = answers.stream().filter(PortQuestion.Answer::isAnswered).count();
     if (answered == answers.size()) {
       return Exit.OK;

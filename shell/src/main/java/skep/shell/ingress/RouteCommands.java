@@ -20,9 +20,6 @@ import skep.text.Value;
 
 /// `skep route ...`: the host names that every node answers over HTTP.
 public final class RouteCommands {
-  private static final Listing LISTING =
-      Listing.of(
-          "Route", "Route Service Target Tls Tasks State Rate=REQ/S Errors=ERR/S P95 Options Note");
 
   private RouteCommands() {}
 
@@ -44,8 +41,7 @@ public final class RouteCommands {
             .reads()
             .runs(
                 (session, arguments) -> {
-                  var rows = routes(session).stream().map(RouteCommands::row).toList();
-                  OutputFlags.list(session, arguments, LISTING, rows);
+                  OutputFlags.list(session, arguments, listing(routes(session)));
                   return Exit.OK;
                 }));
   }
@@ -54,19 +50,20 @@ public final class RouteCommands {
     return session.list(RouteInfo.class, ApiPath.of("skep", "routes"));
   }
 
-  private static Value.Fields row(RouteInfo route) {
-    return OutputFlags.row(
-        "Route", route.route().isEmpty() ? "-" : route.route(),
-        "Service", route.service(),
-        "Target", route.targetPort() == 0 ? "" : String.valueOf(route.targetPort()),
-        "Tls", route.tls().isEmpty() ? "off" : route.tls(),
-        "Tasks", String.valueOf(route.tasks().size()),
-        "State", route.state(),
-        "Rate", number(route.requestsPerSecond()),
-        "Errors", number(route.errorsPerSecond()),
-        "P95", p95(route.p95Millis()),
-        "Options", String.join(",", route.options()),
-        "Note", String.join("; ", notes(route)));
+  private static Listing<RouteInfo> listing(List<RouteInfo> routes) {
+    return Listing.of(routes)
+        .column("Route", route -> route.route().isEmpty() ? "-" : route.route())
+        .column("Service", route -> route.service())
+        .column(
+            "Target", route -> route.targetPort() == 0 ? "" : String.valueOf(route.targetPort()))
+        .column("Tls", route -> route.tls().isEmpty() ? "off" : route.tls())
+        .column("Tasks", route -> String.valueOf(route.tasks().size()))
+        .column("State", route -> route.state())
+        .column("Rate", "REQ/S", route -> number(route.requestsPerSecond()))
+        .column("Errors", "ERR/S", route -> number(route.errorsPerSecond()))
+        .column("P95", route -> p95(route.p95Millis()))
+        .column("Options", route -> String.join(",", route.options()))
+        .column("Note", route -> String.join("; ", notes(route)));
   }
 
   private static List<String> notes(RouteInfo route) {

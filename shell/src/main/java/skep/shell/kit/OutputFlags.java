@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import skep.client.ApiException;
@@ -43,17 +42,16 @@ public final class OutputFlags {
 
   private OutputFlags() {}
 
-  public static void list(
-      CommandContext session, Arguments arguments, Listing listing, List<Value.Fields> rows) {
+  public static void list(CommandContext session, Arguments arguments, Listing<?> listing) {
     var format = arguments.text("--format");
     if (arguments.isOn("--quiet")) {
-      session.console().data(listing.renderQuiet(rows));
+      session.console().data(listing.renderQuiet());
     } else if (Listing.isTable(format)) {
       var console = session.console();
       boolean isColoured = console.isTerminal() && Terminals.hasColours(console.environment());
-      Console.raw(console.out(), listing.render(format, rows, width(session), isColoured));
+      Console.raw(console.out(), listing.render(format, width(session), isColoured));
     } else {
-      session.console().data(listing.render(format, rows));
+      session.console().data(listing.render(format));
     }
   }
 
@@ -163,15 +161,6 @@ public final class OutputFlags {
     var out = new StringBuilder();
     lines.forEach(line -> out.append(line).append('\n'));
     return out.toString();
-  }
-
-  /// A row from pairs of field and text.
-  public static Value.Fields row(String... pairs) {
-    Map<String, Value> fields = new LinkedHashMap<>();
-    for (int i = 0; i < pairs.length; i += 2) {
-      fields.put(pairs[i], Value.of(pairs[i + 1]));
-    }
-    return new Value.Fields(fields);
   }
 
   public static String shortId(String id) {

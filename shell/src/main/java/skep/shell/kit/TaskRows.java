@@ -37,9 +37,6 @@ public final class TaskRows {
           OutputFlags.QUIET,
           OutputFlags.TIME);
 
-  static final Listing LISTING =
-      Listing.of("ID", "ID Name Image Node DesiredState CurrentState Error Ports");
-
   private TaskRows() {}
 
   /// Lists the tasks of several nodes or services.
@@ -78,7 +75,7 @@ public final class TaskRows {
     var names = resolves && !tasks.isEmpty() ? nodeNames(session) : Map.<String, String>of();
     boolean cuts = !arguments.isOn("--no-trunc") && !arguments.text("--format").equals("wide");
     var clock = OutputFlags.isIso(arguments) ? Instant.MIN : session.pacer().now();
-    OutputFlags.list(session, arguments, LISTING, rows(tasks, names, clock, cuts));
+    OutputFlags.list(session, arguments, listing(tasks, names, clock, cuts));
   }
 
   /// A worker does not know the other nodes: their ids have to do.
@@ -97,46 +94,40 @@ public final class TaskRows {
   /// Sorted by name, newest first; older tasks of the same slot are indented.
   ///
   /// @param now `Instant.MIN`: times are shown as they are
-  static List<Value.Fields> rows(
+  private static Listing<Task> listing(
       List<Task> tasks, Map<String, String> nodeNames, Instant now, boolean cuts) {
     var sorted = new ArrayList<>(tasks);
     sorted.sort(
         Comparator.comparing(Task::name, NaturalOrder.ORDER)
             .thenComparing(Task::createdAt, Comparator.reverseOrder())
             .thenComparing(Task::id));
-    var rows = new ArrayList<Value.Fields>();
-    var previous = "";
-    for (var task : sorted) {
-      var name = task.name();
-      var shown = name.equals(previous) ? " \\_ " + name : name;
-      rows.add(row(task, shown, nodeNames, now, cuts));
-      previous = name;
-    }
-    return rows;
+    var newest = new TreeMap<String, String>();
+    sorted.forEach(task -> newest.putIfAbsent(task.name(), task.id()));
+    return Listing.of(sorted)
+        .column("ID", task -> cuts ? OutputFlags.shortId(task.id()) : task.id())
+        .column(
+            "Name",
+            task -> (task.id().equals(newest.get(task.name())) ? "" : " \\_ ") + task.name())
+        .column("Image", task -> image(task, cuts))
+        .column("Node", task -> task.nodeId().map(id -> nodeNames.getOrDefault(id, id)).orElse(""))
+        .column("DesiredState", task -> OutputFlags.capital(task.desiredState().wire()))
+        .column("CurrentState", task -> currentState(task, now))
+        .column("Error", TaskRows::error)
+        .column("Ports", TaskRows::ports);
   }
 
-  private static Value.Fields row(
-      Task task, String name, Map<String, String> nodeNames, Instant now, boolean cuts) {
-    var nodeId = task.nodeId().orElse("");
+  private static String image(Task task, boolean cuts) {
     var image = task.spec().containerSpec().image();
+    return cuts ? OutputFlags.withoutDigest(image) : image;
+  }
+
+  private static String currentState(Task task, Instant now) {
+    return OutputFlags.capital(task.state().wire()) + " " + since(task.status().timestamp(), now);
+  }
+
+  private static String error(Task task) {
     var error = task.status().err();
-    return OutputFlags.row(
-        "ID",
-        cuts ? OutputFlags.shortId(task.id()) : task.id(),
-        "Name",
-        name,
-        "Image",
-        cuts ? OutputFlags.withoutDigest(image) : image,
-        "Node",
-        nodeNames.getOrDefault(nodeId, nodeId),
-        "DesiredState",
-        OutputFlags.capital(task.desiredState().wire()),
-        "CurrentState",
-        OutputFlags.capital(task.state().wire()) + " " + since(task.status().timestamp(), now),
-        "Error",
-        error.isEmpty() ? "" : "\"" + error.strip().replace('\n', ' ') + "\"",
-        "Ports",
-        ports(task));
+    return error.isEmpty() ? "" : "\"" + error.strip().replace('\n', ' ') + "\"";
   }
 
   private static String since(Instant time, Instant now) {

@@ -28,19 +28,9 @@ import skep.view.NaturalOrder;
 public final class NetworkCommands {
   private static final List<String> FILTERS =
       List.of("dangling", "driver", "id", "label", "name", "scope", "type");
-  private static final Listing LISTING = listing();
   private static final Positionals CONTAINER = new Positionals("NETWORK CONTAINER", 2, 2, false);
 
   private NetworkCommands() {}
-
-  private static Listing listing() {
-    var plain = Listing.of("ID", "ID Name Driver Scope");
-    var headers = new LinkedHashMap<>(plain.headers());
-    headers.put("ID", "NETWORK ID");
-    var columns = new ArrayList<>(plain.columns());
-    columns.set(0, new Listing.Column("NETWORK ID", row -> row.get("ID").text()));
-    return new Listing(headers, columns, "ID");
-  }
 
   public static List<Command> all() {
     return List.of(
@@ -196,21 +186,19 @@ public final class NetworkCommands {
     var networks = new ArrayList<>(session.get(path).items());
     networks.sort((a, b) -> NaturalOrder.ORDER.compare(a.get("Name").text(), b.get("Name").text()));
     boolean isWhole = arguments.isOn("--no-trunc");
-    OutputFlags.list(
-        session,
-        arguments,
-        LISTING,
-        networks.stream().map(network -> row(network, isWhole)).toList());
+    var listing =
+        Listing.of(networks)
+            .column("ID", "NETWORK ID", network -> id(network, isWhole))
+            .column("Name", network -> network.get("Name").text())
+            .column("Driver", network -> network.get("Driver").text())
+            .column("Scope", network -> network.get("Scope").text());
+    OutputFlags.list(session, arguments, listing);
     return Exit.OK;
   }
 
-  private static Value.Fields row(Value network, boolean isWhole) {
+  private static String id(Value network, boolean isWhole) {
     var id = network.get("Id").text();
-    return OutputFlags.row(
-        "ID", isWhole ? id : OutputFlags.shortId(id),
-        "Name", network.get("Name").text(),
-        "Driver", network.get("Driver").text(),
-        "Scope", network.get("Scope").text());
+    return isWhole ? id : OutputFlags.shortId(id);
   }
 
   private static Exit runPrune(CommandContext session, Arguments arguments) {

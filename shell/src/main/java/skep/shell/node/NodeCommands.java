@@ -98,8 +98,7 @@ public final class NodeCommands {
     nodes.sort(NodeCommands::byName);
     boolean needsInfo = !nodes.isEmpty() && !arguments.isOn("--quiet");
     var info = needsInfo ? session.get("info") : Value.noFields();
-    var rows = nodes.stream().map(node -> NodeRows.row(node, info.get("Swarm"))).toList();
-    OutputFlags.list(session, arguments, NodeRows.LISTING, rows);
+    OutputFlags.list(session, arguments, NodeRows.listing(nodes, info.get("Swarm")));
     if (needsInfo) {
       nodes.forEach(node -> warnOfNetworks(session, node));
     }
@@ -327,39 +326,25 @@ public final class NodeCommands {
 
   /// The rows of `node ls`.
   static final class NodeRows {
-    static final Listing LISTING = listing();
 
     private NodeRows() {}
 
-    private static Listing listing() {
-      var fields =
-          Listing.of(
-              "ID", "ID Hostname Status Availability ManagerStatus EngineVersion TLSStatus Self=");
-      var columns = new ArrayList<>(fields.columns().subList(0, 6));
-      columns.set(
-          0,
-          new Listing.Column(
-              "ID", row -> row.get("ID").text() + (row.get("Self").isTrue() ? " *" : "  ")));
-      return new Listing(fields.headers(), columns, "ID");
-    }
-
-    /// @param node as the API gives it; read without the model, whose adapters take longer to make
-    ///   than all the rest of a command
+    /// @param nodes as the API gives them; read without the model, whose adapters take longer to
+    ///   make than all the rest of a command
     /// @param swarm `Swarm` of `/info`: tells which node is this one and what root the swarm trusts
-    static Value.Fields row(Value node, Value swarm) {
-      var id = node.get("ID").text();
-      var row =
-          OutputFlags.row(
-              "ID", id,
-              "Hostname", hostname(node),
-              "Status", OutputFlags.capital(or(node.at("Status.State").text(), "unknown")),
+    static Listing<Value> listing(List<Value> nodes, Value swarm) {
+      return Listing.of(nodes)
+          .column("ID", node -> node.get("ID").text())
+          .column("Hostname", node -> hostname(node))
+          .column(
+              "Status", node -> OutputFlags.capital(or(node.at("Status.State").text(), "unknown")))
+          .column(
               "Availability",
-                  OutputFlags.capital(or(node.at("Spec.Availability").text(), "active")),
-              "ManagerStatus", managerStatus(node.get("ManagerStatus")),
-              "EngineVersion", node.at("Description.Engine.EngineVersion").text(),
-              "TLSStatus", tlsStatus(node, swarm));
-      boolean isSelf = swarm.get("NodeID").text().equals(id);
-      return new Value.Fields(row.with("Self", isSelf).fields());
+              node -> OutputFlags.capital(or(node.at("Spec.Availability").text(), "active")))
+          .column("ManagerStatus", node -> managerStatus(node.get("ManagerStatus")))
+          .column("EngineVersion", node -> node.at("Description.Engine.EngineVersion").text())
+          .wide("TLSStatus", node -> tlsStatus(node, swarm))
+          .marked("Self", node -> swarm.get("NodeID").text().equals(node.get("ID").text()));
     }
 
     static String hostname(Value node) {

@@ -440,12 +440,6 @@ public final class ServiceCommands {
 
   /// The rows of `service ls`.
   public static final class ServiceRows {
-    private static final Listing FIELDS =
-        Listing.of("ID", "ID Name Mode Replicas Image Ports Stack");
-
-    /// The names of a stack's services begin with its own, so only the wide table has its column.
-    private static final Listing LISTING =
-        new Listing(FIELDS.headers(), FIELDS.columns().subList(0, 6), "ID");
 
     private ServiceRows() {}
 
@@ -454,7 +448,17 @@ public final class ServiceCommands {
       sorted.sort(
           Comparator.comparing(ServiceRows::group, NaturalOrder.ORDER)
               .thenComparing(Service::name, NaturalOrder.ORDER));
-      OutputFlags.list(session, arguments, LISTING, sorted.stream().map(ServiceRows::row).toList());
+      var listing =
+          Listing.of(sorted)
+              .column("ID", service -> OutputFlags.shortId(service.id()))
+              .column("Name", service -> service.spec().name())
+              .column("Mode", service -> service.spec().mode().word())
+              .column("Replicas", service -> replicas(service))
+              .column("Image", service -> image(service))
+              .column("Ports", service -> PortRanges.of(service.ports()))
+              // The names of a stack's services begin with its own.
+              .wide("Stack", service -> service.stack());
+      OutputFlags.list(session, arguments, listing);
     }
 
     /// The services of a stack stand together, where their names begin.
@@ -462,15 +466,8 @@ public final class ServiceCommands {
       return service.stack().isEmpty() ? service.name() : service.stack() + "_";
     }
 
-    private static Value.Fields row(Service service) {
-      return OutputFlags.row(
-          "ID", OutputFlags.shortId(service.id()),
-          "Name", service.spec().name(),
-          "Mode", service.spec().mode().word(),
-          "Replicas", replicas(service),
-          "Image", OutputFlags.withoutDigest(service.spec().taskTemplate().containerSpec().image()),
-          "Ports", PortRanges.of(service.ports()),
-          "Stack", service.stack());
+    private static String image(Service service) {
+      return OutputFlags.withoutDigest(service.spec().taskTemplate().containerSpec().image());
     }
 
     private static String replicas(Service service) {

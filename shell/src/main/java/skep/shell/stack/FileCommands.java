@@ -37,7 +37,6 @@ import skep.view.NaturalOrder;
 /// @param noun `secret` or `config`
 public record FileCommands(String noun) {
   private static final List<String> FILTERS = List.of("id", "label", "name");
-  private static final Listing LISTING = Listing.of("ID", "ID Name Created Updated");
 
   public List<Command> all() {
     var capital = noun.toUpperCase(Locale.ROOT);
@@ -122,19 +121,13 @@ public record FileCommands(String noun) {
     var files = new ArrayList<>(session.get(path).items());
     files.sort(Comparator.comparing(file -> file.at("Spec.Name").text(), NaturalOrder.ORDER));
     var now = session.pacer().now();
-    OutputFlags.list(
-        session,
-        arguments,
-        LISTING,
-        files.stream()
-            .map(
-                file ->
-                    OutputFlags.row(
-                        "ID", file.get("ID").text(),
-                        "Name", file.at("Spec.Name").text(),
-                        "Created", ago(file.get("CreatedAt"), now),
-                        "Updated", ago(file.get("UpdatedAt"), now)))
-            .toList());
+    var listing =
+        Listing.of(files)
+            .column("ID", file -> file.get("ID").text())
+            .column("Name", file -> file.at("Spec.Name").text())
+            .column("Created", file -> ago(file.get("CreatedAt"), now))
+            .column("Updated", file -> ago(file.get("UpdatedAt"), now));
+    OutputFlags.list(session, arguments, listing);
     return Exit.OK;
   }
 

@@ -21,13 +21,11 @@ import skep.shell.kit.TaskRows;
 import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.ServiceCommands.ServiceRows;
-import skep.text.Value;
 import skep.text.YamlText;
 import skep.view.NaturalOrder;
 
 /// `skep stack ...`.
 public final class StackCommands {
-  private static final Listing STACKS = Listing.of("Name", "Name Services");
   private static final List<String> SERVICE_FILTERS = List.of("id", "label", "mode", "name");
 
   private StackCommands() {}
@@ -123,10 +121,11 @@ public final class StackCommands {
     for (var service : session.list(Service.class, path)) {
       stacks.merge(service.stack(), 1, Integer::sum);
     }
-    var rows = new ArrayList<Value.Fields>();
-    stacks.forEach(
-        (name, count) -> rows.add(OutputFlags.row("Name", name, "Services", count.toString())));
-    OutputFlags.list(session, arguments, STACKS, rows);
+    var listing =
+        Listing.of(stacks.entrySet())
+            .column("Name", stack -> stack.getKey())
+            .column("Services", stack -> stack.getValue().toString());
+    OutputFlags.list(session, arguments, listing);
     return Exit.OK;
   }
 

@@ -40,16 +40,10 @@ import skep.shell.system.Finding.Grade;
 import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
 import skep.text.JsonText;
-import skep.text.Value;
 
 /// `skep doctor`: looks at the daemon that is asked, at its swarm, and at this machine where that
 /// daemon is this machine's. Changes nothing; goes on when a check fails.
 final class DoctorCommand {
-  private static final Listing LISTING = Listing.of("Name", "Name=CHECK Result Found Fix");
-
-  /// Without the fix, which is long: it follows below.
-  private static final Listing TABLE =
-      new Listing(LISTING.headers(), LISTING.columns().subList(0, 3), "Name");
 
   private final CommandContext session;
   private final List<Finding> findings = new ArrayList<>();
@@ -198,26 +192,18 @@ final class DoctorCommand {
   }
 
   private void show(Arguments arguments) {
-    var rows = new ArrayList<Value.Fields>();
-    for (var finding : findings) {
-      rows.add(
-          OutputFlags.row(
-              "Name",
-              finding.check(),
-              "Result",
-              finding.grade().word(),
-              "Found",
-              finding.found(),
-              "Fix",
-              finding.fix()));
-    }
+    var listing =
+        Listing.of(findings)
+            .column("Name", "CHECK", finding -> finding.check())
+            .column("Result", finding -> finding.grade().word())
+            .column("Found", finding -> finding.found())
+            .wide("Fix", finding -> finding.fix());
+    OutputFlags.list(session, arguments, listing);
     var format = arguments.text("--format");
-    if (!format.isEmpty() && !format.equals("table")) {
-      OutputFlags.list(session, arguments, LISTING, rows);
-      return;
+    if (format.isEmpty() || format.equals("table")) {
+      // Fixes are long, so they follow the table.
+      session.console().out().print(fixes());
     }
-    OutputFlags.list(session, arguments, TABLE, rows);
-    session.console().out().print(fixes());
   }
 
   private String fixes() {

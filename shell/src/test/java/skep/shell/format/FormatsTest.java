@@ -2,50 +2,32 @@ package skep.shell.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.shell.format.TextTable.Spacing;
 import skep.text.JsonText;
-import skep.text.Value;
 import skep.text.YamlText;
 
 class FormatsTest {
-  private static final Listing LISTING =
-      new Listing(
-          new LinkedHashMap<>(
-              Map.of("ID", "ID", "Name", "NAME", "Image", "IMAGE", "Error", "ERROR")),
-          List.of(
-              new Listing.Column("ID", row -> row.get("ID").text()),
-              new Listing.Column("IMAGE", row -> row.get("Image").text()),
-              new Listing.Column("ERROR", row -> row.get("Error").text())),
-          "ID");
-
-  private static Value.Fields row() {
-    return new Value.Fields(
-        Value.noFields()
-            .with("ID", Value.of("a1"))
-            .with("Name", Value.of("web"))
-            .with("Image", Value.of("registry.example.com/team/image:1.2.3"))
-            .with("Error", Value.of("a long error that nobody may cut, however narrow it gets"))
-            .fields());
-  }
+  private static final Listing<String> LISTING =
+      Listing.of(List.of("a1"))
+          .column("ID", id -> id)
+          .column("Image", _ -> "registry.example.com/team/image:1.2.3")
+          .column("Error", _ -> "a long error that nobody may cut, however narrow it gets")
+          .wide("Name", _ -> "web");
 
   @Test
   void a_narrow_terminal_cuts_the_image_and_never_the_error() {
-    assertThat(LISTING.render("", List.of(row()), 90, false))
+    assertThat(LISTING.render("", 90, false))
         .isEqualTo(
             """
             ID  IMAGE                         ERROR
             a1  …xample.com/team/image:1.2.3  a long error that nobody may cut, however narrow it gets
             """);
-    assertThat(LISTING.render("", List.of(row()), 20, false))
-        .contains("…age:1.2.3", "narrow it gets");
-    assertThat(LISTING.render("", List.of(row()), 0, false))
-        .contains("registry.example.com/team/image");
+    assertThat(LISTING.render("", 20, false)).contains("…age:1.2.3", "narrow it gets");
+    assertThat(LISTING.render("", 0, false)).contains("registry.example.com/team/image");
   }
 
   @ParameterizedTest
@@ -73,11 +55,11 @@ class FormatsTest {
 
   @Test
   void wide_has_all_columns_and_name_only_the_name() {
-    assertThat(LISTING.render("wide", List.of(row()), 20, false))
+    assertThat(LISTING.render("wide", 20, false))
         .startsWith("ID        IMAGE ")
         .contains("NAME")
         .contains("registry.example.com/team/image:1.2.3");
-    assertThat(LISTING.render("name", List.of(row()), 20, false)).isEqualTo("web\n");
+    assertThat(LISTING.render("name", 20, false)).isEqualTo("web\n");
   }
 
   @Test

@@ -6,7 +6,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.shell.FakeApi;
 import skep.shell.Run;
-import skep.shell.kit.OutputFlags;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -55,22 +54,24 @@ class NodeCommandsTest {
   @Test
   void ls_fits_a_terminal_without_losing_names_and_states() {
     var node =
-        OutputFlags.row(
-            "ID", "ynz304mbltxx10v3i15ldkmj1",
-            "Hostname", "docker-node01",
-            "Status", "Ready",
-            "Availability", "Active",
-            "ManagerStatus", "Reachable",
-            "EngineVersion", "20.10.24+dfsg1");
-    var rows = List.of(new Value.Fields(node.with("Self", true).fields()));
+        Value.noFields()
+            .with("ID", "ynz304mbltxx10v3i15ldkmj1")
+            .with("Description.Hostname", "docker-node01")
+            .with("Status.State", "ready")
+            .with("ManagerStatus.Voter", true)
+            .with("ManagerStatus.Reachability", "reachable")
+            .with("Description.Engine.EngineVersion", "20.10.24+dfsg1");
+    var listing =
+        NodeCommands.NodeRows.listing(
+            List.of(node), Value.noFields().with("NodeID", node.get("ID")));
 
-    assertThat(NodeCommands.NodeRows.LISTING.render("", rows, 100, false))
+    assertThat(listing.render("", 100, false))
         .isEqualTo(
             """
             ID                           HOSTNAME       STATUS  AVAILABILITY  MANAGER STATUS  ENGINE VERSION
             ynz304mbltxx10v3i15ldkmj1 *  docker-node01  Ready   Active        Reachable       20.10.24+dfsg1
             """);
-    assertThat(NodeCommands.NodeRows.LISTING.render("", rows, 80, false))
+    assertThat(listing.render("", 80, false))
         .isEqualTo(
             """
             ID              HOSTNAME       STATUS  AVAILABILITY  MANAGER STATUS  ENGINE VER…
