@@ -22,6 +22,7 @@ class Application(http.server.BaseHTTPRequestHandler):
             self.echo()
         elif self.path == "/shown":
             shown.wait(20)
+            shown.clear()
             self.answer(b"")
         else:
             self.answer(PAGE)

@@ -73,10 +73,11 @@ final class ClientsTest {
 
   @Test
   @Order(2)
-  void prometheus_finds_nodes_services_and_tasks() {
+  void prometheus_finds_nodes_services_and_tasks_and_reads_the_metrics() {
     assumeInstalled("prometheus");
     // It asks for addresses in networks, where it would reach the tasks.
     skep().typed(1, "network create monitored").ok();
+    skep().typed(1, "swarm update --metrics-addr 127.0.0.1:9323").ok();
     skep().typed(1, "service create --name seen --network monitored " + skep().image("nginx")).ok();
     var command =
         "setsid prometheus --config.file=%s --storage.tsdb.path=/tmp/tsdb >/tmp/prometheus.log 2>&1 &"
@@ -92,6 +93,11 @@ final class ClientsTest {
               && targets.contains("\"__meta_dockerswarm_service_name\":\"seen\"")
               && targets.contains("\"__meta_dockerswarm_task_state\":\"running\"");
         });
+    var query = "curl -s localhost:9090/api/v1/query -d 'query={job=\"skep\",service=\"seen\"}'";
+    Await.within(
+        Skep.SOON,
+        "numbers of the service",
+        () -> skep().shell(1, query).stdout().contains("skep_service_tasks_running"));
     assertThat(skep().shell(1, "grep -c level=error /tmp/prometheus.log").stdout())
         .isEqualTo("0\n");
     skep().shell(1, "kill $(pgrep -x prometheus)").ok();

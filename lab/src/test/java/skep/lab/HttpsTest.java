@@ -47,7 +47,7 @@ final class HttpsTest {
       skep()
           .shell(
               host,
-              "echo '%s acme.test' >>/etc/hosts; echo '%s app.test.example.com late.test.example.com' >>/etc/hosts"
+              "echo '%s acme.test' >>/etc/hosts; echo '%s app.test.example.com late.test.example.com admin.test.example.com' >>/etc/hosts"
                   .formatted(authority, node))
           .ok();
     }
@@ -161,7 +161,9 @@ final class HttpsTest {
         "every node serves HTTPS",
         () -> HOSTS.stream().allMatch(host -> https(host, "app.test.example.com").exit() == 0));
     if (Files.exists(Path.of("/usr/bin/chromium"))) {
-      assertThat(browser()).contains("<p>the socket says hello</p>");
+      for (int host : HOSTS) {
+        assertThat(browser(host)).contains("<p>the socket says hello</p>");
+      }
     }
 
     skep()
@@ -196,9 +198,9 @@ final class HttpsTest {
     skep().ok(1, "stack", "rm", "web");
   }
 
-  /// What a browser on host 3 makes of the page. It has no list of authorities of its own to which
-  /// the test's one could be added, so it gets the key of the issuer.
-  private static String browser() {
+  /// What a browser on host 3 makes of a node's page. It has no list of authorities of its own to
+  /// which the test's one could be added, so it gets the key of the issuer.
+  private static String browser(int host) {
     return skep()
         .shell(
             3,
@@ -207,9 +209,31 @@ final class HttpsTest {
               | openssl pkey -pubin -outform der | openssl dgst -sha256 -binary | base64)
             timeout 50 chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage \
               --user-data-dir=/tmp/browser --ignore-certificate-errors-spki-list=$key \
+              --disable-background-networking --host-resolver-rules='MAP app.test.example.com %s' \
               --dump-dom https://app.test.example.com/ 2>/dev/null
-            """)
+            """
+                .formatted(skep().host(host).address()))
         .ok();
+  }
+
+  @Test
+  void routes_of_traefik_are_served_with_their_password_when_it_is_gone() {
+    skep().host(1).install(Path.of("src/test/resources/https/traefik.yml"), "/root/traefik.yml");
+    var deploy =
+        "IMAGE=%s skep stack deploy -c /root/traefik.yml old".formatted(skep().image("nginx"));
+    skep().shell(1, deploy).ok();
+    assertThat(skep().ok(1, "route", "ls")).contains("sleeping");
+
+    skep().ok(1, "service", "rm", "old_traefik");
+
+    var name = "admin.test.example.com";
+    Await.within(
+        ORDERED,
+        "every node asks for the password",
+        () -> HOSTS.stream().allMatch(host -> https(host, name).stdout().startsWith("401 ")));
+    var curl = "curl -sS --location-trusted -u ann:password --cacert /tmp/root.pem http://" + name;
+    assertThat(skep().shell(1, curl).ok()).contains("index page");
+    skep().ok(1, "stack", "rm", "old");
   }
 
   @Test

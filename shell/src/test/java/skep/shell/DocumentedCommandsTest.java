@@ -16,7 +16,7 @@ import skep.text.ShellWords;
 
 /// Commands in README, CONTRIBUTING and docs/ are valid: `skep` lines pass the parser of their
 /// command, Maven lines name modules, tests and profiles that exist and work in a fresh clone, and
-/// scripts exist. `ReadmeTest` in lab/ runs those of the README in a swarm.
+/// scripts exist. `ReadmeTest` and `DocsTest` in lab/ run the examples in a swarm.
 class DocumentedCommandsTest {
   /// Surefire runs tests in their module's directory.
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -1,0 +1,72 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// The examples under docs/, typed as they stand there on a real host.
+final class DocsTest {
+  /// Commands that need other hosts. `BootstrapTest`, `TutorialTest` and `EncryptedPortsTest` run
+  /// them with the lab's addresses.
+  private static final Pattern FOR_OTHER_HOSTS =
+      Pattern.compile("skep (bootstrap apply|swarm (init|join|update --encrypt-ports)).*");
+
+  /// What the reader of a page has already.
+  private static final Map<String, String> GIVEN =
+      Map.of(
+          "compose.md",
+          """
+          echo 'services: {web: {image: nginx}}' | tee stack.yml a.yml b.yml site.conf
+          echo old | skep config create site -
+          """,
+          "operate.md",
+          "docker run -d --name old-database postgres",
+          "routes.md",
+          "skep service create --name api nginx");
+
+  @Test
+  void every_example_works() throws IOException {
+    var skep = Skep.onFreshHosts();
+    skep.form();
+    skep.shell(
+            1, "docker tag %1$s nginx && docker tag %1$s postgres".formatted(skep.image("nginx")))
+        .ok();
+    var typed = new ArrayList<String>();
+    try (var pages = Files.newDirectoryStream(Path.of("../docs"), "*.md")) {
+      for (var page : pages) {
+        skep.shell(1, "cd /tmp; " + GIVEN.getOrDefault(page.getFileName().toString(), "")).ok();
+        for (var command : commands(page)) {
+          var result = skep.shell(1, "cd /tmp; " + command.replace("IMAGE", "nginx"));
+          assertThat(result.exit()).as("%s: %s%n%s", page, command, result).isZero();
+          typed.add(command);
+        }
+        skep.shell(1, "skep service ls -q | xargs -r skep service rm").ok();
+      }
+    } finally {
+      skep.shell(
+          1, "docker rm -f old-database; skep swarm leave --force; docker rmi nginx postgres");
+    }
+    assertThat(typed).hasSizeGreaterThan(15);
+  }
+
+  /// The lines of code blocks that call skep.
+  private static List<String> commands(Path page) throws IOException {
+    var commands = new ArrayList<String>();
+    boolean isCode = false;
+    for (var line : Files.readAllLines(page)) {
+      isCode ^= line.startsWith("```");
+      var command = line.replaceFirst("^\\$ ", "");
+      if (isCode && command.startsWith("skep ") && !FOR_OTHER_HOSTS.matcher(command).matches()) {
+        commands.add(command);
+      }
+    }
+    return commands;
+  }
+}
