@@ -407,7 +407,7 @@ class HttpRoutesTest extends DataPathFixture {
   }
 
   @Test
-  void a_service_that_publishes_the_port_keeps_it() throws IOException {
+  void a_service_that_publishes_the_port_keeps_it_until_it_is_gone() throws IOException {
     var own = started(TcpTask.naming("own"));
     var table =
         new IngressTable(
@@ -419,6 +419,9 @@ class HttpRoutesTest extends DataPathFixture {
     assertThat(path.apply(table).problems()).isEmpty();
     assertThat(Client.ask(port, "")).isEqualTo("own");
     assertThat(path.traffic().getFirst().port()).isEqualTo(PublishedPort.tcp(port));
+
+    serve(table.httpRoutes().getFirst());
+    assertThat(get("a.test", "/")).endsWith("t1 GET /");
   }
 
   @ParameterizedTest

@@ -99,6 +99,7 @@ final class HttpListeners {
         closing.close();
       }
     } else if (!open.containsKey(port)) {
+      loops.settle(); // a service may have published the port until this table
       try {
         if (isTls) {
           certificates.library(); // or the first client would wait for it, and others on its loop
