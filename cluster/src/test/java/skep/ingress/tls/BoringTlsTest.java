@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import skep.ingress.boring.BoringTls;
 
@@ -25,6 +26,7 @@ class BoringTlsTest extends TlsContract {
 
   @Tag("slow")
   @Test
+  @Timeout(600)
   void survives_100_000_cut_connections() throws Exception {
     cutConnections(100_000);
   }
