@@ -53,6 +53,7 @@ final class EpollLoop {
 
   private final Slots slots = new Slots();
   private final ArrayDeque<Runnable> again = new ArrayDeque<>();
+  private final ArrayDeque<ReadyHandler> atEnd = new ArrayDeque<>();
   private final PriorityQueue<Timed> timers =
       new PriorityQueue<>(Comparator.comparingLong(Timed::atNanos));
   private long nowNanos = System.nanoTime();
@@ -171,6 +172,11 @@ final class EpollLoop {
     again.addLast(task);
   }
 
+  /// Calls `handler` without events, before the loop waits again or ends.
+  void atEndOfTurn(ReadyHandler handler) {
+    atEnd.addLast(handler);
+  }
+
   void schedule(long delayNanos, Runnable task) {
     timers.add(new Timed(System.nanoTime() + delayNanos, task));
   }
@@ -242,6 +248,9 @@ final class EpollLoop {
     @Nullable Runnable task;
     while ((task = tasks.poll()) != null) {
       guarded(task);
+    }
+    for (var handler = atEnd.poll(); handler != null; handler = atEnd.poll()) {
+      dispatch(handler, 0);
     }
   }
 

@@ -434,7 +434,10 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
     found.target().accepted();
     isAwaited = true;
     found.target().await(1);
-    if (!found.send(head, 0, head.length)) {
+    // A request that cannot be repeated needs to know at once whether the task has got it.
+    if (isRepeatable && found.mayDelay(head.length)) {
+      found.sendAtEndOfTurn(head);
+    } else if (!found.send(head, 0, head.length)) {
       taskBroke();
       return;
     }
@@ -647,7 +650,11 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
       answer.write(writer, isLast, spec.responseHeaders(), cookie);
     }
     writer.bytes(from, begin, begin + body);
-    sendWritten(writer);
+    if (responseBody.isComplete() && mayDelay(writer.length())) {
+      sendAtEndOfTurn(writer.toBytes());
+    } else {
+      sendWritten(writer);
+    }
     countOut(by, writer.length());
     return body;
   }

@@ -14,6 +14,9 @@ abstract class HttpEnd implements ReadyHandler {
   /// Most connections never fill the socket they write to, so they need not know when it is empty.
   static final int NARROW = Libc.EPOLLIN | Libc.EPOLLRDHUP | Libc.EPOLLET;
 
+  /// A longer message is sent at once, so that a turn of the loop keeps little memory.
+  private static final int DELAYED_BYTES_MAX = 4 * 1024;
+
   final HttpLoop http;
   final EpollLoop loop;
   final ClientStream stream;
@@ -220,7 +223,23 @@ abstract class HttpEnd implements ReadyHandler {
     return true;
   }
 
-  /// The same for the first bytes of the loop's buffer. Only when drained.
+  /// Whether {@link #sendAtEndOfTurn} takes a message of this length.
+  final boolean mayDelay(int bytes) {
+    return bytes <= DELAYED_BYTES_MAX && stream.isSocket() && isDrained();
+  }
+
+  /// Sends a message after the loop has read from all ready sockets. A send runs much of the kernel
+  /// and wakes the receiver, so the next message would be parsed with cold processor caches.
+  ///
+  /// @param message is not copied; {@link #goOn} sends it, and sees a failure
+  final void sendAtEndOfTurn(byte[] message) {
+    out = message;
+    outFrom = 0;
+    outTo = message.length;
+    loop.atEndOfTurn(this);
+  }
+
+  /// Like {@link #send}, for the first bytes of the loop's buffer. Only when drained.
   final boolean sendBuffer(int bytes) {
     if (bytes == 0) {
       return true;
