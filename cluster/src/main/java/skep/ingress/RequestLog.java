@@ -65,7 +65,7 @@ public final class RequestLog {
     entry.taskId = request.taskId;
     entry.status = request.status;
     entry.bytes = request.bytes;
-    entry.micros = (System.nanoTime() - request.begunNanos) / 1000;
+    entry.micros = request.nanos() / 1000;
     entry.epochNanos = lastEpochNanos;
     entry.isCut = isCut;
     count++;
@@ -145,6 +145,11 @@ public final class RequestLog {
       }
       this.status = status;
       this.taskId = taskId;
+    }
+
+    /// The time since the request began.
+    public long nanos() {
+      return System.nanoTime() - begunNanos;
     }
 
     public void sent(long more) {

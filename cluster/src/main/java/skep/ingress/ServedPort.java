@@ -1,6 +1,6 @@
 package skep.ingress;
 
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.DataPath.PortTraffic;
 import skep.ingress.table.IngressTable.PortRoute;
@@ -13,11 +13,11 @@ public final class ServedPort {
   private final PublishedPort published;
   private final String nodeId;
   private final Rotation rotation;
-  private final LongAdder accepted = new LongAdder();
-  private final LongAdder closed = new LongAdder();
-  private final LongAdder refused = new LongAdder();
-  private final LongAdder bytesIn = new LongAdder();
-  private final LongAdder bytesOut = new LongAdder();
+  private final AtomicLong accepted = new AtomicLong();
+  private final AtomicLong closed = new AtomicLong();
+  private final AtomicLong refused = new AtomicLong();
+  private final AtomicLong bytesIn = new AtomicLong();
+  private final AtomicLong bytesOut = new AtomicLong();
   private volatile RouteOptions options;
   private volatile String serviceName;
 
@@ -50,25 +50,25 @@ public final class ServedPort {
   }
 
   public void accepted() {
-    accepted.increment();
+    accepted.incrementAndGet();
   }
 
   public void closed() {
-    closed.increment();
+    closed.incrementAndGet();
   }
 
   /// A connection that no task accepted, or that exceeded a limit.
   public void refused() {
-    refused.increment();
+    refused.incrementAndGet();
   }
 
   public void carriedIn(Target target, long bytes) {
-    bytesIn.add(bytes);
+    bytesIn.addAndGet(bytes);
     target.carriedIn(bytes);
   }
 
   public void carriedOut(Target target, long bytes) {
-    bytesOut.add(bytes);
+    bytesOut.addAndGet(bytes);
     target.carriedOut(bytes);
   }
 
@@ -76,11 +76,11 @@ public final class ServedPort {
     return new PortTraffic(
         published,
         serviceName,
-        accepted.sum(),
-        accepted.sum() - closed.sum(),
-        refused.sum(),
-        bytesIn.sum(),
-        bytesOut.sum(),
+        accepted.get(),
+        accepted.get() - closed.get(),
+        refused.get(),
+        bytesIn.get(),
+        bytesOut.get(),
         rotation.everyone().stream().map(Target::traffic).toList());
   }
 }

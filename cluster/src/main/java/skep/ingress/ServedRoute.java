@@ -2,7 +2,7 @@ package skep.ingress;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.table.IngressFacts.RouteCounters;
@@ -17,8 +17,8 @@ public final class ServedRoute {
   /// Tasks are chosen and counted as those of a port; a connection there is a request here.
   private final ServedPort requests;
 
-  private final LongAdder[] answers = adders(5);
-  private final LongAdder[] times = adders(RouteCounters.LIMITS_MILLIS.size() + 1);
+  private final AtomicLong[] answers = zeros(5);
+  private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
   private volatile HttpRoute route;
 
   public ServedRoute(HttpRoute route, DataPathSettings settings) {
@@ -52,14 +52,14 @@ public final class ServedRoute {
   ///
   /// @param nanos since the request
   public void answered(int status, long nanos) {
-    answers[Math.clamp(status / 100, 1, 5) - 1].increment();
+    answers[Math.clamp(status / 100, 1, 5) - 1].incrementAndGet();
     long millis = nanos / 1_000_000;
     int group = 0;
     while (group < RouteCounters.LIMITS_MILLIS.size()
         && millis >= RouteCounters.LIMITS_MILLIS.get(group)) {
       group++;
     }
-    times[group].increment();
+    times[group].incrementAndGet();
   }
 
   RouteCounters counters() {
@@ -67,19 +67,19 @@ public final class ServedRoute {
     return new RouteCounters(
         route.match(),
         traffic.active(),
-        sums(answers),
+        values(answers),
         traffic.refused(),
         traffic.bytesIn(),
         traffic.bytesOut(),
-        sums(times));
+        values(times));
   }
 
-  private static LongAdder[] adders(int count) {
-    return Stream.generate(LongAdder::new).limit(count).toArray(LongAdder[]::new);
+  private static AtomicLong[] zeros(int count) {
+    return Stream.generate(AtomicLong::new).limit(count).toArray(AtomicLong[]::new);
   }
 
-  private static List<Long> sums(LongAdder[] adders) {
-    return Arrays.stream(adders).map(LongAdder::sum).toList();
+  private static List<Long> values(AtomicLong[] counters) {
+    return Arrays.stream(counters).map(AtomicLong::get).toList();
   }
 
   public RouteSpec spec() {

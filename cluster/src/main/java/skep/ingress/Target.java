@@ -2,7 +2,7 @@ package skep.ingress;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
 import skep.ingress.DataPath.PortTraffic.BackendTraffic;
 import skep.ingress.table.IngressTable.Backend;
 
@@ -14,12 +14,12 @@ public final class Target {
   private final boolean isLocal;
   private final byte[] ip;
 
-  private final LongAdder accepted = new LongAdder();
-  private final LongAdder closed = new LongAdder();
-  private final LongAdder failed = new LongAdder();
-  private final LongAdder awaited = new LongAdder();
-  private final LongAdder bytesIn = new LongAdder();
-  private final LongAdder bytesOut = new LongAdder();
+  private final AtomicLong accepted = new AtomicLong();
+  private final AtomicLong closed = new AtomicLong();
+  private final AtomicLong failed = new AtomicLong();
+  private final AtomicLong awaited = new AtomicLong();
+  private final AtomicLong bytesIn = new AtomicLong();
+  private final AtomicLong bytesOut = new AtomicLong();
   private volatile boolean isEjected;
   private volatile boolean isLeaving;
   private volatile long probeAtNanos;
@@ -71,38 +71,38 @@ public final class Target {
   }
 
   public long active() {
-    return accepted.sum() - closed.sum();
+    return accepted.get() - closed.get();
   }
 
   /// Counts a connection, which {@link #closed} ends.
   public void accepted() {
-    accepted.increment();
+    accepted.incrementAndGet();
   }
 
   public void closed() {
-    closed.increment();
+    closed.incrementAndGet();
   }
 
   /// Whether the task has HTTP requests for whose answers it should not be stopped yet.
   public boolean isAwaited() {
-    return awaited.sum() > 0;
+    return awaited.get() > 0;
   }
 
   /// An HTTP request begins (1) or ends (-1) for which the task should not be stopped.
   public void await(int requests) {
-    awaited.add(requests);
+    awaited.addAndGet(requests);
   }
 
   public void carriedIn(long bytes) {
-    bytesIn.add(bytes);
+    bytesIn.addAndGet(bytes);
   }
 
   public void carriedOut(long bytes) {
-    bytesOut.add(bytes);
+    bytesOut.addAndGet(bytes);
   }
 
   void countFailure() {
-    failed.increment();
+    failed.incrementAndGet();
   }
 
   void eject(long probeAt) {
@@ -127,11 +127,11 @@ public final class Target {
     return new BackendTraffic(
         taskId,
         (ip.length == 4 ? host : "[" + host + "]") + ":" + port(),
-        accepted.sum(),
+        accepted.get(),
         active(),
-        failed.sum(),
-        bytesIn.sum(),
-        bytesOut.sum(),
+        failed.get(),
+        bytesIn.get(),
+        bytesOut.get(),
         isEjected,
         isLeaving);
   }

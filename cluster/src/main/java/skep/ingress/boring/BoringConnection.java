@@ -35,6 +35,10 @@ final class BoringConnection implements TlsConnection {
   private boolean isBlocked;
   private boolean isClosed;
 
+  // The owner asks often, and each call of the library has its price.
+  private boolean mayHaveMore;
+  private boolean mayOwe;
+
   BoringConnection(long ssl, TlsCertificate certificate) {
     this.ssl = ssl;
     this.certificate = certificate;
@@ -48,6 +52,8 @@ final class BoringConnection implements TlsConnection {
       SSL.bioSetByteBuffer(bio, receivedAt.of(received), received.remaining(), false);
     }
     int bytes = SSL.readFromSSL(ssl, plain, room);
+    mayHaveMore = bytes == room;
+    mayOwe = true;
     if (received.hasRemaining()) {
       received.position(received.limit() - SSL.bioLengthByteBuffer(bio));
       SSL.bioClearByteBuffer(bio);
@@ -76,7 +82,7 @@ final class BoringConnection implements TlsConnection {
 
   @Override
   public boolean hasMore() {
-    return !isClosed && SSL.sslPending(ssl) > 0;
+    return mayHaveMore && !isClosed && SSL.sslPending(ssl) > 0;
   }
 
   @Override
@@ -94,6 +100,7 @@ final class BoringConnection implements TlsConnection {
       int written = SSL.writeToSSL(ssl, plain + done, part);
       sent(toSend);
       if (written <= 0) {
+        mayOwe = true;
         outcome(written);
         break;
       }
@@ -104,7 +111,8 @@ final class BoringConnection implements TlsConnection {
 
   @Override
   public boolean owes() {
-    return !isClosed && (isBlocked || SSL.bioLengthNonApplication(bio) > 0);
+    mayOwe = mayOwe && !isClosed && (isBlocked || SSL.bioLengthNonApplication(bio) > 0);
+    return mayOwe;
   }
 
   @Override
@@ -147,6 +155,7 @@ final class BoringConnection implements TlsConnection {
   @Override
   public void end() {
     if (isReady() && !isClosed) {
+      mayOwe = true;
       SSL.shutdownSSL(ssl);
       SSL.clearError();
     }

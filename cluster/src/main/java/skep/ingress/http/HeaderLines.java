@@ -2,9 +2,7 @@ package skep.ingress.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /// The header lines of one message, read strictly: a line that two programs could read differently
 /// is refused, because that is how requests are smuggled past a proxy. Reusable for the next
@@ -19,8 +17,9 @@ final class HeaderLines {
   private static final int VALUE_END = 3;
   private static final int PARTS = 4;
 
-  private static final List<String> KEEP_ALIVE = List.of("keep-alive");
-  private static final List<String> CLOSE = List.of("close");
+  private static final byte[] KEEP_ALIVE = HeaderName.ascii("keep-alive");
+  private static final String[] USUAL_OPTIONS = {"keep-alive"};
+  private static final byte[] CHUNKED = HeaderName.ascii("chunked");
 
   private static final boolean[] TOKEN = new boolean[256];
 
@@ -116,27 +115,32 @@ final class HeaderLines {
   }
 
   /// Whether the value of line `i` is this word, in any case.
-  boolean hasValue(int i, String word) {
+  boolean hasValue(int i, byte[] word) {
     int from = at[PARTS * i + VALUE];
-    return at[PARTS * i + VALUE_END] - from == word.length()
-        && HeaderName.isText(bytes, from, word);
+    return at[PARTS * i + VALUE_END] - from == word.length && HeaderName.isText(bytes, from, word);
   }
 
   /// Whether the value of line `i` begins with this text, in any case.
-  boolean hasValuePrefix(int i, String prefix) {
+  boolean hasValuePrefix(int i, byte[] prefix) {
     int from = at[PARTS * i + VALUE];
-    return at[PARTS * i + VALUE_END] - from >= prefix.length()
+    return at[PARTS * i + VALUE_END] - from >= prefix.length
         && HeaderName.isText(bytes, from, prefix);
   }
 
-  /// The words of a `Connection` line, in lower case.
-  List<String> options(int i) {
-    if (hasValue(i, "keep-alive")) {
-      return KEEP_ALIVE;
+  boolean isChunked(int i) {
+    return hasValue(i, CHUNKED);
+  }
+
+  /// The words of a `Connection` line, in lower case; do not modify.
+  String[] options(int i) {
+    if (hasValue(i, KEEP_ALIVE)) {
+      return USUAL_OPTIONS;
     }
-    return hasValue(i, "close")
-        ? CLOSE
-        : Stream.of(value(i).toLowerCase(Locale.ROOT).split(",")).map(String::strip).toList();
+    var words = value(i).toLowerCase(Locale.ROOT).split(",");
+    for (int k = 0; k < words.length; k++) {
+      words[k] = words[k].strip();
+    }
+    return words;
   }
 
   /// Number of characters of the name.

@@ -1,5 +1,7 @@
 package skep.ingress.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.util.Arrays;
 
 /// The header names that a proxy has to know. Each line's name is looked up once, when it is read.
@@ -27,14 +29,15 @@ public enum HeaderName {
         BY_LENGTH,
         length ->
             Arrays.stream(values())
-                .filter(name -> name.text.length() == length)
+                .filter(name -> name.text.length == length)
                 .toArray(HeaderName[]::new));
   }
 
-  private final String text;
+  @SuppressWarnings("ImmutableEnumChecker") // never changed, and faster to compare than a string
+  private final byte[] text;
 
   HeaderName(String text) {
-    this.text = text;
+    this.text = ascii(text);
   }
 
   /// The name in a part of `bytes`, in any case.
@@ -59,11 +62,16 @@ public enum HeaderName {
         || this == UPGRADE;
   }
 
+  /// A text for {@link #isText}.
+  static byte[] ascii(String text) {
+    return text.getBytes(US_ASCII);
+  }
+
   /// Whether `bytes` has this text at `from`, in any case.
-  static boolean isText(byte[] bytes, int from, String lowerCase) {
-    for (int i = 0, length = lowerCase.length(); i < length; i++) {
+  static boolean isText(byte[] bytes, int from, byte[] lowerCase) {
+    for (int i = 0; i < lowerCase.length; i++) {
       byte c = bytes[from + i];
-      if ((c >= 'A' && c <= 'Z' ? c + 32 : c) != lowerCase.charAt(i)) {
+      if ((c >= 'A' && c <= 'Z' ? c + 32 : c) != lowerCase[i]) {
         return false;
       }
     }

@@ -19,6 +19,9 @@ public final class RequestHead {
     "forwarded", "x-real-ip", "proxy", "content-length", "transfer-encoding"
   };
 
+  private static final byte[] VERSION = HeaderName.ascii("HTTP/1.");
+  private static final byte[] CONTINUE = HeaderName.ascii("100-continue");
+
   private final HeaderLines lines;
   private final List<String> dropped = new ArrayList<>();
   private String method = "";
@@ -141,7 +144,8 @@ public final class RequestHead {
   /// @param client address, for `X-Forwarded-For`
   /// @param isTls whether the client speaks TLS
   public void write(HeadWriter to, RouteSpec route, String client, boolean isTls) {
-    to.text(method).text(" ").text(stripped(route)).text(isVersion11 ? " HTTP/1.1" : " HTTP/1.0");
+    var asked = route.strip().isEmpty() ? target : stripped(route);
+    to.text(method).text(" ").text(asked).text(isVersion11 ? " HTTP/1.1" : " HTTP/1.0");
     to.endLine();
     if (!authority.isEmpty()) {
       to.line("Host", authority);
@@ -242,9 +246,8 @@ public final class RequestHead {
   }
 
   static boolean isVersion(byte[] bytes, int at) {
-    var wanted = "HTTP/1.";
-    for (int i = 0; i < wanted.length(); i++) {
-      if (bytes[at + i] != wanted.charAt(i)) {
+    for (int i = 0; i < VERSION.length; i++) {
+      if (bytes[at + i] != VERSION[i]) {
         return false;
       }
     }
@@ -269,7 +272,7 @@ public final class RequestHead {
         }
         case TRANSFER_ENCODING -> {
           encodings++;
-          if (!lines.hasValue(i, "chunked")) {
+          if (!lines.isChunked(i)) {
             throw new BadMessage(501, "a Transfer-Encoding other than chunked");
           }
         }
@@ -287,7 +290,7 @@ public final class RequestHead {
         }
         case UPGRADE -> upgrade = lines.value(i);
         case EXPECT -> {
-          if (!lines.hasValue(i, "100-continue")) {
+          if (!lines.hasValue(i, CONTINUE)) {
             throw new BadMessage(417, "an unknown Expect");
           }
           isContinueExpected = isVersion11;

@@ -7,6 +7,8 @@ import java.util.SortedMap;
 /// The head of a task's answer. It is parsed strictly, and the client gets a new head made from the
 /// parsed fields. Reusable for the next answer.
 public final class ResponseHead {
+  private static final byte[] EVENT_STREAM = HeaderName.ascii("text/event-stream");
+
   private final HeaderLines lines;
   private final List<String> dropped = new ArrayList<>();
   private int status;
@@ -154,20 +156,23 @@ public final class ResponseHead {
           lengthLine = i;
         }
         case TRANSFER_ENCODING -> {
-          if (isChunked || !lines.hasValue(i, "chunked")) {
+          if (isChunked || !lines.isChunked(i)) {
             throw new BadMessage(502, "an answer with a Transfer-Encoding other than chunked");
           }
           isChunked = true;
         }
         case CONNECTION -> {
           for (var option : lines.options(i)) {
-            isKeptAlive = !option.equals("close") && (isKeptAlive || option.equals("keep-alive"));
-            if (!option.equals("close") && !option.equals("keep-alive")) {
+            if (option.equals("keep-alive")) {
+              isKeptAlive = true;
+            } else if (option.equals("close")) {
+              isKeptAlive = false;
+            } else {
               dropped.add(option);
             }
           }
         }
-        case CONTENT_TYPE -> isEventStream = lines.hasValuePrefix(i, "text/event-stream");
+        case CONTENT_TYPE -> isEventStream = lines.hasValuePrefix(i, EVENT_STREAM);
         case UPGRADE -> upgrade = lines.value(i);
         default -> {}
       }

@@ -19,6 +19,7 @@ public final class RouteTable<R> {
 
   private final Function<R, RouteSpec> spec;
   private final Map<String, List<R>> byHost = new LinkedHashMap<>();
+  private final @Nullable List<R> ofAllHosts;
 
   public RouteTable(List<R> routes, Function<R, RouteSpec> spec) {
     this.spec = spec;
@@ -27,6 +28,7 @@ public final class RouteTable<R> {
     }
     var order = Comparator.<R>comparingInt(route -> priority(spec.apply(route))).reversed();
     byHost.values().forEach(ofHost -> ofHost.sort(order));
+    ofAllHosts = byHost.get(ALL_HOSTS);
   }
 
   /// The route for a request; empty if there is none.
@@ -63,7 +65,7 @@ public final class RouteTable<R> {
     if (named.isEmpty()) {
       named = first(byHost.get(wildcard(host)), path);
     }
-    var general = first(byHost.get(ALL_HOSTS), path);
+    var general = first(ofAllHosts, path);
     if (named.isEmpty() || general.isEmpty()) {
       return named.isEmpty() ? general : named;
     }

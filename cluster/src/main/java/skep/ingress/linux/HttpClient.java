@@ -8,6 +8,7 @@ import skep.ingress.Target;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.HeadWriter;
 import skep.ingress.http.MessageBody;
+import skep.ingress.http.OwnAnswer;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.password.Passwords;
 import skep.model.Fields;
@@ -78,7 +79,6 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
   private boolean isTaskKept;
   private boolean isFreshWanted;
   private boolean isAwaited;
-  private long begunNanos;
   private int attemptsLeft;
   private int repeatsLeft;
 
@@ -304,15 +304,14 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
     isAnswered = false;
     isFreshWanted = false;
     route = served;
-    begunNanos = System.nanoTime();
     state = State.EXCHANGE;
     served.requests().accepted();
-    served
-        .requests()
-        .rotation()
-        .dueProbe(loop.nowNanos())
-        .ifPresent(target -> loop.dialer().probe(target, served.requests()));
-    attemptsLeft = served.requests().rotation().attempts();
+    var rotation = served.requests().rotation();
+    var ejected = rotation.dueProbe(loop.nowNanos());
+    if (ejected.isPresent()) {
+      loop.dialer().probe(ejected.get(), served.requests());
+    }
+    attemptsLeft = rotation.attempts();
     repeatsLeft = REPEATS;
     if (spec.users().isEmpty()) {
       findTask();
@@ -625,7 +624,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
     }
     isAnswered = true;
     isTaskKept = answer.isKeptAlive();
-    served.answered(answer.status(), System.nanoTime() - begunNanos);
+    served.answered(answer.status(), logged.nanos());
     logged.answered(answer.status(), by.target().taskId());
     if (answer.status() == 101) {
       requestBody.begin(MessageBody.UNTIL_CLOSE, false);
@@ -788,31 +787,13 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
     leaveRoute();
     isLast |= !requestBody.isComplete();
     var writer = http.writer.clear();
-    writer.text("HTTP/1.1 ").number(status).text(" ").text(reason(status)).text("\r\n").text(lines);
-    writer.text("Content-Type: text/plain; charset=utf-8\r\nContent-Length: ");
-    writer.number(text.length()).text("\r\n");
-    writer.text(isLast ? "Connection: close\r\n\r\n" : "\r\n").text(isHead ? "" : text);
+    OwnAnswer.writeHead(writer, status, lines, text.length(), isLast);
+    writer.text(isHead ? "" : text);
     nextOrLast();
     logged.answered(status, "");
     logged.sent(writer.length());
     logged.end(false);
     sendWritten(writer);
-  }
-
-  private static String reason(int status) {
-    return switch (status) {
-      case 200 -> "OK";
-      case 308 -> "Permanent Redirect";
-      case 400 -> "Bad Request";
-      case 401 -> "Unauthorized";
-      case 404 -> "Not Found";
-      case 408 -> "Request Timeout";
-      case 413 -> "Content Too Large";
-      case 431 -> "Request Header Fields Too Large";
-      case 502 -> "Bad Gateway";
-      case 503 -> "Service Unavailable";
-      default -> "Refused";
-    };
   }
 
   private void countIn(HttpTask by, int bytes) {

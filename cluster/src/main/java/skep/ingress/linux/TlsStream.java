@@ -76,8 +76,11 @@ final class TlsStream implements ClientStream {
 
   @Override
   public long read(long buffer, int length) {
-    var received = buffers.received().clear().put(unread).flip();
-    unread = NOTHING;
+    var received = buffers.received().clear().limit(unread.length);
+    if (unread.length > 0) {
+      received.put(0, unread);
+      unread = NOTHING;
+    }
     isEmptied = false;
     while (true) {
       long result = received.hasRemaining() || hasMore() ? decrypt(received, buffer, length) : 0;
@@ -89,12 +92,12 @@ final class TlsStream implements ClientStream {
         keep(received);
         return Errno.EAGAIN;
       }
-      received.compact();
-      if (!received.hasRemaining()) {
+      var room = received.hasRemaining() ? received.compact() : received.clear();
+      if (!room.hasRemaining()) {
         // A first message that is longer than any client's.
         return Errno.ECONNABORTED;
       }
-      long bytes = receive(received);
+      long bytes = receive(room);
       received.flip();
       if (bytes <= 0) {
         keep(received);
