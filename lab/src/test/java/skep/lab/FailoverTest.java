@@ -37,7 +37,7 @@ final class FailoverTest {
 
     for (int kill = 0; kill < KILLS; kill++) {
       awaitThreeManagers();
-      int leader = leader();
+      int leader = skep().leader();
       var client = skep().socket(leader % 3 + 1);
       write(client, "before-" + kill, refused);
 
@@ -82,14 +82,6 @@ final class FailoverTest {
       }
     }
     throw new AssertionError("never acknowledged: " + refused);
-  }
-
-  private static int leader() {
-    return skep().socket(1).nodes().stream()
-        .filter(SwarmSocket.NodeSeen::isLeader)
-        .map(node -> node.hostname().charAt(node.hostname().length() - 1) - '0')
-        .findFirst()
-        .orElseThrow();
   }
 
   private static void awaitThreeManagers() {

@@ -33,7 +33,7 @@ final class FailureTest {
   @Test
   void the_leaders_death_is_survived_by_the_service_and_by_its_users() {
     skep().typed(1, "service create --replicas 6 --name web " + skep().image("nginx")).ok();
-    int leader = leader();
+    int leader = skep().leader();
     int[] others = others(leader);
 
     long died = System.nanoTime();
@@ -54,7 +54,7 @@ final class FailureTest {
 
   @Test
   void what_was_acknowledged_while_the_leader_was_killed_is_there() {
-    int leader = leader();
+    int leader = skep().leader();
     var client = skep().socket(others(leader)[0]);
     var acknowledged = new ArrayList<String>();
 
@@ -72,7 +72,7 @@ final class FailureTest {
 
   @Test
   void a_full_disk_loses_nothing_that_was_acknowledged() {
-    int follower = others(leader())[0];
+    int follower = others(skep().leader())[0];
     int other = IntStream.of(others(follower)).max().orElseThrow();
     var client = skep().socket(other);
     assertThat(isDone(() -> create(client, "before"))).isTrue();
@@ -129,14 +129,6 @@ final class FailureTest {
     } catch (IllegalStateException | UncheckedIOException _) {
       return false;
     }
-  }
-
-  private static int leader() {
-    return skep().socket(1).nodes().stream()
-        .filter(node -> node.isLeader())
-        .map(node -> node.hostname().charAt(node.hostname().length() - 1) - '0')
-        .findFirst()
-        .orElseThrow();
   }
 
   private static int[] others(int number) {

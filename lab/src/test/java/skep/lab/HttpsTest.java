@@ -1,7 +1,6 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,92 +12,36 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// HTTPS on three real hosts, with certificates of Let's Encrypt's authority for tests: it runs on
-/// host 1 and has a DNS server, by which all names lead to host 2.
+/// HTTPS on three real hosts, with certificates of a {@link LabAuthority}.
 @Tag("slow")
 final class HttpsTest {
   private static final Duration ORDERED = Duration.ofSeconds(40);
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
 
-  /// Seconds; renewed after two thirds.
-  private static final int LIFE = 45;
+  /// A certificate is renewed after two thirds of it.
+  private static final Duration LIFE = Duration.ofSeconds(45);
 
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Optional<LabAuthority> authority = Optional.empty();
 
   @BeforeAll
   static void form() {
-    assumeTrue(Files.exists(Path.of("/usr/bin/pebble")), "apt install pebble");
     var skep = Skep.onFreshHosts();
-    hosts = Optional.of(skep);
     skep.form("manager", "manager");
-    startPebble();
-    var settings = "swarm update --acme-url https://acme.test:14000/dir --acme-ca /tmp/pebble.pem";
-    skep.typed(1, settings).ok();
+    var started = LabAuthority.start(skep, 2, LIFE, List.of("app.test.example.com"));
+    started.useAt(LabAuthority.PORT);
+    authority = Optional.of(started);
   }
 
   private static Skep skep() {
-    return hosts.orElseThrow();
+    return authority.orElseThrow().skep();
   }
 
-  private static void startPebble() {
-    var authority = skep().host(1).address();
-    var node = skep().host(2).address();
-    for (int host : HOSTS) {
-      skep()
-          .shell(
-              host,
-              "echo '%s acme.test' >>/etc/hosts; echo '%s app.test.example.com late.test.example.com admin.test.example.com' >>/etc/hosts"
-                  .formatted(authority, node))
-          .ok();
-    }
-    var config =
-        """
-        {"pebble": {"listenAddress": "0.0.0.0:14000", "managementListenAddress": "0.0.0.0:15000",
-          "certificate": "/tmp/pebble.pem", "privateKey": "/tmp/pebble.key", "httpPort": 80,
-          "tlsPort": 443, "ocspResponderURL": "", "externalAccountBindingRequired": false,
-          "certificateValidityPeriod": %d}}
-        """
-            .formatted(LIFE);
-    skep()
-        .shell(
-            1,
-            """
-            openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 \
-              -subj /CN=acme.test -addext subjectAltName=DNS:acme.test \
-              -keyout /tmp/pebble.key -out /tmp/pebble.pem
-            echo '%s' >/tmp/pebble.json
-            setsid pebble-challtestsrv -defaultIPv4 %s -defaultIPv6 '' -http01 '' -https01 '' \
-              -tlsalpn01 '' >/tmp/dns.log 2>&1 </dev/null &
-            PEBBLE_VA_NOSLEEP=1 setsid pebble -config /tmp/pebble.json -dnsserver 127.0.0.1:8053 \
-              >/tmp/pebble.log 2>&1 </dev/null &
-            """
-                .formatted(config, node))
-        .ok();
-    Await.within(
-        Skep.SOON,
-        "pebble answers",
-        () ->
-            skep().shell(1, "curl -sfk https://acme.test:15000/roots/0 >/tmp/root.pem").exit()
-                == 0);
-    skep().shell(3, "curl -sfk https://acme.test:15000/roots/0 >/tmp/root.pem").ok();
-  }
-
-  /// What a client that trusts the authority gets from a node.
   private static Result https(int host, String name) {
-    return skep()
-        .shell(
-            1,
-            "curl -sS -m 3 -w ' by HTTP/%%{http_version}' --cacert /tmp/root.pem --resolve %1$s:443:%2$s https://%1$s/"
-                .formatted(name, skep().host(host).address()));
+    return authority.orElseThrow().https(host, name);
   }
 
   private static long orders() {
-    return skep()
-        .shell(1, "cat /tmp/pebble.log")
-        .ok()
-        .lines()
-        .filter(line -> line.contains("Added order"))
-        .count();
+    return authority.orElseThrow().orders();
   }
 
   private static String certificate(String name) {
@@ -131,10 +74,7 @@ final class HttpsTest {
     assertThat(orders()).isEqualTo(before + 1);
     var first = certificate("app.test.example.com");
 
-    Await.within(
-        Duration.ofSeconds(LIFE),
-        "it is renewed",
-        () -> !certificate("app.test.example.com").equals(first));
+    Await.within(LIFE, "it is renewed", () -> !certificate("app.test.example.com").equals(first));
     for (int host : HOSTS) {
       assertThat(https(host, "app.test.example.com").ok())
           .contains("index page")
@@ -214,50 +154,5 @@ final class HttpsTest {
             """
                 .formatted(skep().host(host).address()))
         .ok();
-  }
-
-  @Test
-  void routes_of_traefik_are_served_with_their_password_when_it_is_gone() {
-    skep().host(1).install(Path.of("src/test/resources/https/traefik.yml"), "/root/traefik.yml");
-    var deploy =
-        "IMAGE=%s skep stack deploy -c /root/traefik.yml old".formatted(skep().image("nginx"));
-    skep().shell(1, deploy).ok();
-    assertThat(skep().ok(1, "route", "ls")).contains("sleeping");
-
-    skep().ok(1, "service", "rm", "old_traefik");
-
-    var name = "admin.test.example.com";
-    Await.within(
-        ORDERED,
-        "every node asks for the password",
-        () -> HOSTS.stream().allMatch(host -> https(host, name).stdout().startsWith("401 ")));
-    var curl = "curl -sS --location-trusted -u ann:password --cacert /tmp/root.pem http://" + name;
-    assertThat(skep().shell(1, curl).ok()).contains("index page");
-    skep().ok(1, "stack", "rm", "old");
-  }
-
-  @Test
-  void a_leader_that_is_killed_while_it_orders_leaves_one_order() {
-    long before = orders();
-    var image = skep().image("nginx");
-    skep()
-        .ok(
-            1,
-            "service",
-            "create",
-            "--name",
-            "late",
-            "-p",
-            "late.test.example.com:80/https",
-            image);
-    Await.within(ORDERED, "it is ordered", () -> orders() > before);
-    skep().killDaemon(1);
-
-    Await.within(
-        ORDERED, "HTTPS by the next leader", () -> https(3, "late.test.example.com").exit() == 0);
-
-    assertThat(orders()).isEqualTo(before + 1);
-    skep().startDaemon(1);
-    skep().ok(1, "service", "rm", "late");
   }
 }

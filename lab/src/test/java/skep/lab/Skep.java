@@ -147,6 +147,15 @@ record Skep(Lab lab) {
     return new SwarmSocket(host(number).root().resolve("run/skep/skep.sock"));
   }
 
+  /// The number of the host that host 1 knows as the leader.
+  int leader() {
+    return socket(1).nodes().stream()
+        .filter(SwarmSocket.NodeSeen::isLeader)
+        .map(node -> node.hostname().charAt(node.hostname().length() - 1) - '0')
+        .findFirst()
+        .orElseThrow();
+  }
+
   Result shell(int number, String script) {
     return host(number).exec("sh", "-c", script);
   }
