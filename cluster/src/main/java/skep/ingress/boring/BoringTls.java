@@ -184,6 +184,7 @@ public final class BoringTls implements TlsLibrary {
     private static long made(String name, List<String> protocols) throws Exception {
       long context =
           SSLContext.make(SSL.SSL_PROTOCOL_TLSV1_2 | SSL.SSL_PROTOCOL_TLSV1_3, SSL.SSL_MODE_SERVER);
+      SSLContext.setCipherSuite(context, String.join(":", CIPHERS_12), false);
       SSLContext.setMode(
           context,
           SSLContext.getMode(context)

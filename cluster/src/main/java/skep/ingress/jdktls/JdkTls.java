@@ -11,6 +11,7 @@ import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import skep.ingress.tls.TlsConnection;
@@ -63,6 +64,11 @@ public final class JdkTls implements TlsLibrary {
     var engine = context.createSSLEngine();
     engine.setUseClientMode(false);
     engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+    // Suites of TLS 1.3 name no key exchange.
+    engine.setEnabledCipherSuites(
+        Stream.of(engine.getEnabledCipherSuites())
+            .filter(suite -> !suite.contains("_WITH_") || CIPHERS_12.contains(suite))
+            .toArray(String[]::new));
     // By a function, since a client that speaks none of them would be refused otherwise.
     engine.setHandshakeApplicationProtocolSelector(
         (_, offered) -> protocols.stream().filter(offered::contains).findFirst().orElse(""));

@@ -4,6 +4,16 @@ import java.util.List;
 
 /// The server's side of TLS for web clients. Thread-safe.
 public interface TlsLibrary {
+  /// The cipher suites of TLS 1.2: those with forward secrecy and authenticated encryption. HTTP/2
+  /// allows no others (RFC 9113, 9.2.2).
+  List<String> CIPHERS_12 =
+      List.of(
+          "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+          "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+          "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+          "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+          "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+          "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
   /// Makes a certificate ready for use.
   ///

@@ -108,6 +108,23 @@ abstract class TlsContract {
   }
 
   @Test
+  void a_client_with_only_an_outdated_cipher_is_refused() throws Exception {
+    var client = new Client("TLSv1.2", List.of(), 40_000);
+    client.engine.setEnabledCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA"});
+    client.start();
+    var hello = ByteBuffer.allocateDirect(40_000).put(client.toServer.flip()).flip();
+
+    try (var server = accept()) {
+      assertThatThrownBy(
+              () -> {
+                server.read(hello, PLAIN.address(), 100);
+                server.take(ByteBuffer.allocateDirect(40_000));
+              })
+          .isInstanceOf(TlsException.class);
+    }
+  }
+
+  @Test
   void a_damaged_certificate_is_refused() {
     assertThatThrownBy(() -> library().load("-----BEGIN CERTIFICATE-----\nAAAA\n", "no key"))
         .isInstanceOf(TlsException.class)
