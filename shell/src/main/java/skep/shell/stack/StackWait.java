@@ -32,7 +32,8 @@ final class StackWait {
 
     @Override
     public void show(ServiceHealth health, String overall, String verify) {
-      var errors = ConvergenceWait.errors(health);
+      // While a task restarts, the error is that of the one before it.
+      var error = ConvergenceWait.errors(health).stream().findFirst().orElse(health.reason());
       var count =
           health.service().spec().mode().isJob()
               ? "%d/%d complete".formatted(health.completed(), health.desired())
@@ -40,7 +41,7 @@ final class StackWait {
       state =
           health.state() == ServiceState.COMPLETE
               ? "complete"
-              : count + (errors.isEmpty() ? "" : "  " + errors.getFirst());
+              : count + (error.isEmpty() ? "" : "  " + error);
     }
 
     @Override

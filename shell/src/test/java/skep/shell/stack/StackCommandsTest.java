@@ -102,6 +102,25 @@ class StackCommandsTest {
   }
 
   @Test
+  void a_wait_says_why_a_service_restarts() throws Exception {
+    var file = file("services: {db: {image: redis}}");
+    api.on("POST /skep/stacks/shop", changes("create service db"))
+        .on("GET /services/id-db", service("db", "redis"))
+        .on("GET /nodes", "[{\"ID\":\"n\",\"Spec\":{},\"Status\":{\"State\":\"ready\"}}]")
+        .on(
+            "GET /tasks",
+            """
+            [{"ID":"a","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"shutdown",
+              "Spec":{"ContainerSpec":{}},"Status":{"State":"failed","Err":"task: non-zero exit (1)"}},
+             {"ID":"b","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"ready",
+              "CreatedAt":"2026-01-01T00:00:00Z","Spec":{"ContainerSpec":{}},"Status":{"State":"ready"}}]
+            """);
+
+    Run.of(api, "stack deploy --timeout 1s -c " + file + " shop")
+        .prints("Creating service shop_db\nshop_db  0/1 running  task: non-zero exit (1)\n");
+  }
+
+  @Test
   void a_diff_says_what_a_deployment_would_change() throws Exception {
     var file = file("services: {db: {image: postgres}}");
     api.on(
