@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.model.Certificate;
@@ -112,7 +113,10 @@ public final class CertificateCommands {
     var name = arguments.positional(0);
     var found = new ArrayList<Value>();
     try {
-      var resolvers = JsonText.read(file(name)).fields().values();
+      var store = JsonText.read(file(name));
+      // Version 1 has no resolvers.
+      var resolvers =
+          store.get("Certificates").isPresent() ? List.of(store) : store.fields().values();
       resolvers.forEach(resolver -> found.addAll(resolver.get("Certificates").items()));
     } catch (IllegalArgumentException e) {
       throw new UserError(Exit.FAILED, name + " is no JSON: " + e.getMessage(), "");
@@ -126,14 +130,14 @@ public final class CertificateCommands {
     }
     int failures = 0;
     for (var entry : found) {
-      var host = entry.at("domain.main").text();
+      var host = field(entry, "Domain.Main");
       try {
         add(
             session,
             host,
             CertificateSource.ACME,
-            decoded(entry, "certificate"),
-            decoded(entry, "key"));
+            decoded(entry, "Certificate"),
+            decoded(entry, "Key"));
         session.line(host);
       } catch (ApiException | IllegalArgumentException e) {
         failures++;
@@ -146,8 +150,13 @@ public final class CertificateCommands {
     return failures == found.size() ? Exit.FAILED : Exit.PARTLY_FAILED;
   }
 
-  private static String decoded(Value entry, String field) {
-    return new String(Base64.getDecoder().decode(entry.get(field).text()), UTF_8);
+  private static String decoded(Value entry, String path) {
+    return new String(Base64.getDecoder().decode(field(entry, path)), UTF_8);
+  }
+
+  /// @param path as version 1 of Traefik writes it; later ones use lower case
+  private static String field(Value entry, String path) {
+    return entry.at(entry.at(path).isPresent() ? path : path.toLowerCase(Locale.ROOT)).text();
   }
 
   private static Exit runLs(CommandContext session, Arguments arguments) {

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 
@@ -51,18 +53,26 @@ class CertificateCommandsTest {
         .contains("\"Source\":\"given\"", "\"ChainPem\":\"the chain\"", "\"KeyPem\":\"the key\"");
   }
 
-  @Test
-  void traefiks_certificates_are_taken_over() throws Exception {
-    api.on("POST /certificates/create", "{\"ID\":\"c1\"}");
-    var encoder = Base64.getEncoder();
-    var store =
+  /// As versions 3 and 1 write them.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
         """
         {"le":{"Account":{},"Certificates":[{"domain":{"main":"a.example.com"},
           "certificate":"%s","key":"%s","Store":"default"}]}}
+        """,
         """
-            .formatted(
-                encoder.encodeToString("the chain".getBytes(UTF_8)),
-                encoder.encodeToString("the key".getBytes(UTF_8)));
+        {"Account":{},"Certificates":[{"Domain":{"Main":"a.example.com","SANs":null},
+          "Certificate":"%s","Key":"%s"}],"HTTPChallenges":null}
+        """
+      })
+  void traefiks_certificates_are_taken_over(String form) throws Exception {
+    api.on("POST /certificates/create", "{\"ID\":\"c1\"}");
+    var encoder = Base64.getEncoder();
+    var store =
+        form.formatted(
+            encoder.encodeToString("the chain".getBytes(UTF_8)),
+            encoder.encodeToString("the key".getBytes(UTF_8)));
 
     Run.of(api, "certificate import " + file("acme.json", store))
         .exits(0)
