@@ -165,8 +165,7 @@ public final class RouteLabels {
       case "cert" -> route.withTls(option.needed().toLowerCase(Locale.ROOT));
       case "redirect" -> route.withRedirect(match(option.needed()).host());
       case "strip" ->
-          route.withStrip(
-              option.isOn() ? List.of(route.match().path().replaceFirst("[*$]$", "")) : List.of());
+          route.withStrip(option.isOn() ? List.of(route.match().pathPrefix()) : List.of());
       case "sticky" -> route.withCookie(option.isOn() ? COOKIE : "");
       case "max-body" -> route.withBodyMax(ByteSize.parse(option.needed()));
       case "to" -> route.withIsTaskHttp2(isHttp2(option.needed()));

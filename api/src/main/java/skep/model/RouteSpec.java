@@ -10,8 +10,8 @@ import java.util.SortedMap;
 /// of the swarm answers with the service's tasks.
 ///
 /// @param match the requests that it gets; one route in the whole swarm has it
-/// @param priority the highest one wins among the matching routes of a host; 0: the length of the
-///   rule that Traefik would have for it
+/// @param priority of a Traefik router: the highest one wins among those that match; 0: the route
+///   wins where it is the most exact one
 /// @param targetPort inside the containers; 0 when clients get an answer without a task
 /// @param isTaskHttp2 whether the tasks speak HTTP/2 without TLS, as servers of gRPC do
 /// @param tls the certificate of the host name: {@link #AUTOMATIC}, {@link #LOCAL} or the name of a
@@ -22,6 +22,7 @@ import java.util.SortedMap;
 ///   path
 /// @param users who may use the route, each a `NAME:HASH` as `htpasswd` writes it; empty: everybody
 /// @param cookie that keeps a client on its task; empty: none
+/// @param cookieAttributes more than `Path=/` and `HttpOnly`, such as `Secure`
 /// @param bodyMax largest request body in bytes; 0: no limit
 /// @param requestHeaders set for tasks; an empty value removes the header
 /// @param responseHeaders the same for clients
@@ -39,6 +40,7 @@ public record RouteSpec(
     @Json.Property("Strip") List<String> strip,
     @Json.Property("Users") List<String> users,
     @Json.Property("Cookie") String cookie,
+    @Json.Property("CookieAttributes") List<String> cookieAttributes,
     @Json.Property("BodyMax") long bodyMax,
     @Json.Property("RequestHeaders") SortedMap<String, String> requestHeaders,
     @Json.Property("ResponseHeaders") SortedMap<String, String> responseHeaders,
@@ -58,6 +60,7 @@ public record RouteSpec(
     strip = Fields.list(strip);
     users = Fields.list(users);
     cookie = Fields.text(cookie);
+    cookieAttributes = Fields.list(cookieAttributes);
     requestHeaders = Fields.map(requestHeaders);
     responseHeaders = Fields.map(responseHeaders);
     closed = Fields.text(closed);
@@ -76,6 +79,7 @@ public record RouteSpec(
         List.of(),
         List.of(),
         "",
+        List.of(),
         0,
         Fields.map(null),
         Fields.map(null),
@@ -85,6 +89,18 @@ public record RouteSpec(
   /// Whether clients are served over TLS.
   public boolean wantsTls() {
     return !tls.isEmpty();
+  }
+
+  /// Whether some clients are refused.
+  public boolean protects() {
+    return !users.isEmpty() || !closed.isEmpty();
+  }
+
+  /// The value of `Set-Cookie` that keeps a client on a task.
+  public String cookieFor(String taskId) {
+    var text = new StringBuilder(cookie + "=" + taskId + "; Path=/; HttpOnly");
+    cookieAttributes.forEach(attribute -> text.append("; ").append(attribute));
+    return text.toString();
   }
 
   /// Whether {@link #tls} is the name of a stored certificate.
@@ -131,12 +147,17 @@ public record RouteSpec(
         return asked.length() == path.length() - 1 && path.startsWith(asked);
       }
       if (path.endsWith("*")) {
-        return asked.startsWith(path.substring(0, path.length() - 1));
+        return asked.regionMatches(0, path, 0, path.length() - 1);
       }
       return asked.startsWith(path)
           && (asked.length() == path.length()
               || path.endsWith("/")
               || asked.charAt(path.length()) == '/');
+    }
+
+    /// The path without `*` or `$`.
+    public String pathPrefix() {
+      return path.endsWith("*") || path.endsWith("$") ? path.substring(0, path.length() - 1) : path;
     }
 
     @Override

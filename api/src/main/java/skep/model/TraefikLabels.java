@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import skep.model.RouteLabels.Read;
 import skep.model.RouteSpec.Match;
@@ -25,6 +26,7 @@ final class TraefikLabels {
   private static final String MIDDLEWARES = "traefik.http.middlewares.";
   private static final String FRONTEND = "traefik.frontend.";
   private static final String HTTPS = "https";
+  private static final int PREFIXES_MAX = 100;
 
   /// Names of middlewares that are defined elsewhere, but can only be the redirect to HTTPS, which
   /// is the default here.
@@ -38,6 +40,19 @@ final class TraefikLabels {
       Pattern.compile(
           "rule|rulesyntax|service|entrypoints|priority|middlewares|observability\\..*"
               + "|tls|tls\\.certresolver|tls\\.domains.*");
+
+  /// Options of a service that are honoured, with their values.
+  private static final Pattern SERVICE_OPTION =
+      Pattern.compile(
+          "(?i)(server\\.(port|scheme)|sticky(\\.cookie(\\.(name|secure))?)?)=.*|passhostheader=true"
+              + "|sticky\\.cookie\\.(httponly=true|samesite=(none|lax|strict)|maxage=\\d{1,9}|path=/)");
+
+  /// A part of the name of an entry point for HTTPS.
+  private static final Pattern SECURE = Pattern.compile("(?<!\\b(web|http)?[iu]n)secure|https|443");
+
+  /// Names of entry points that everybody can reach.
+  private static final Pattern PUBLIC_ENTRY =
+      Pattern.compile("(?i)((web|https?|([iu]n)?secured?|public|external|80|443)[-_]?){1,4}");
 
   /// A rule that is for the hosts that it names only.
   private static final Pattern NAMED_HOSTS = Pattern.compile("host[(:][^|]*");
@@ -86,10 +101,10 @@ final class TraefikLabels {
   /// @param shared middlewares of all services, by the names of their labels
   static Read read(SortedMap<String, String> given, SortedMap<String, String> shared) {
     var own = RouteLabels.beginningWith(PREFIX, given);
-    if (own.isEmpty() || own.getOrDefault("traefik.enable", "").equals("false")) {
+    var reader = new TraefikLabels(own, shared);
+    if (own.isEmpty() || isOff(reader.label("traefik.enable"))) {
       return Read.NONE;
     }
-    var reader = new TraefikLabels(own, shared);
     for (var router : names(reader.labels, ROUTERS)) {
       reader.router(router);
     }
@@ -99,12 +114,21 @@ final class TraefikLabels {
   }
 
   private void finish() {
+    var secure =
+        routes.values().stream().filter(RouteSpec::wantsTls).map(RouteSpec::match).toList();
     for (var redirect : redirects) {
-      var other = routes.get(redirect.match());
+      var match = redirect.match();
       boolean isInternal =
-          internalRules.stream().anyMatch(rule -> mayOverlap(rule, redirect.match()));
-      if (other == null ? !isInternal : !other.wantsTls()) {
+          !routes.containsKey(match)
+              && internalRules.stream().anyMatch(rule -> mayOverlap(rule, match));
+      if (isInternal || secure.contains(match)) {
+        continue;
+      }
+      if (redirect.protects()) {
         add(redirect);
+      } else if (secure.stream().noneMatch(other -> includes(other, match))) {
+        // Its priority is for plain HTTP. It must take no request from a more exact route.
+        add(redirect.withPriority(Math.min(redirect.priority(), ("Host(``)" + match).length())));
       }
     }
     for (var rule : unservedRules) {
@@ -118,6 +142,11 @@ final class TraefikLabels {
     }
   }
 
+  /// Whether `outer` has the host and the path with which `inner` begins, and those below it.
+  private static boolean includes(Match outer, Match inner) {
+    return !outer.path().endsWith("$") && outer.has(inner.host(), inner.pathPrefix());
+  }
+
   /// Whether a route could get requests of a rule that is not served.
   private static boolean mayOverlap(String rule, Match match) {
     var text = rule.toLowerCase(Locale.ROOT);
@@ -126,8 +155,13 @@ final class TraefikLabels {
         || text.contains(match.host());
   }
 
-  private static boolean protects(RouteSpec route) {
-    return !route.users().isEmpty() || !route.closed().isEmpty();
+  /// The words that Go takes for true.
+  private static boolean isOn(String value) {
+    return value.matches("(?i)true|t|1");
+  }
+
+  private static boolean isOff(String value) {
+    return value.matches("(?i)false|f|0");
   }
 
   /// The labels that define middlewares, which other services may use.
@@ -159,7 +193,7 @@ final class TraefikLabels {
     boolean isTls =
         isSecure(label(prefix + "entrypoints"))
             || (!RouteLabels.beginningWith(prefix + "tls", labels).isEmpty()
-                && !label(prefix + "tls").equals("false"));
+                && !isOff(label(prefix + "tls")));
     if (target.endsWith("@internal")) {
       notes.add(prefix + "service=" + target + " is a part of Traefik and is not there");
       if (isTls) {
@@ -170,21 +204,22 @@ final class TraefikLabels {
     if (redirectsAll(prefix)) {
       return;
     }
+    for (var entry : words(label(prefix + "entrypoints"))) {
+      if (!PUBLIC_ENTRY.matcher(entry).matches()) {
+        notes.add("entry point %s is port %d of every node".formatted(entry, isTls ? 443 : 80));
+      }
+    }
     // Until its middlewares are read, a router may protect.
     boolean mayProtect = true;
     try {
       var draft = withRouterOptions(RouteSpec.of(new Match("*", "/"), 0), prefix);
-      mayProtect = protects(draft);
+      mayProtect = draft.protects();
       boolean isRedirect = !isTls && draft.wantsTls();
       draft = withService(draft, target.isEmpty() ? onlyService(name) : nameOf(target));
       draft = isTls ? draft.withTls(RouteSpec.AUTOMATIC) : draft;
       var rule = needed(prefix + "rule");
       for (var match : TraefikRule.matches(rule)) {
-        // Only a route with a priority competes with the routes of other host names.
-        boolean isForAllHosts =
-            draft.priority() == 0 && match.host().equals("*") && !match.path().equals("/");
-        var route =
-            draft.withMatch(match).withPriority(isForAllHosts ? rule.length() : draft.priority());
+        var route = withPriorityOf(rule, draft).withMatch(match);
         if (isRedirect) {
           redirects.add(route);
         } else {
@@ -200,7 +235,7 @@ final class TraefikLabels {
   }
 
   private RouteSpec withRouterOptions(RouteSpec route, String prefix) {
-    var changed = route.withPriority(number(prefix + "priority"));
+    var changed = route.withPriority(priority(prefix));
     for (var label : RouteLabels.beginningWith(prefix, labels).entrySet()) {
       var option = label.getKey().substring(prefix.length());
       // Other TLS options are in Traefik's own files, and may ask for certificates of clients.
@@ -218,11 +253,30 @@ final class TraefikLabels {
 
   private RouteSpec withService(RouteSpec route, String service) {
     var prefix = SERVICES + service + ".loadbalancer.";
+    RouteLabels.beginningWith(prefix, labels)
+        .forEach(
+            (label, value) -> {
+              if (!SERVICE_OPTION
+                  .matcher(label.substring(prefix.length()) + "=" + value)
+                  .matches()) {
+                leftOut(label);
+              }
+            });
     var scheme = label(prefix + "server.scheme");
     return route
         .withTargetPort(portOf(prefix + "server.port"))
         .withCookie(cookie(prefix + "sticky"))
+        .withCookieAttributes(cookieAttributes(prefix + "sticky.cookie."))
         .withIsTaskHttp2(!scheme.isEmpty() && RouteLabels.isHttp2(scheme));
+  }
+
+  private void leftOut(String label) {
+    notes.add(label + " is not supported and left out");
+  }
+
+  /// A router without a priority has the length of its rule as one.
+  private static RouteSpec withPriorityOf(String rule, RouteSpec route) {
+    return route.priority() == 0 ? route.withPriority(rule.length()) : route;
   }
 
   /// `auth` for `Auth@docker`.
@@ -261,7 +315,7 @@ final class TraefikLabels {
 
   private static boolean isSecure(String entryPoints) {
     return words(entryPoints.toLowerCase(Locale.ROOT)).stream()
-        .anyMatch(name -> name.contains("secure") || name.contains(HTTPS) || name.contains("443"));
+        .anyMatch(name -> SECURE.matcher(name).find());
   }
 
   private String onlyService(String router) {
@@ -277,6 +331,14 @@ final class TraefikLabels {
     return Integer.parseInt(port);
   }
 
+  /// Traefik's priorities may be negative or very large; 0: none.
+  private int priority(String prefix) {
+    var text = label(prefix + "priority");
+    return text.matches("-?0*[1-9]\\d*")
+        ? (int) Math.clamp(Double.parseDouble(text), 1, Integer.MAX_VALUE)
+        : 0;
+  }
+
   private int number(String label) {
     var number = label(label);
     return number.matches("\\d{1,9}") ? Integer.parseInt(number) : 0;
@@ -285,16 +347,32 @@ final class TraefikLabels {
   private String cookie(String prefix) {
     boolean isSticky = !RouteLabels.beginningWith(prefix, labels).isEmpty();
     var name = label(prefix + ".cookie.name");
-    return !isSticky || label(prefix + ".cookie").equals("false")
+    return !isSticky || isOff(label(prefix)) || isOff(label(prefix + ".cookie"))
         ? ""
         : name.isEmpty() ? RouteLabels.COOKIE : name;
+  }
+
+  private List<String> cookieAttributes(String prefix) {
+    var attributes = new ArrayList<String>();
+    if (number(prefix + "maxage") > 0) {
+      attributes.add("Max-Age=" + number(prefix + "maxage"));
+    }
+    if (isOn(label(prefix + "secure"))) {
+      attributes.add("Secure");
+    }
+    for (var site : List.of("None", "Lax", "Strict")) {
+      if (site.equalsIgnoreCase(label(prefix + "samesite"))) {
+        attributes.add("SameSite=" + site);
+      }
+    }
+    return attributes;
   }
 
   /// Joins what two routers say of the same requests: often one is for HTTP, the other for HTTPS.
   private void add(RouteSpec route) {
     var other = routes.get(route.match());
-    if (other == null || other.equals(route)) {
-      routes.put(route.match(), route);
+    if (other == null || other.withPriority(route.priority()).equals(route)) {
+      routes.merge(route.match(), route, BinaryOperator.maxBy(STRICTNESS));
       return;
     }
     if (other.wantsTls() == route.wantsTls()) {
@@ -323,6 +401,9 @@ final class TraefikLabels {
         && !settings.containsKey(prefix + "basicauth.usersfile")) {
       settings.putIfAbsent(prefix + "basicauth.users", "");
     }
+    if (!settings.getOrDefault(prefix + "headers.customframeoptionsvalue", "").isEmpty()) {
+      settings.remove(prefix + "headers.framedeny");
+    }
     var changed = route;
     for (var setting : settings.entrySet()) {
       var option = setting.getKey().substring(prefix.length());
@@ -345,7 +426,7 @@ final class TraefikLabels {
           route;
       case "redirectscheme.scheme" ->
           value.equals(HTTPS) ? route.withTls(RouteSpec.AUTOMATIC) : route;
-      case "stripprefix.prefixes" -> route.withStrip(words(value));
+      case "stripprefix.prefixes" -> withStripped(route, words(value));
       case "buffering.maxrequestbodybytes" ->
           value.matches("\\d{1,18}")
               ? route.withBodyMax(Long.parseLong(value))
@@ -361,6 +442,20 @@ final class TraefikLabels {
     };
   }
 
+  /// A second middleware strips from what the first one has left.
+  private static RouteSpec withStripped(RouteSpec route, List<String> prefixes) {
+    var all = new ArrayList<String>();
+    for (var first : route.strip()) {
+      prefixes.forEach(second -> all.add(first.replaceFirst("/$", "") + second));
+      all.add(first);
+    }
+    all.addAll(prefixes);
+    if (all.size() > PREFIXES_MAX) {
+      throw new IllegalArgumentException("it strips more than " + PREFIXES_MAX + " prefixes");
+    }
+    return route.withStrip(all);
+  }
+
   private RouteSpec withUsers(RouteSpec route, String label, String value) {
     var users = words(value.replace("$$", "$"));
     if (users.isEmpty()) {
@@ -371,16 +466,14 @@ final class TraefikLabels {
         : closed(route, label + " as a second list of users");
   }
 
-  private static RouteSpec withoutCredentials(RouteSpec route, String isOn) {
-    return Boolean.parseBoolean(isOn)
+  private static RouteSpec withoutCredentials(RouteSpec route, String value) {
+    return isOn(value)
         ? route.withRequestHeaders(with(route.requestHeaders(), "authorization", ""))
         : route;
   }
 
-  private static RouteSpec withRedirectToTls(RouteSpec route, String isOn) {
-    return Boolean.parseBoolean(isOn)
-        ? route.withTls(RouteSpec.AUTOMATIC).withIsPlainToo(false)
-        : route;
+  private static RouteSpec withRedirectToTls(RouteSpec route, String value) {
+    return isOn(value) ? route.withTls(RouteSpec.AUTOMATIC).withIsPlainToo(false) : route;
   }
 
   /// The value of `Strict-Transport-Security`, which three labels make.
@@ -388,7 +481,7 @@ final class TraefikLabels {
     var text = new StringBuilder("max-age=" + seconds);
     for (var word : List.of("includeSubDomains", "preload")) {
       var label = secondsLabel.replaceFirst("seconds$", word.toLowerCase(Locale.ROOT));
-      if (Boolean.parseBoolean(labels.getOrDefault(label, shared.getOrDefault(label, "")))) {
+      if (isOn(labels.getOrDefault(label, shared.getOrDefault(label, "")))) {
         text.append("; ").append(word);
       }
     }
@@ -401,7 +494,7 @@ final class TraefikLabels {
       return withHeader(route, option.substring(kind.length()), label, value);
     }
     if (HARMLESS.contains(kind)) {
-      notes.add(label + " is not supported and left out");
+      leftOut(label);
       return route;
     }
     return closed(route, label);
@@ -421,7 +514,7 @@ final class TraefikLabels {
             : route.withResponseHeaders(with(route.responseHeaders(), name, value));
       }
     }
-    boolean isOn = Boolean.parseBoolean(value);
+    boolean isOn = isOn(value);
     var header =
         switch (option) {
           case ".stsseconds" -> Optional.of("strict-transport-security=" + hsts(label, value));
@@ -438,7 +531,7 @@ final class TraefikLabels {
           default -> Optional.<String>empty();
         };
     if (header.isEmpty()) {
-      notes.add(label + " is not supported and left out");
+      leftOut(label);
       return route;
     }
     int equals = header.get().indexOf('=');
@@ -499,14 +592,14 @@ final class TraefikLabels {
           RouteSpec.of(new Match("*", "/"), 0)
               .withTls(isPlainOnly && !isRedirected ? "" : RouteSpec.AUTOMATIC)
               .withIsPlainToo(entryPoints.isEmpty() && !isRedirected)
-              .withPriority(number(FRONTEND + "priority"))
+              .withPriority(priority(FRONTEND))
               .withCookie(cookie("traefik.backend.loadbalancer.stickiness"));
       var protocol = label("traefik.protocol");
       draft = draft.withIsTaskHttp2(!protocol.isEmpty() && RouteLabels.isHttp2(protocol));
       for (var label : RouteLabels.beginningWith(FRONTEND, labels).entrySet()) {
         draft = withFrontend(draft, label.getKey(), label.getValue());
       }
-      mayProtect = protects(draft);
+      mayProtect = draft.protects();
       frontendRule(draft.withTargetPort(portOf("traefik.port")), rule);
     } catch (IllegalArgumentException e) {
       notes.add(FRONTEND + "rule is not served: " + e.getMessage());
@@ -535,7 +628,7 @@ final class TraefikLabels {
         if (!isHarmless) {
           yield closed(route, label);
         }
-        notes.add(label + " is not supported and left out");
+        leftOut(label);
         yield route;
       }
     };
@@ -544,7 +637,7 @@ final class TraefikLabels {
   private void frontendRule(RouteSpec draft, String rule) {
     var hosts = List.of("*");
     var paths = List.of("");
-    var route = draft;
+    var route = withPriorityOf(rule, draft);
     for (var part : rule.split(";")) {
       int colon = part.indexOf(':');
       var values = words(part.substring(colon + 1));
@@ -568,7 +661,7 @@ final class TraefikLabels {
 
   private static List<String> withEnding(List<String> paths, String ending) {
     var patterns = new ArrayList<String>();
-    paths.forEach(path -> patterns.add(path.equals("/") ? "" : path + ending));
+    paths.forEach(path -> patterns.add((path + ending).equals("/*") ? "" : path + ending));
     return patterns;
   }
 }

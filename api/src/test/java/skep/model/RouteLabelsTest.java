@@ -33,12 +33,10 @@ class RouteLabelsTest {
     if (route.isTaskHttp2()) {
       text.add("h2c");
     }
-    if (route.priority() > 0) {
-      text.add("priority=" + route.priority());
-    }
     add(text, "strip", String.join(",", route.strip()));
     add(text, "users", String.join(",", route.users()));
     add(text, "cookie", route.cookie());
+    add(text, "with", String.join(",", route.cookieAttributes()));
     add(text, "redirect", route.redirect());
     add(text, "max", route.bodyMax() == 0 ? "" : String.valueOf(route.bodyMax()));
     add(text, "to", route.requestHeaders().isEmpty() ? "" : route.requestHeaders().toString());
@@ -155,8 +153,8 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.entrypoints=websecure ~ a.test -> 80 auto
           r.rule=Host(`a.test`,`b.test`) ~ a.test -> 80 plain; b.test -> 80 plain
           r.rule=Host("a.test") && (PathPrefix(`/x`) || Path(`/y`)) ~ a.test/x* -> 80 plain; a.test/y$ -> 80 plain
-          r.rule=Host(`a.test`) && PathPrefix(`/`) & r.priority=7 ~ a.test -> 80 plain priority=7
-          r.rule=PathPrefix(`/x`) ~ */x* -> 80 plain priority=16
+          r.rule=Host(`a.test`) && PathPrefix(`/`) & r.priority=7 ~ a.test -> 80 plain
+          r.rule=PathPrefix(`/x`) ~ */x* -> 80 plain
           r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.tls=true ~ a.test -> 80 both
           r.rule=Host(`a.test`) & r.middlewares=https-redirect & s.rule=Host(`a.test`) & s.tls=true ~ a.test -> 80 auto
           r.rule=Host(`a.test`) & r.middlewares=m@docker & m.redirectscheme.scheme=https ~ a.test -> 80 auto
@@ -173,7 +171,7 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.middlewares=https-redirect & s.rule=Host(`a.test`) & s.tls=true & s.middlewares=m & m.stripprefix.prefixes=/x ~ a.test -> 80 auto strip=/x
           r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.middlewares=m & m.basicauth.users=a:b ~ a.test -> 80 plain users=a:b
           r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.middlewares=sso ~ a.test -> 80 plain closed=yes
-          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.priority=99 ~ a.test -> 80 plain priority=99
+          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.priority=99 ~ a.test -> 80 plain
           r.rule=Host(`a.test`) & s.rule=Host(`a.test`) && PathRegexp(`^/x`) & s.middlewares=m & m.basicauth.users=a:b ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & s.rule=Method(`PUT`) & s.middlewares=sso ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & s.rule=Host(`b.test`) && Method(`PUT`) & s.middlewares=sso ~ a.test -> 80 plain
@@ -201,13 +199,61 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.service=api@internal & r.tls=true & s.rule=Host(`a.test`) & s.middlewares=https-redirect ~ ^^
           r.rule=Host(`a.test`) & r.service=api@internal & r.tls=true & s.rule=Host(`b.test`) & s.middlewares=https-redirect ~ b.test -> 80 auto
           r.rule=Host(`a.test`) & traefik.enable=false ~ ^^
+          r.rule=Host(`a.test`) & traefik.Enable=False ~ ^^
+          r.rule=Host(`a.test`) & r.entrypoints=web-insecure ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & r.entrypoints=adminsecure ~ a.test -> 80 auto
+          r.rule=Host(`a.test`) & lb.sticky=false ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & lb.sticky.cookie.secure=true & lb.sticky.cookie.sameSite=none & lb.sticky.cookie.maxAge=9 ~ a.test -> 80 plain cookie=skep-task with=Max-Age=9,Secure,SameSite=None
+          r.rule=Host(`a.test`) & r.middlewares=m,n & m.stripprefix.prefixes=/x & n.stripprefix.prefixes=/y ~ a.test -> 80 plain strip=/x/y,/x,/y
+          r.rule=Host(`a.test`) & r.middlewares=m & m.headers.frameDeny=true & m.headers.customFrameOptionsValue=SAMEORIGIN ~ a.test -> 80 plain from={x-frame-options=SAMEORIGIN}
+          r.rule=Host(`a.test`) && Path(`/x`) & r.middlewares=https-redirect & s.rule=Host(`a.test`) & s.tls=true & s.middlewares=m & m.basicauth.users=a:b ~ a.test -> 80 auto users=a:b
           """)
   void labels_of_traefik(String text, String expected) {
-    var labels =
-        text.replaceAll("(^| )([rs])\\.", "$1traefik.http.routers.$2.")
-            .replaceAll("(^| )([mn])\\.", "$1traefik.http.middlewares.$2.");
+    assertThat(routes(ofTraefik(text))).isEqualTo(expected);
+  }
 
-    assertThat(routes(labels + " & traefik.http.services.x.loadbalancer.server.port=80"))
+  private static String ofTraefik(String text) {
+    return (text + " & lb.server.port=80")
+        .replaceAll("(^| )([rs])\\.", "$1traefik.http.routers.$2.")
+        .replaceAll("(^| )([mn])\\.", "$1traefik.http.middlewares.$2.")
+        .replace(" lb.", " traefik.http.services.x.loadbalancer.");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = TILDE,
+      textBlock =
+          """
+          r.rule=Host(`a.test`) ~ 14
+          r.rule=Host(`a.test`) || Host(`b.test`) ~ 32
+          r.rule=PathPrefix(`/x`) & r.priority=0 ~ 16
+          r.rule=Host(`a.test`) & r.priority=7 ~ 7
+          r.rule=Host(`a.test`) & r.priority=-5 ~ 1
+          r.rule=Host(`a.test`) & r.priority=9999999999 ~ 2147483647
+          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.priority=99 ~ 99
+          r.rule=Host(`a.test`) & r.priority=99 & r.middlewares=https-redirect ~ 14
+          """)
+  void a_router_has_traefiks_priority(String text, int expected) {
+    var read = RouteLabels.read(labels(ofTraefik(text)), new TreeMap<>());
+
+    assertThat(read.routes()).extracting(RouteSpec::priority).containsOnly(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = TILDE,
+      textBlock =
+          """
+          r.entrypoints=web,web-secured & lb.passHostHeader=true & lb.sticky.cookie.httpOnly=true ~ ''
+          r.entrypoints=vpn ~ entry point vpn is port 80 of every node
+          lb.passHostHeader=false ~ passhostheader is not supported and left out
+          lb.healthcheck.path=/up ~ healthcheck.path is not supported and left out
+          """)
+  void what_differs_from_traefik_is_named(String text, String expected) {
+    var read =
+        RouteLabels.read(labels(ofTraefik("r.rule=Host(`a.test`) & " + text)), new TreeMap<>());
+
+    assertThat(String.join("; ", read.notes()).replaceFirst("traefik.*balancer.", ""))
         .isEqualTo(expected);
   }
 
@@ -226,6 +272,7 @@ class RouteLabelsTest {
           f.rule=Host:a.test & f.auth.basic= ~ a.test -> 80 both closed=yes
           f.rule=Host:a.test & f.headers.SSLRedirect=true ~ a.test -> 80 auto
           traefik.web.frontend.rule=Host:a.test & traefik.admin.frontend.rule=Host:b.test & traefik.admin.port=81 & traefik.admin.frontend.auth.basic=ann:x ~ a.test -> 80 both; b.test -> 81 both users=ann:x
+          f.rule=Host:a.test;Path:/ ~ a.test/$ -> 80 both
           f.rule=HostRegexp:x ~ ^^
           """)
   void labels_of_traefik_1(String text, String expected) {

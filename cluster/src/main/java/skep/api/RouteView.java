@@ -69,6 +69,11 @@ record RouteView(ClusterState state, IngressFacts facts) {
     } else if (taken.isPresent()) {
       state = RouteInfo.SLEEPING;
       notes.add("service " + taken.get().name() + " publishes port 80 or 443");
+      if (needsMiddlewaresOf(taken.get(), service, spec)) {
+        notes.add(
+            "it closes without the middlewares of service %s: copy their labels to service %s"
+                .formatted(taken.get().name(), service.name()));
+      }
     } else if (!spec.closed().isEmpty()) {
       state = RouteInfo.CLOSED;
     } else if (owner.backends().isEmpty() && spec.targetPort() != 0) {
@@ -102,6 +107,17 @@ record RouteView(ClusterState state, IngressFacts facts) {
         recent.stream().mapToLong(one -> one.counters().active()).sum(),
         isServed && owner != null ? tasks(owner) : List.of(),
         isServed ? nodes(spec.match()) : List.of());
+  }
+
+  /// Whether an open route closes when the proxy's service is removed.
+  private boolean needsMiddlewaresOf(Service proxy, Service service, RouteSpec spec) {
+    var left = new TreeMap<String, String>();
+    state.services().values().stream()
+        .filter(other -> !other.id().equals(proxy.id()))
+        .forEach(other -> left.putAll(RouteLabels.shared(other.labels())));
+    return spec.closed().isEmpty()
+        && RouteLabels.read(service.labels(), left).routes().stream()
+            .anyMatch(route -> route.match().equals(spec.match()) && !route.closed().isEmpty());
   }
 
   /// Tasks that were created before the labels have no port for the route.

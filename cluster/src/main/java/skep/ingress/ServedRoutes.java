@@ -69,8 +69,8 @@ public final class ServedRoutes {
   /// The route for a request.
   ///
   /// @throws BadMessage if the path is ambiguous
-  public Optional<ServedRoute> find(String host, String path) throws BadMessage {
-    return current.find(host, path);
+  public Optional<ServedRoute> find(String host, String path, boolean isTls) throws BadMessage {
+    return current.find(host, path, isTls);
   }
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.

@@ -120,6 +120,60 @@ class RouteViewTest {
   }
 
   @Test
+  void a_sleeping_route_says_that_it_needs_a_middleware_of_traefiks_own_service() {
+    var password = Map.of("traefik.http.middlewares.auth.basicauth.users", "a:b");
+    service("traefik", password, PortConfig.of("tcp", 80, 80, "ingress"));
+    service(
+        "web",
+        Map.of(
+            "traefik.http.routers.r.rule",
+            "Host(`a.test`)",
+            "traefik.http.routers.r.middlewares",
+            "auth",
+            "traefik.http.services.s.loadbalancer.server.port",
+            "80"));
+    var note =
+        "it closes without the middlewares of service traefik: copy their labels to service web";
+    assertThat(routes().getFirst().notes()).contains(note);
+
+    service("other", password);
+
+    assertThat(routes().getFirst().notes()).doesNotContain(note);
+  }
+
+  @Test
+  void of_two_services_with_one_rule_the_higher_priority_has_the_route() {
+    for (var priority : List.of("1", "3", "2")) {
+      service(
+          "web" + priority,
+          Map.of(
+              "traefik.frontend.rule",
+              "Host:a.test",
+              "traefik.port",
+              "80",
+              "traefik.frontend.priority",
+              priority));
+    }
+
+    assertThat(routes())
+        .filteredOn(route -> !route.state().equals(RouteInfo.UNUSED))
+        .extracting(RouteInfo::service)
+        .containsExactly("web3");
+  }
+
+  @Test
+  void an_open_route_does_not_replace_an_older_one_with_a_password() {
+    var rule = "traefik.frontend.rule";
+    service(
+        "a",
+        Map.of(rule, "Host:a.test", "traefik.port", "80", "traefik.frontend.auth.basic", "a:b"));
+    service(
+        "b", Map.of(rule, "Host:a.test", "traefik.port", "80", "traefik.frontend.priority", "99"));
+
+    assertThat(routes().getLast().notes()).contains("service a has it");
+  }
+
+  @Test
   void prometheus_gets_every_counter_under_its_route() {
     service("web", Map.of("skep.route.a.test", "80"));
     var group =

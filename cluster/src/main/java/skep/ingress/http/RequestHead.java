@@ -3,8 +3,10 @@ package skep.ingress.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import skep.model.RouteSpec;
 
 /// The head of a client's request. It is parsed strictly, and the task gets a new head made from
@@ -144,27 +146,26 @@ public final class RequestHead {
   /// @param client address, for `X-Forwarded-For`
   /// @param isTls whether the client speaks TLS
   public void write(HeadWriter to, RouteSpec route, String client, boolean isTls) {
-    var asked = route.strip().isEmpty() ? target : stripped(route);
-    to.text(method).text(" ").text(asked).text(isVersion11 ? " HTTP/1.1" : " HTTP/1.0");
-    to.endLine();
-    if (!authority.isEmpty()) {
-      to.line("Host", authority);
-    }
+    var prefix = route.strip().isEmpty() ? "" : prefixOf(route);
+    to.text(method).text(" ").text(prefix.isEmpty() ? target : targetWithout(prefix));
+    to.text(isVersion11 ? " HTTP/1.1" : " HTTP/1.0").endLine();
     var set = route.requestHeaders();
-    boolean isChanged = !set.isEmpty();
+    Collection<String> replaced = set.isEmpty() ? null : set.keySet();
+    ownLine(to, "Host", authority, replaced);
     for (int i = 0; i < lines.count(); i++) {
-      if (isPassedOn(i) && (!isChanged || !isSet(set.keySet(), lines.name(i)))) {
+      if (isPassedOn(i) && (replaced == null || !isSet(replaced, lines.name(i)))) {
         lines.copy(i, to);
       }
     }
-    if (isChanged) {
+    if (replaced != null) {
       to.addAll(set);
     }
-    to.line("X-Forwarded-For", client).line("X-Forwarded-Proto", isTls ? "https" : "http");
-    if (!authority.isEmpty()) {
-      to.line("X-Forwarded-Host", authority);
-    }
-    to.line("X-Real-IP", client);
+    ownLine(to, "X-Forwarded-For", client, replaced);
+    ownLine(to, "X-Forwarded-Proto", isTls ? "https" : "http", replaced);
+    ownLine(to, "X-Forwarded-Host", authority, replaced);
+    ownLine(to, "X-Forwarded-Port", port(isTls), replaced);
+    ownLine(to, "X-Forwarded-Prefix", prefix, replaced);
+    ownLine(to, "X-Real-IP", client, replaced);
     if (length == MessageBody.CHUNKED) {
       to.text("Transfer-Encoding: chunked\r\n");
     } else if (length > 0 || hasBody()) {
@@ -190,14 +191,37 @@ public final class RequestHead {
     return method.equals("POST") || method.equals("PUT") || method.equals("PATCH");
   }
 
-  private String stripped(RouteSpec route) {
+  /// Writes a line of this node, unless it is empty or the route replaces it.
+  private static void ownLine(
+      HeadWriter to, String name, String value, @Nullable Collection<String> replaced) {
+    if (!value.isEmpty() && (replaced == null || !isSet(replaced, name))) {
+      to.line(name, value);
+    }
+  }
+
+  /// The port in the client's URL.
+  private String port(boolean isTls) {
+    int from = authority.length();
+    while (from > 0 && authority.charAt(from - 1) >= '0' && authority.charAt(from - 1) <= '9') {
+      from--;
+    }
+    boolean isNamed = from > 0 && from < authority.length() && authority.charAt(from - 1) == ':';
+    return isNamed ? authority.substring(from) : isTls ? "443" : "80";
+  }
+
+  /// What the route strips from the path; empty: nothing.
+  private String prefixOf(RouteSpec route) {
     for (var prefix : route.strip()) {
       if (!prefix.equals("/") && path.startsWith(prefix)) {
-        var rest = target.substring(prefix.length());
-        return rest.startsWith("/") ? rest : "/" + rest;
+        return prefix;
       }
     }
-    return target;
+    return "";
+  }
+
+  private String targetWithout(String prefix) {
+    var rest = target.substring(prefix.length());
+    return rest.startsWith("/") ? rest : "/" + rest;
   }
 
   private void forget() {

@@ -7,28 +7,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.model.RouteSpec;
+import skep.model.RouteSpec.Match;
 
-/// Finds the route of a request.
+/// The routes of a node, by which it finds that of a request.
+///
+/// The most exact route wins: first by host name, then by path. If that is a router of Traefik, one
+/// with a higher priority takes its place.
 ///
 /// @param <R> a route
 public final class RouteTable<R> {
   private static final String ALL_HOSTS = "*";
 
-  private final Function<R, RouteSpec> spec;
-  private final Map<String, List<R>> byHost = new LinkedHashMap<>();
-  private final @Nullable List<R> ofAllHosts;
+  private static final Comparator<Match> LONGEST_PATH_FIRST =
+      Comparator.<Match>comparingInt(match -> -length(match))
+          .thenComparing(match -> !match.path().endsWith("$"))
+          .thenComparing(match -> match.path().endsWith("*"));
+
+  /// For each host name of a route, all routes that may get its requests; the most exact one first.
+  private final Map<String, List<Entry<R>>> byHost = new LinkedHashMap<>();
+
+  private record Entry<R>(R route, RouteSpec spec) {}
 
   public RouteTable(List<R> routes, Function<R, RouteSpec> spec) {
-    this.spec = spec;
-    for (var route : routes) {
-      byHost.computeIfAbsent(spec.apply(route).match().host(), _ -> new ArrayList<>()).add(route);
+    var own = new LinkedHashMap<String, List<Entry<R>>>();
+    routes.stream()
+        .map(route -> new Entry<>(route, spec.apply(route)))
+        .sorted(Comparator.comparing(entry -> entry.spec().match(), LONGEST_PATH_FIRST))
+        .forEach(
+            entry ->
+                own.computeIfAbsent(entry.spec().match().host(), _ -> new ArrayList<>())
+                    .add(entry));
+    for (var host : own.keySet()) {
+      var names = Stream.of(host, wildcard(host), ALL_HOSTS).distinct();
+      byHost.put(host, names.flatMap(name -> own.getOrDefault(name, List.of()).stream()).toList());
     }
-    var order = Comparator.<R>comparingInt(route -> priority(spec.apply(route))).reversed();
-    byHost.values().forEach(ofHost -> ofHost.sort(order));
-    ofAllHosts = byHost.get(ALL_HOSTS);
   }
 
   /// The route for a request; empty if there is none.
@@ -37,41 +53,29 @@ public final class RouteTable<R> {
   /// @param path as the client sent it
   /// @throws BadMessage if the path leads to different routes, depending on how it is read. A task
   ///   could read it as one that another route protects
-  public Optional<R> find(String host, String path) throws BadMessage {
+  public Optional<R> find(String host, String path, boolean isTls) throws BadMessage {
+    var routes = routesOf(host);
+    var asSent = matching(routes, path, isTls);
     if (isPlain(path)) {
-      return matching(host, path);
+      return asSent;
     }
-    var asSent = matching(host, path);
+    boolean hasPaths = routes.stream().anyMatch(entry -> !entry.spec().match().path().equals("/"));
     // Some programs remove parameters before they decode a path, others after it.
     for (var reading : List.of(resolved(path), resolved(path.replaceAll(";[^/]*", "")))) {
       // Programs differ in what they take for `..` and for the segment that it removes.
-      boolean isUpwards = (reading + "/").contains("/../") && hasRoutesByPath(host);
-      if (isUpwards || !asSent.equals(matching(host, reading))) {
+      boolean isUpwards = hasPaths && (reading + "/").contains("/../");
+      if (isUpwards || !asSent.equals(matching(routes, reading, isTls))) {
         throw new BadMessage(400, "an ambiguous path");
       }
     }
     return asSent;
   }
 
-  private boolean hasRoutesByPath(String host) {
-    return Stream.of(host, wildcard(host), ALL_HOSTS)
-        .flatMap(name -> byHost.getOrDefault(name, List.of()).stream())
-        .anyMatch(route -> !spec.apply(route).match().path().equals("/"));
-  }
-
-  /// The most exact host name wins, unless a route for all hosts was given a higher priority.
-  private Optional<R> matching(String host, String path) {
-    var named = first(byHost.get(host), path);
-    if (named.isEmpty()) {
-      named = first(byHost.get(wildcard(host)), path);
-    }
-    var general = first(ofAllHosts, path);
-    if (named.isEmpty() || general.isEmpty()) {
-      return named.isEmpty() ? general : named;
-    }
-    return spec.apply(general.get()).priority() > priority(spec.apply(named.get()))
-        ? general
-        : named;
+  private List<Entry<R>> routesOf(String host) {
+    var named = byHost.get(host);
+    return named != null
+        ? named
+        : byHost.getOrDefault(wildcard(host), byHost.getOrDefault(ALL_HOSTS, List.of()));
   }
 
   private static String wildcard(String host) {
@@ -79,29 +83,64 @@ public final class RouteTable<R> {
     return dot > 0 ? "*" + host.substring(dot) : host;
   }
 
-  private Optional<R> first(@Nullable List<R> routes, String path) {
-    if (routes != null) {
-      for (var route : routes) {
-        if (spec.apply(route).match().hasPath(path)) {
-          return Optional.of(route);
-        }
-      }
+  private Optional<R> matching(List<Entry<R>> routes, String path, boolean isTls) {
+    var best = best(routes, path, _ -> true);
+    if (best == null) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    if (isTls && !best.spec().wantsTls()) {
+      best = forTls(routes, path, best);
+    }
+    if (routes.size() > 1 && !best.spec().protects()) {
+      best = guarded(routes, path, best);
+    }
+    return Optional.of(best.route());
   }
 
-  /// The default is Traefik's, the length of the rule, so that labels with and without priorities
-  /// keep their order.
-  private static int priority(RouteSpec route) {
-    if (route.priority() > 0) {
-      return route.priority();
+  /// A route for plain HTTP leaves requests with TLS to the host's route for HTTPS. It keeps them
+  /// if it protects, or if there is none: Traefik may have had TLS by settings that are in no
+  /// label.
+  private Entry<R> forTls(List<Entry<R>> routes, String path, Entry<R> plain) {
+    var secure =
+        best(
+            routes,
+            path,
+            spec -> spec.wantsTls() && (spec.protects() || !spec.match().host().equals(ALL_HOSTS)));
+    var stricter = best(routes, path, spec -> spec.wantsTls() || spec.protects());
+    return secure != null && stricter != null ? stricter : plain;
+  }
+
+  /// An open route never hides a router of Traefik that protects a longer path. The two may have
+  /// been on different entry points, where their priorities did not compete.
+  private Entry<R> guarded(List<Entry<R>> routes, String path, Entry<R> open) {
+    var guard =
+        best(
+            routes,
+            path,
+            spec ->
+                spec.protects()
+                    && spec.priority() > 0
+                    && length(spec.match()) > length(open.spec().match()));
+    return guard == null ? open : guard;
+  }
+
+  private static int length(Match match) {
+    return match.pathPrefix().length();
+  }
+
+  private @Nullable Entry<R> best(List<Entry<R>> routes, String path, Predicate<RouteSpec> counts) {
+    Entry<R> best = null;
+    for (var entry : routes) {
+      var spec = entry.spec();
+      boolean isBetter = best == null || spec.priority() > best.spec().priority();
+      if (isBetter && spec.match().hasPath(path) && counts.test(spec)) {
+        if (spec.priority() == 0) {
+          return entry;
+        }
+        best = entry;
+      }
     }
-    var path = route.match().path();
-    int ofPath = path.equals("/") ? 0 : " && PathPrefix(``)".length() + path.length();
-    return "Host(``)".length()
-        + route.match().host().length()
-        + ofPath
-        - (path.endsWith("*") ? 1 : 0);
+    return best;
   }
 
   /// Whether every program reads the path alike.

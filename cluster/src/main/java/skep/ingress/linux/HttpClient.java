@@ -272,7 +272,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
       answer(200, "", own.get());
       return;
     }
-    var found = http.routes().find(request.host(), request.path());
+    var found = http.routes().find(request.host(), request.path(), isTls);
     if (found.isEmpty()) {
       refuse(404, "no route has this host name and path");
       return;
@@ -641,7 +641,7 @@ final class HttpClient extends HttpEnd implements Attempt.Dialing {
     var cookie =
         spec.cookie().isEmpty() || stickyTo.equals(by.target().taskId())
             ? ""
-            : spec.cookie() + "=" + by.target().taskId() + "; Path=/; HttpOnly";
+            : spec.cookieFor(by.target().taskId());
     int body = takeAnswer(from, begin, end);
     if (stream instanceof Http2Exchange exchange) {
       countOut(by, exchange.answer(answer, spec.responseHeaders(), cookie));

@@ -92,7 +92,8 @@ public final class IngressRouter {
     return shared;
   }
 
-  /// The routes that services ask for. Of two services that ask for the same one, the older has it.
+  /// The routes that services ask for. Of two services that ask for the same one, the older has it,
+  /// unless both have routers of Traefik and the younger has the higher priority.
   public static List<HttpRoute> wantedRoutes(ClusterState state) {
     var asking = new ArrayList<Service>();
     for (var service : state.services().values()) {
@@ -105,10 +106,20 @@ public final class IngressRouter {
     var routes = new TreeMap<Match, HttpRoute>();
     for (var service : asking) {
       for (var spec : RouteLabels.read(service.labels(), shared).routes()) {
-        routes.computeIfAbsent(spec.match(), _ -> httpRoute(state, service, spec));
+        var older = routes.get(spec.match());
+        if (older == null || outranks(spec, older.spec())) {
+          routes.put(spec.match(), httpRoute(state, service, spec));
+        }
       }
     }
     return List.copyOf(routes.values());
+  }
+
+  private static boolean outranks(RouteSpec younger, RouteSpec older) {
+    return older.priority() > 0
+        && younger.priority() > older.priority()
+        && younger.wantsTls() == older.wantsTls()
+        && (younger.protects() || !older.protects());
   }
 
   /// The one of these ports on which the swarm answers HTTP routes.

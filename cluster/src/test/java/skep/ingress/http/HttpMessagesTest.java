@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -183,8 +184,8 @@ class HttpMessagesTest {
     assertThat(writer.toString().replace("\r\n", "|"))
         .isEqualTo(
             "POST /x?y HTTP/1.1|Host: a.test|Accept: */*|X-Set: 1|X-Forwarded-For: 1.2.3.4"
-                + "|X-Forwarded-Proto: http|X-Forwarded-Host: a.test|X-Real-IP: 1.2.3.4"
-                + "|Content-Length: 0||");
+                + "|X-Forwarded-Proto: http|X-Forwarded-Host: a.test|X-Forwarded-Port: 80"
+                + "|X-Forwarded-Prefix: /api|X-Real-IP: 1.2.3.4|Content-Length: 0||");
   }
 
   @ParameterizedTest
@@ -218,32 +219,105 @@ class HttpMessagesTest {
     var table = new RouteTable<>(routes, route -> route);
     String found;
     try {
-      found = table.find(host, path).map(route -> route.match().toString()).orElse("none");
+      found = table.find(host, path, false).map(route -> route.match().toString()).orElse("none");
     } catch (BadMessage bad) {
       found = String.valueOf(bad.status());
     }
     assertThat(found).isEqualTo(expected);
   }
 
-  /// Traefik counts 14 for ``Host(`a.test`)``.
+  /// Priority 0 is that of skep's own labels.
   @ParameterizedTest
   @CsvSource({
-    "a.test/admin*, 15, a.test/admin*",
-    "a.test/admin*, 13, a.test",
-    "*/admin*,      15, */admin*",
-    "*/admin*,      13, a.test",
-    "*/admin*,       0, a.test"
+    "14, a.test/admin*, 15, a.test/admin*",
+    "14, a.test/admin*, 13, a.test",
+    "14, */admin*,      15, */admin*",
+    "14, */admin*,      13, a.test",
+    "14, */admin*,       0, a.test",
+    "99, a.test/admin,   0, a.test/admin",
+    " 0, a.test/admin*,  1, a.test/admin*",
+    " 0, */admin*,      99, a.test"
   })
-  void priorities_count_as_in_traefik(String place, int priority, String expected)
-      throws BadMessage {
+  void priorities_count_between_routers_of_traefik(
+      int ofHost, String place, int priority, String expected) throws BadMessage {
     var routes =
         List.of(
-            RouteLabels.route("a.test", "80"),
+            RouteLabels.route("a.test", "80").withPriority(ofHost),
             RouteLabels.route(place, "80").withPriority(priority));
 
-    var found = new RouteTable<>(routes, route -> route).find("a.test", "/admin");
+    var found = new RouteTable<>(routes, route -> route).find("a.test", "/admin", true);
 
     assertThat(found.orElseThrow().match()).hasToString(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '~',
+      textBlock =
+          """
+          80,auth=a:b      ~ 80/http          ~ false ~ a.test/x
+          80,auth=a:b      ~ 80/http          ~ true  ~ a.test
+          80               ~ 80/http,auth=a:b ~ true  ~ a.test/x
+          80/http,auth=a:b ~ 80/http          ~ true  ~ a.test/x
+          """)
+  void a_plain_route_opens_nothing_over_https(
+      String ofHost, String ofPath, boolean isTls, String expected) throws BadMessage {
+    var routes =
+        List.of(RouteLabels.route("a.test", ofHost), RouteLabels.route("a.test/x", ofPath));
+
+    var found = new RouteTable<>(routes, route -> route).find("a.test", "/x", isTls);
+
+    assertThat(found.orElseThrow().match()).hasToString(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80, 0, */admin*", "80, 99, a.test/admin*", "80/http, 99, a.test/admin*"})
+  void an_open_route_never_hides_the_password_of_a_longer_path(
+      String open, int priority, String place) throws BadMessage {
+    var guarded = RouteLabels.route(place, "80,auth=a:b").withPriority(20);
+    var table =
+        new RouteTable<>(
+            List.of(RouteLabels.route("a.test", open).withPriority(priority), guarded),
+            route -> route);
+
+    assertThat(table.find("a.test", "/admin", true)).contains(guarded);
+    assertThat(table.find("a.test", "/admin", false)).contains(guarded);
+  }
+
+  @Test
+  void a_fallback_for_all_hosts_takes_no_https_from_a_plain_route() throws BadMessage {
+    var plain = RouteLabels.route("a.test", "80/http").withPriority(14);
+    var table =
+        new RouteTable<>(
+            List.of(plain, RouteLabels.route("*", "80").withPriority(1)), route -> route);
+
+    assertThat(table.find("a.test", "/", true)).contains(plain);
+  }
+
+  @Test
+  void headers_of_a_route_replace_those_of_the_node() throws BadMessage {
+    var request = bytes("GET /api/x HTTP/1.1|Host: a.test:81||");
+    var head = new RequestHead();
+    head.read(request, 0, 0, request.length);
+    var set = new TreeMap<>(Map.of("host", "b", "x-forwarded-proto", "https", "x-real-ip", ""));
+    var writer = new HeadWriter();
+
+    head.write(
+        writer,
+        RouteLabels.route("a.test/api", "80,strip").withRequestHeaders(set),
+        "1.2.3.4",
+        false);
+
+    assertThat(writer.toString().lines())
+        .containsExactly(
+            "GET /x HTTP/1.1",
+            "host: b",
+            "x-forwarded-proto: https",
+            "X-Forwarded-For: 1.2.3.4",
+            "X-Forwarded-Host: a.test:81",
+            "X-Forwarded-Port: 81",
+            "X-Forwarded-Prefix: /api",
+            "");
   }
 
   /// Whatever arrives is refused, or is written so that it reads as it was understood.
