@@ -180,6 +180,34 @@ class HttpRoutesTest extends DataPathFixture {
     }
   }
 
+  /// Short answers of tasks wait for the end of the loop's turn; the node's own ones do not.
+  @Test
+  void answers_keep_their_order_for_a_client_that_has_sent_everything() throws IOException {
+    var whole =
+        "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok".getBytes(UTF_8);
+    var task =
+        started(
+            new TcpTask(
+                "t1",
+                client -> {
+                  answer(client.getInputStream());
+                  client.getOutputStream().write(whole);
+                }));
+    serve(route("a.test", "80/http", task.backend()));
+    try (var socket = Client.connect(port)) {
+      var pair = "GET / HTTP/1.1\r\nHost: b.test\r\n\r\nGET / HTTP/1.1\r\nHost: a.test\r\n\r\n";
+      socket.getOutputStream().write(pair.repeat(50).getBytes(UTF_8));
+      socket.shutdownOutput();
+
+      var in = new BufferedInputStream(socket.getInputStream());
+      for (int i = 0; i < 50; i++) {
+        assertThat(answer(in)).startsWith("HTTP/1.1 404 ");
+        assertThat(answer(in)).endsWith("ok");
+      }
+      assertThat(in.read()).isEqualTo(-1);
+    }
+  }
+
   @Test
   void tasks_see_the_client_and_no_forged_address() throws IOException {
     serve(route("a.test", "80/http", web("t1")));

@@ -9,11 +9,12 @@ import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import skep.heap.HeapGrowth;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.boring.BoringTls;
 import skep.ingress.linux.LinuxDataPath;
@@ -93,9 +94,14 @@ final class ServePorts {
     return certificates;
   }
 
+  /// Collects the heap as a daemon does, so that the benchmark counts it.
   private static void await() {
+    var heap = new HeapGrowth(2 * 1024 * 1024);
     try {
-      new CountDownLatch(1).await();
+      while (true) {
+        Thread.sleep(Duration.ofSeconds(10));
+        heap.limit();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
