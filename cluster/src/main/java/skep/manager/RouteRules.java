@@ -1,5 +1,6 @@
 package skep.manager;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -48,7 +49,8 @@ public final class RouteRules {
   ///
   /// @param spec of a new service, or in place of the one with its name
   public static List<String> warnings(ClusterState state, ServiceSpec spec) {
-    if (!RouteLabels.areIn(spec.labels())
+    var ofContainers = spec.taskTemplate().containerSpec().labels();
+    if ((!RouteLabels.areIn(spec.labels()) && !RouteLabels.areIn(ofContainers))
         || IngressRouter.httpPort(spec.endpointSpec().ports()).isPresent()) {
       return List.of();
     }
@@ -62,11 +64,15 @@ public final class RouteRules {
       }
     }
     var read = RouteLabels.read(spec.labels(), shared);
+    var notes = new ArrayList<>(read.notes());
+    if (read.routes().isEmpty() && !RouteLabels.read(ofContainers, shared).routes().isEmpty()) {
+      notes.add("labels of containers make no routes: move them to deploy.labels, or use --label");
+    }
     var closed =
         read.routes().stream()
             .filter(route -> !route.closed().isEmpty())
             .map(route -> "route %s is closed: clients get 503".formatted(route.match()));
-    return Stream.concat(read.notes().stream(), closed)
+    return Stream.concat(notes.stream(), closed)
         .map(text -> "service %s: %s".formatted(spec.name(), text))
         .toList();
   }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceSpec.EndpointSpec;
+import skep.reconcile.World;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoredObjects;
@@ -83,5 +84,21 @@ class RouteRulesTest {
         .startsWith("service web: router r is not served");
     draft.put(service("traefik", Map.of(), PortConfig.of("tcp", 443, 443, "ingress")));
     assertThat(RouteRules.warnings(draft.state(), spec)).isEmpty();
+  }
+
+  @Test
+  void a_route_in_the_labels_of_containers_gets_a_warning() {
+    var spec = World.spec("web", World.global());
+    var container =
+        spec.taskTemplate()
+            .containerSpec()
+            .withLabels(new TreeMap<>(Map.of("skep.route.a.test", "80")));
+
+    var warnings =
+        RouteRules.warnings(
+            new World().state(),
+            spec.withTaskTemplate(spec.taskTemplate().withContainerSpec(container)));
+
+    assertThat(warnings).singleElement().asString().contains("move them to deploy.labels");
   }
 }
