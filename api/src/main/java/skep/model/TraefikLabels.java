@@ -114,23 +114,8 @@ final class TraefikLabels {
   }
 
   private void finish() {
-    var secure =
-        routes.values().stream().filter(RouteSpec::wantsTls).map(RouteSpec::match).toList();
-    for (var redirect : redirects) {
-      var match = redirect.match();
-      boolean isInternal =
-          !routes.containsKey(match)
-              && internalRules.stream().anyMatch(rule -> mayOverlap(rule, match));
-      if (isInternal || secure.contains(match)) {
-        continue;
-      }
-      if (redirect.protects()) {
-        add(redirect);
-      } else if (secure.stream().noneMatch(other -> includes(other, match))) {
-        // Its priority is for plain HTTP. It must take no request from a more exact route.
-        add(redirect.withPriority(Math.min(redirect.priority(), ("Host(``)" + match).length())));
-      }
-    }
+    var secure = routes.values().stream().filter(RouteSpec::wantsTls).toList();
+    redirects.forEach(redirect -> addRedirect(redirect, secure));
     for (var rule : unservedRules) {
       routes.replaceAll(
           (match, route) -> mayOverlap(rule, match) ? closed(route, "the rule " + rule) : route);
@@ -139,6 +124,26 @@ final class TraefikLabels {
       for (var router : names(labels, PREFIX + protocol + ".routers.")) {
         notes.add("%s router %s is not served: publish its port".formatted(protocol, router));
       }
+    }
+  }
+
+  /// @param secure the routes of routers with TLS
+  private void addRedirect(RouteSpec redirect, List<RouteSpec> secure) {
+    var match = redirect.match();
+    boolean isInternal =
+        !routes.containsKey(match)
+            && internalRules.stream().anyMatch(rule -> mayOverlap(rule, match));
+    if (isInternal || secure.stream().anyMatch(route -> route.match().equals(match))) {
+      return;
+    }
+    var target = secure.stream().filter(route -> includes(route.match(), match)).max(STRICTNESS);
+    if (redirect.protects()) {
+      add(redirect);
+    } else if (target.isEmpty()) {
+      // Its priority is for plain HTTP. It must take no request from a more exact route.
+      add(redirect.withPriority(Math.min(redirect.priority(), ("Host(``)" + match).length())));
+    } else if (target.get().isPlainToo()) {
+      add(target.get().withMatch(match).withIsPlainToo(false));
     }
   }
 
@@ -204,11 +209,7 @@ final class TraefikLabels {
     if (redirectsAll(prefix)) {
       return;
     }
-    for (var entry : words(label(prefix + "entrypoints"))) {
-      if (!PUBLIC_ENTRY.matcher(entry).matches()) {
-        notes.add("entry point %s is port %d of every node".formatted(entry, isTls ? 443 : 80));
-      }
-    }
+    noteUnusual(label(prefix + "entrypoints"), isTls);
     // Until its middlewares are read, a router may protect.
     boolean mayProtect = true;
     try {
@@ -268,6 +269,16 @@ final class TraefikLabels {
         .withCookie(cookie(prefix + "sticky"))
         .withCookieAttributes(cookieAttributes(prefix + "sticky.cookie."))
         .withIsTaskHttp2(!scheme.isEmpty() && RouteLabels.isHttp2(scheme));
+  }
+
+  private void noteUnusual(String entryPoints, boolean isTls) {
+    for (var entry : words(entryPoints)) {
+      if (!PUBLIC_ENTRY.matcher(entry).matches()) {
+        notes.add(
+            "entry point %s is port %d of every node: if it is private, remove its router or add a password"
+                .formatted(entry, isTls ? 443 : 80));
+      }
+    }
   }
 
   private void leftOut(String label) {
@@ -334,6 +345,9 @@ final class TraefikLabels {
   /// Traefik's priorities may be negative or very large; 0: none.
   private int priority(String prefix) {
     var text = label(prefix + "priority");
+    if (!text.matches("(-?\\d+)?")) {
+      leftOut(prefix + "priority=" + text);
+    }
     return text.matches("-?0*[1-9]\\d*")
         ? (int) Math.clamp(Double.parseDouble(text), 1, Integer.MAX_VALUE)
         : 0;
@@ -594,6 +608,7 @@ final class TraefikLabels {
               .withIsPlainToo(entryPoints.isEmpty() && !isRedirected)
               .withPriority(priority(FRONTEND))
               .withCookie(cookie("traefik.backend.loadbalancer.stickiness"));
+      noteUnusual(entryPoints, draft.wantsTls());
       var protocol = label("traefik.protocol");
       draft = draft.withIsTaskHttp2(!protocol.isEmpty() && RouteLabels.isHttp2(protocol));
       for (var label : RouteLabels.beginningWith(FRONTEND, labels).entrySet()) {

@@ -199,6 +199,7 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.service=api@internal & r.tls=true & s.rule=Host(`a.test`) & s.middlewares=https-redirect ~ ^^
           r.rule=Host(`a.test`) & r.service=api@internal & r.tls=true & s.rule=Host(`b.test`) & s.middlewares=https-redirect ~ b.test -> 80 auto
           r.rule=Host(`a.test`) & traefik.enable=false ~ ^^
+          r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.tls=true & t.rule=Host(`a.test`) && Path(`/login`) & t.middlewares=https-redirect ~ a.test -> 80 both; a.test/login$ -> 80 auto
           r.rule=Host(`a.test`) & traefik.Enable=False ~ ^^
           r.rule=Host(`a.test`) & r.entrypoints=web-insecure ~ a.test -> 80 plain
           r.rule=Host(`a.test`) & r.entrypoints=adminsecure ~ a.test -> 80 auto
@@ -214,7 +215,7 @@ class RouteLabelsTest {
 
   private static String ofTraefik(String text) {
     return (text + " & lb.server.port=80")
-        .replaceAll("(^| )([rs])\\.", "$1traefik.http.routers.$2.")
+        .replaceAll("(^| )([rst])\\.", "$1traefik.http.routers.$2.")
         .replaceAll("(^| )([mn])\\.", "$1traefik.http.middlewares.$2.")
         .replace(" lb.", " traefik.http.services.x.loadbalancer.");
   }
@@ -245,7 +246,9 @@ class RouteLabelsTest {
       textBlock =
           """
           r.entrypoints=web,web-secured & lb.passHostHeader=true & lb.sticky.cookie.httpOnly=true ~ ''
-          r.entrypoints=vpn ~ entry point vpn is port 80 of every node
+          r.entrypoints=vpn ~ entry point vpn is port 80 of every node: if it is private, remove its router or add a password
+          traefik.frontend.rule=Host:b.test & traefik.port=80 & traefik.frontend.entryPoints=vpn ~ entry point vpn is port 80 of every node: if it is private, remove its router or add a password
+          r.priority=high ~ traefik.http.routers.r.priority=high is not supported and left out
           lb.passHostHeader=false ~ passhostheader is not supported and left out
           lb.healthcheck.path=/up ~ healthcheck.path is not supported and left out
           """)

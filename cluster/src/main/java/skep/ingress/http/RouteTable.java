@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 
-/// The routes of a node, by which it finds that of a request.
+/// A table that finds the route of a request.
 ///
 /// The most exact route wins: first by host name, then by path. If that is a router of Traefik, one
-/// with a higher priority takes its place.
+/// with a higher priority takes its place. {@link #forTls} and {@link #guarded} are the exceptions.
 ///
 /// @param <R> a route
 public final class RouteTable<R> {
@@ -110,8 +110,8 @@ public final class RouteTable<R> {
     return secure != null && stricter != null ? stricter : plain;
   }
 
-  /// An open route never hides a router of Traefik that protects a longer path. The two may have
-  /// been on different entry points, where their priorities did not compete.
+  /// An open route never hides a route of its host, or a router of Traefik, that protects a longer
+  /// path. Two routers may have been on different entry points, where priorities do not compete.
   private Entry<R> guarded(List<Entry<R>> routes, String path, Entry<R> open) {
     var guard =
         best(
@@ -119,7 +119,8 @@ public final class RouteTable<R> {
             path,
             spec ->
                 spec.protects()
-                    && spec.priority() > 0
+                    && (spec.priority() > 0
+                        || spec.match().host().equals(open.spec().match().host()))
                     && length(spec.match()) > length(open.spec().match()));
     return guard == null ? open : guard;
   }

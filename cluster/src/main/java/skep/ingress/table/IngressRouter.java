@@ -93,7 +93,8 @@ public final class IngressRouter {
   }
 
   /// The routes that services ask for. Of two services that ask for the same one, the older has it,
-  /// unless both have routers of Traefik and the younger has the higher priority.
+  /// unless both have routers of Traefik and the younger has the higher priority. An open route
+  /// never replaces one that protects.
   public static List<HttpRoute> wantedRoutes(ClusterState state) {
     var asking = new ArrayList<Service>();
     for (var service : state.services().values()) {

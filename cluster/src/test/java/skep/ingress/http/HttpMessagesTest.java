@@ -285,6 +285,19 @@ class HttpMessagesTest {
   }
 
   @Test
+  void a_priority_does_not_lead_past_the_password_of_an_own_label() throws BadMessage {
+    var guarded = RouteLabels.route("a.test/admin", "80,auth=a:b");
+    var routes =
+        List.of(
+            RouteLabels.route("a.test", "80").withPriority(99),
+            guarded,
+            RouteLabels.route("a.test/admin/x", "81").withPriority(1));
+
+    assertThat(new RouteTable<>(routes, route -> route).find("a.test", "/admin/x", true))
+        .contains(guarded);
+  }
+
+  @Test
   void a_fallback_for_all_hosts_takes_no_https_from_a_plain_route() throws BadMessage {
     var plain = RouteLabels.route("a.test", "80/http").withPriority(14);
     var table =
