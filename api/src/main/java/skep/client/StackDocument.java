@@ -21,7 +21,7 @@ public record StackDocument(
     @Json.Property("services") SortedMap<String, ServiceSpec> services) {
 
   /// The answer is in the log, and it can be longer than a text that earlier versions read.
-  public static final Feature FEATURE = new Feature("a stack as one document", 1);
+  public static final Feature FEATURE = Feature.STACK_DOCUMENTS;
 
   public StackDocument {
     networks = map(networks);

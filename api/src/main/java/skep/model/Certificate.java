@@ -53,7 +53,7 @@ public record Certificate(
           .filteredBy("source", certificate -> certificate.source.wire(), "given", "acme", "local");
 
   /// The feature that certificates need.
-  public static final Feature FEATURE = new Feature("a certificate", 1);
+  public static final Feature FEATURE = Feature.CERTIFICATES;
 
   public Certificate {
     id = Fields.need(id, "ID");

@@ -74,7 +74,7 @@ public record Cluster(
   public Feature feature() {
     boolean hasUsualNetworks =
         addressPool.equals(DEFAULT_POOL) && subnetSize == 24 && dataPathPort == DEFAULT_PORT;
-    return hasUsualNetworks ? spec.feature() : Network.FEATURE;
+    return (hasUsualNetworks ? Feature.NONE : Feature.NETWORKS).and(spec.feature());
   }
 
   /// The swarm while its root CA is being replaced by `next`.

@@ -43,11 +43,6 @@ public record ClusterSpec(
     @Json.Property("SkepEncryptPorts") Optional<Boolean> encryptPorts)
     implements ClusterSpecBuilder.With {
 
-  private static final Feature LIMITED_WORKERS = new Feature("limited worker access", 1);
-  private static final Feature SOCKET_ACCESS = new Feature("the setting socket access", 1);
-  private static final Feature ENCRYPTED_PORTS = new Feature("encryption of published ports", 1);
-  private static final Feature METRICS_ADDRESS = new Feature("the setting metrics address", 1);
-
   public ClusterSpec {
     name = Fields.or(name, "default");
     labels = Fields.map(labels);
@@ -106,18 +101,18 @@ public record ClusterSpec(
       return Certificate.FEATURE;
     }
     if (socketAccess.isPresent()) {
-      return SOCKET_ACCESS;
+      return Feature.SOCKET_ACCESS;
     }
     if (metricsAddress.isPresent()) {
-      return METRICS_ADDRESS;
+      return Feature.METRICS_ADDRESS;
     }
     if (webhook.isPresent()) {
       return Webhook.FEATURE;
     }
     if (encryptPorts.isPresent()) {
-      return ENCRYPTED_PORTS;
+      return Feature.ENCRYPTED_PORTS;
     }
-    return workersMay() == WorkerAccess.FULL ? Feature.NONE : LIMITED_WORKERS;
+    return workersMay() == WorkerAccess.FULL ? Feature.NONE : Feature.LIMITED_WORKERS;
   }
 
   /// Settings of Docker's raft log. They are kept for its clients and have no effect: `info` says

@@ -86,7 +86,7 @@ public record ContainerSpec(
   }
 
   /// Settings that the first versions of skep would drop, or could not read.
-  static final Feature FEATURE = new Feature("a container option", 1);
+  static final Feature FEATURE = Feature.CONTAINER_OPTIONS;
 
   public static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 

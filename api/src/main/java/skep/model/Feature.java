@@ -2,17 +2,38 @@ package skep.model;
 
 /// Something in the log or in a session that earlier versions of skep cannot read.
 ///
-/// Each version of skep has a feature level: the number of releases so far that added such
-/// features. A node reports its level with its description; versions that report none have level 0.
-/// The leader writes a feature only when all managers have its level, see `Draft.use` and
-/// `ClusterObject.feature`.
+/// The constants below are the list of all format changes. Each change takes the next level, so any
+/// two builds with the same level read the same formats. A node reports its level with its
+/// description; versions that report none have level 0. The leader writes a feature only when all
+/// managers have its level, see `ClusterObject.feature`.
 ///
 /// @param name for a refusal: "NAME needs a newer version of skep on HOST"
-/// @param level the lowest that includes it; the same for all features of a release
+/// @param level the lowest that includes it
 public record Feature(String name, int level) {
   /// Every version can read this.
   public static final Feature NONE = new Feature("", 0);
 
-  /// The feature level of this version. The first feature after a release raises it by one.
+  // These were released together, and stored logs carry their common level.
+  public static final Feature NETWORKS = new Feature("a network", 1);
+  public static final Feature STORED_FILES = new Feature("a secret or config", 1);
+  public static final Feature CONTAINER_OPTIONS = new Feature("a container option", 1);
+  public static final Feature JOBS = new Feature("a job", 1);
+  public static final Feature DEPENDS_ON = new Feature("a service that depends on others", 1);
+  public static final Feature STACK_DOCUMENTS = new Feature("a stack as one document", 1);
+  public static final Feature CERTIFICATES = new Feature("a certificate", 1);
+  public static final Feature WEBHOOKS = new Feature("a webhook", 1);
+  public static final Feature LIMITED_WORKERS = new Feature("limited worker access", 1);
+  public static final Feature SOCKET_ACCESS = new Feature("the setting socket access", 1);
+  public static final Feature ENCRYPTED_PORTS = new Feature("encryption of published ports", 1);
+  public static final Feature METRICS_ADDRESS = new Feature("the setting metrics address", 1);
+
+  // One level each: append a constant and raise LEVEL.
+
+  /// The feature level of this version: the highest in the list.
   public static final int LEVEL = 1;
+
+  /// What an object with both features needs: the one with the higher level, or this one on a tie.
+  public Feature and(Feature other) {
+    return other.level > level ? other : this;
+  }
 }

@@ -38,7 +38,7 @@ public record Network(
           .filteredBy("type", _ -> "custom", "custom", "builtin");
 
   /// The feature that networks, and objects that refer to one, need.
-  public static final Feature FEATURE = new Feature("a network", 1);
+  public static final Feature FEATURE = Feature.NETWORKS;
 
   public static final String INGRESS = "ingress";
 

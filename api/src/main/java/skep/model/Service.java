@@ -53,8 +53,6 @@ public record Service(
               "global-job")
           .filteredBy("runtime", _ -> "container");
 
-  private static final Feature DEPENDS_ON = new Feature("a service that depends on others", 1);
-
   public Service {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -186,10 +184,9 @@ public record Service(
 
   @Override
   public Feature feature() {
-    if (spec.mode().isJob()) {
-      return ServiceMode.JOBS;
-    }
-    return spec.dependsOn().isEmpty() ? spec.taskTemplate().feature() : DEPENDS_ON;
+    return (spec.mode().isJob() ? Feature.JOBS : Feature.NONE)
+        .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
+        .and(spec.taskTemplate().feature());
   }
 
   @Override

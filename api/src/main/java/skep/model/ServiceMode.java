@@ -15,9 +15,6 @@ public record ServiceMode(
     @Json.Property("ReplicatedJob") Optional<JobMode> replicatedJob,
     @Json.Property("GlobalJob") Optional<GlobalMode> globalJob) {
 
-  /// The feature that jobs need.
-  static final Feature JOBS = new Feature("a job", 1);
-
   @Json.Creator
   public ServiceMode {
     global = Fields.option(global);

@@ -12,7 +12,7 @@ import skep.model.TaskSpec.LogDriver;
 public sealed interface StoredFile extends ClusterObject {
 
   /// The feature that secrets and configs need.
-  Feature FEATURE = new Feature("a secret or config", 1);
+  Feature FEATURE = Feature.STORED_FILES;
 
   FileSpec spec();
 

@@ -57,10 +57,9 @@ public record TaskSpec(
 
   /// What managers and nodes must know for this spec.
   public Feature feature() {
-    if (!networks.isEmpty()) {
-      return Network.FEATURE;
-    }
-    return resources.isNew() ? ContainerSpec.FEATURE : containerSpec.feature();
+    return (networks.isEmpty() ? Feature.NONE : Feature.NETWORKS)
+        .and(resources.isNew() ? Feature.CONTAINER_OPTIONS : Feature.NONE)
+        .and(containerSpec.feature());
   }
 
   /// Without registry credentials.

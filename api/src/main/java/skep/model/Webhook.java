@@ -31,7 +31,7 @@ public record Webhook(
   public static final ObjectKind<Webhook> KIND =
       new ObjectKind<>("Webhook", "WEBHOOK", Webhook.class, Access.HIDDEN);
 
-  public static final Feature FEATURE = new Feature("a webhook", 1);
+  public static final Feature FEATURE = Feature.WEBHOOKS;
 
   public static final String ID = "webhook";
 
