@@ -2,20 +2,16 @@ package skep.acme;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +19,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import skep.outgoing.OutgoingHttp;
+import skep.outgoing.RetryAfter;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -41,7 +37,7 @@ final class AcmeClient implements AutoCloseable {
   private static final int PAGES_MAX = 50;
   private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]+)>\\s*;\\s*rel=\"?next\\b");
 
-  private final HttpClient http;
+  private final OutgoingHttp http;
   private final KeyPair key;
   private final Value directory;
   private String account = "";
@@ -64,11 +60,7 @@ final class AcmeClient implements AutoCloseable {
   AcmeClient(String directoryUrl, String caPem, KeyPair key)
       throws IOException, InterruptedException {
     this.key = key;
-    var builder = HttpClient.newBuilder().connectTimeout(PATIENCE);
-    if (!caPem.isEmpty()) {
-      builder.sslContext(trusting(caPem));
-    }
-    this.http = builder.build();
+    this.http = new OutgoingHttp(System.getenv(), PATIENCE, caPem);
     try {
       this.directory = parsed(get(directoryUrl).body());
       if (!directory.get("newOrder").isTrue()) {
@@ -77,27 +69,6 @@ final class AcmeClient implements AutoCloseable {
     } catch (IOException | InterruptedException | RuntimeException e) {
       http.close();
       throw e;
-    }
-  }
-
-  private static SSLContext trusting(String caPem) throws IOException {
-    try {
-      var store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      var roots =
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(caPem.getBytes(UTF_8)));
-      int number = 0;
-      for (var root : roots) {
-        store.setCertificateEntry("root" + number++, root);
-      }
-      var trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(store);
-      var context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("the authority's CA certificate cannot be used: " + e.getMessage(), e);
     }
   }
 
@@ -165,7 +136,7 @@ final class AcmeClient implements AutoCloseable {
 
   /// Reads what needs no account.
   Answer get(String url) throws IOException, InterruptedException {
-    var request = HttpRequest.newBuilder(uri(url)).timeout(PATIENCE).build();
+    var request = HttpRequest.newBuilder(uri(url)).build();
     return answer(http.send(request, BodyHandlers.ofString()));
   }
 
@@ -174,7 +145,6 @@ final class AcmeClient implements AutoCloseable {
       try {
         var request =
             HttpRequest.newBuilder(uri(url))
-                .timeout(PATIENCE)
                 .header("Content-Type", "application/jose+json")
                 .POST(HttpRequest.BodyPublishers.ofString(envelope(url, payload)))
                 .build();
@@ -189,12 +159,7 @@ final class AcmeClient implements AutoCloseable {
 
   private Answer answer(HttpResponse<String> response) throws IOException {
     nonce = response.headers().firstValue("Replay-Nonce").orElse("");
-    var retryAfter =
-        response
-            .headers()
-            .firstValue("Retry-After")
-            .filter(seconds -> seconds.matches("\\d{1,6}"))
-            .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
+    var retryAfter = RetryAfter.of(response.headers());
     if (response.statusCode() >= 400) {
       var problem = problem(response.body());
       var detail = problem.get("detail").text();
@@ -236,7 +201,7 @@ final class AcmeClient implements AutoCloseable {
 
   private String envelope(String url, String payload) throws IOException, InterruptedException {
     if (nonce.isEmpty()) {
-      var ask = HttpRequest.newBuilder(uri(url("newNonce"))).timeout(PATIENCE).HEAD().build();
+      var ask = HttpRequest.newBuilder(uri(url("newNonce"))).HEAD().build();
       nonce =
           http.send(ask, BodyHandlers.discarding()).headers().firstValue("Replay-Nonce").orElse("");
     }
@@ -298,6 +263,6 @@ final class AcmeClient implements AutoCloseable {
 
   @Override
   public void close() {
-    http.shutdownNow();
+    http.close();
   }
 }

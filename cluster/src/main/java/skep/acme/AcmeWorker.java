@@ -40,11 +40,6 @@ public final class AcmeWorker implements CertificateWorker {
   private static final System.Logger LOG = System.getLogger(AcmeWorker.class.getName());
 
   private static final Duration PATIENCE = Duration.ofSeconds(90);
-  private static final Duration POLL = Duration.ofMillis(500);
-  private static final Duration POLL_MAX = Duration.ofSeconds(10);
-
-  /// How often an authority is asked for its advice.
-  private static final Duration ADVICE_PERIOD = Duration.ofDays(1);
 
   /// From a router that does not let its own network in, nobody answers although the host is
   /// reachable: after so many checks the authority itself has to try.
@@ -159,27 +154,20 @@ public final class AcmeWorker implements CertificateWorker {
 
     /// Something is in the way that may be gone soon; the order stays.
     private Certificate failed(Certificate certificate, String problem) {
-      LOG.log(Level.WARNING, () -> "certificate of " + host + ": " + problem);
-      long seconds = Math.min(600, 5L << Math.min(certificate.failures(), 8));
-      return certificate
-          .withProblem(problem)
-          .withFailures(certificate.failures() + 1)
-          .withNextTry(Optional.of(clock.instant().plusSeconds(seconds)));
+      return AcmeSchedule.afterFailure(withProblem(certificate, problem), clock.instant());
     }
 
-    /// The authority said no: the order is over, and the next one comes after 1, 10, 60 minutes.
+    /// The authority said no: the order is over.
     private Certificate refused(Certificate certificate, AcmeException refusal) {
-      long minutes =
-          switch (certificate.failures()) {
-            case 0 -> 1;
-            case 1 -> 10;
-            default -> 60;
-          };
-      var pause = refusal.retryAfter().orElse(Duration.ZERO);
-      var wait = pause.toMinutes() > minutes ? pause : Duration.ofMinutes(minutes);
-      return failed(certificate, String.valueOf(refusal.getMessage()))
-          .withOrder(Optional.empty())
-          .withNextTry(Optional.of(clock.instant().plus(wait)));
+      var ended =
+          withProblem(certificate, String.valueOf(refusal.getMessage()))
+              .withOrder(Optional.empty());
+      return AcmeSchedule.afterRefusal(ended, refusal.retryAfter(), clock.instant());
+    }
+
+    private Certificate withProblem(Certificate certificate, String problem) {
+      LOG.log(Level.WARNING, () -> "certificate of " + host + ": " + problem);
+      return certificate.withProblem(problem);
     }
 
     private Certificate issued(Certificate certificate) throws CaException {
@@ -360,8 +348,7 @@ public final class AcmeWorker implements CertificateWorker {
           throw new IOException(
               "the order is still " + document.get("status").text() + "; it is looked at again");
         }
-        var pause = answer.retryAfter().filter(wait -> wait.compareTo(POLL_MAX) < 0).orElse(POLL);
-        Thread.sleep(pause);
+        Thread.sleep(AcmeSchedule.orderPoll(answer.retryAfter()));
       }
     }
 
@@ -393,14 +380,15 @@ public final class AcmeWorker implements CertificateWorker {
     /// The certificate with the time that the authority suggests for its renewal (RFC 9773).
     private Certificate withAdvice(Certificate certificate, AcmeClient client)
         throws InterruptedException {
-      var next = certificate.withAdviceAt(Optional.of(clock.instant().plus(ADVICE_PERIOD)));
+      var next = certificate.withAdviceAt(nextAdvice(Optional.empty()));
       var address = client.url("renewalInfo");
       if (address.isEmpty() || certificate.renewalId().isEmpty()) {
         return next.withAdviceAt(Optional.empty());
       }
       try {
-        var window =
-            client.get(address + "/" + certificate.renewalId()).json().get("suggestedWindow");
+        var response = client.get(address + "/" + certificate.renewalId());
+        next = next.withAdviceAt(nextAdvice(response.retryAfter()));
+        var window = response.json().get("suggestedWindow");
         var start = Instant.parse(window.get("start").text());
         var end = Instant.parse(window.get("end").text());
         long span = Math.max(1, Duration.between(start, end).toSeconds());
@@ -413,6 +401,10 @@ public final class AcmeWorker implements CertificateWorker {
         LOG.log(Level.INFO, () -> "no renewal advice for " + host + ": " + e.getMessage());
         return next;
       }
+    }
+
+    private Optional<Instant> nextAdvice(Optional<Duration> retryAfter) {
+      return Optional.of(clock.instant().plus(AcmeSchedule.renewalInfoPoll(retryAfter)));
     }
 
     /// A client with the swarm's account; the first use of an authority makes one.

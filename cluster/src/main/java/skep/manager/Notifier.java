@@ -2,8 +2,8 @@ package skep.manager;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,7 +24,6 @@ import skep.store.ClusterState;
 public final class Notifier implements Store.Listener {
   private static final System.Logger LOG = System.getLogger(Notifier.class.getName());
   private static final Duration PERIOD = Duration.ofSeconds(1);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
   /// More would have to be sent again after a change of the leader.
   private static final int SENT_AT_ONCE = 10;
@@ -38,8 +37,7 @@ public final class Notifier implements Store.Listener {
   private SortedMap<String, TroubleChange> changes = new TreeMap<>();
   private String problem = "";
   private String url = "";
-  private int failures;
-  private Instant nextTry = Instant.EPOCH;
+  private NoticeRetries retries = new NoticeRetries();
   private boolean isDirty = true;
   private boolean isWriting;
   private boolean isSending;
@@ -53,9 +51,16 @@ public final class Notifier implements Store.Listener {
 
   /// @param received ids of the notices that have arrived
   /// @param problem why others have not; empty: all have
-  public record Delivery(List<String> received, String problem) {
+  /// @param rejected id of the notice that got a client error, which a retry is unlikely to fix
+  /// @param retryAfter delay that the receiver asks for
+  public record Delivery(
+      List<String> received, String problem, Optional<String> rejected, Duration retryAfter) {
     public Delivery {
       received = List.copyOf(received);
+    }
+
+    public Delivery(List<String> received, String problem) {
+      this(received, problem, Optional.empty(), Duration.ZERO);
     }
   }
 
@@ -95,8 +100,7 @@ public final class Notifier implements Store.Listener {
     if (!webhook.url().equals(url)) {
       url = webhook.url();
       problem = webhook.problem();
-      failures = 0;
-      nextTry = Instant.EPOCH;
+      retries = new NoticeRetries();
     }
     if (isWriting) {
       return;
@@ -112,7 +116,7 @@ public final class Notifier implements Store.Listener {
     }
     if (!next.equals(webhook)) {
       write(next.withUpdatedAt(loop.now()));
-    } else if (!isSending && !webhook.waiting().isEmpty() && !loop.now().isBefore(nextTry)) {
+    } else if (!isSending && !webhook.waiting().isEmpty() && retries.isDue(loop.now())) {
       send(webhook);
     }
   }
@@ -156,11 +160,10 @@ public final class Notifier implements Store.Listener {
           Level.WARNING, () -> "webhook %s: %s".formatted(Webhook.shown(url), delivery.problem()));
     }
     problem = delivery.problem();
-    failures = problem.isEmpty() ? 0 : failures + 1;
-    var pause = PERIOD.multipliedBy(1L << Math.min(failures, 16));
-    nextTry =
-        problem.isEmpty()
-            ? Instant.EPOCH
-            : loop.now().plus(pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE);
+    var dropped = retries.record(delivery, loop.now());
+    if (dropped.isPresent()) {
+      received.add(dropped.get());
+      problem += "; a notice was dropped";
+    }
   }
 }

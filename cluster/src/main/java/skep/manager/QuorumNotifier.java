@@ -27,6 +27,7 @@ public final class QuorumNotifier {
   private final EventLoop loop;
   private final Store store;
   private final NoticeSender sender;
+  private final NoticeRetries retries = new NoticeRetries();
   private Optional<Instant> lostSince = Optional.empty();
 
   /// Whether the receiver knows of the loss.
@@ -84,7 +85,10 @@ public final class QuorumNotifier {
   private void send(String event, String text) {
     var state = store.state();
     var webhook = state.object(Webhook.KIND, Webhook.ID);
-    if (isSending || webhook.isEmpty() || loop.now().isBefore(nextTry)) {
+    if (isSending
+        || webhook.isEmpty()
+        || loop.now().isBefore(nextTry)
+        || !retries.isDue(loop.now())) {
       return;
     }
     isSending = true;
@@ -97,7 +101,8 @@ public final class QuorumNotifier {
                     loop.execute(
                         () -> {
                           isSending = false;
-                          if (delivery.problem().isEmpty()) {
+                          boolean isDropped = retries.record(delivery, loop.now()).isPresent();
+                          if (isDropped || delivery.problem().isEmpty()) {
                             isTold = !isTold;
                             nextTry = Instant.EPOCH;
                           }

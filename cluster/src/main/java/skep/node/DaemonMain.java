@@ -28,6 +28,7 @@ import skep.loop.ThreadLoop;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.ModelJson;
 import skep.model.Task;
+import skep.outgoing.OutgoingHttp;
 import skep.overlay.Overlay;
 import skep.overlay.linux.LinuxOverlay;
 import skep.transport.WebSocketConnector;
@@ -74,6 +75,7 @@ public final class DaemonMain {
       throws IOException {
     DaemonLog.toStandardError();
     spareManagement();
+    OutgoingHttp.allowProxyCredentials();
     var heap = new HeapGrowth(HEAP_GROWTH_BYTES);
     var state = state(environment);
     var settings =

@@ -3,26 +3,22 @@ package skep.webhook;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import skep.manager.Notifier.Delivery;
 import skep.manager.Notifier.NoticeSender;
 import skep.model.ModelJson;
 import skep.model.Webhook.Notice;
+import skep.outgoing.OutgoingHttp;
+import skep.outgoing.RetryAfter;
 
 /// Sends each notice as JSON in a POST request. Any status from 200 to 299 means that it has
 /// arrived. Problems never contain the address, which is a secret.
@@ -41,53 +37,38 @@ public final class WebhookSender implements NoticeSender {
         .name("skep-webhook")
         .start(
             () -> {
-              var received = new ArrayList<String>();
-              var problem = "the sender has failed";
               try {
-                problem = sendAll(URI.create(url), notices, received);
+                result.complete(sendAll(URI.create(url), notices));
               } finally {
-                result.complete(new Delivery(received, problem));
+                result.complete(new Delivery(List.of(), "the sender has failed"));
               }
             });
     return result;
   }
 
   /// Stops at the first problem, so that notices arrive in order.
-  ///
-  /// @return the problem; empty: none
-  private String sendAll(URI url, List<Notice> notices, List<String> received) {
-    var http = HttpClient.newBuilder().connectTimeout(patience).build();
-    try {
+  private Delivery sendAll(URI url, List<Notice> notices) {
+    var received = new ArrayList<String>();
+    try (var http = new OutgoingHttp(System.getenv(), patience)) {
       for (var notice : notices) {
-        int status = status(http, request(url, notice));
+        var response = http.send(request(url, notice), BodyHandlers.discarding());
+        int status = response.statusCode();
         if (status < 200 || status > 299) {
-          return "it answers with status " + status;
+          boolean isRejected = status / 100 == 4 && status != 408 && status != 429;
+          return new Delivery(
+              received,
+              "it answers with status " + status,
+              isRejected ? Optional.of(notice.id()) : Optional.empty(),
+              RetryAfter.of(response.headers()).orElse(Duration.ZERO));
         }
         received.add(notice.id());
       }
-      return "";
-    } catch (TimeoutException | HttpConnectTimeoutException e) {
-      return "no answer within %d s".formatted(patience.toSeconds());
+      return new Delivery(received, "");
     } catch (IOException e) {
-      return reason(e);
+      return new Delivery(received, String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return "interrupted";
-    } finally {
-      http.shutdownNow();
-    }
-  }
-
-  /// The client's own limit ends with the head of an answer.
-  private int status(HttpClient http, HttpRequest request)
-      throws IOException, InterruptedException, TimeoutException {
-    var answer = http.sendAsync(request, BodyHandlers.discarding());
-    try {
-      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS).statusCode();
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
-    } finally {
-      answer.cancel(true);
+      return new Delivery(received, "interrupted");
     }
   }
 
@@ -95,25 +76,11 @@ public final class WebhookSender implements NoticeSender {
     var request =
         HttpRequest.newBuilder(url)
             .header("Content-Type", "application/json")
-            .header("User-Agent", "skep")
             .POST(BodyPublishers.ofString(ModelJson.write(notice)));
     if (url.getUserInfo() != null) {
       var login = Base64.getEncoder().encodeToString(url.getUserInfo().getBytes(UTF_8));
       request.header("Authorization", "Basic " + login);
     }
     return request.build();
-  }
-
-  private static String reason(IOException failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof UnresolvedAddressException) {
-        return "no address is known for its host";
-      }
-    }
-    if (failure instanceof ConnectException) {
-      return "nothing answers at its address";
-    }
-    var message = failure.getMessage();
-    return message == null ? failure.getClass().getSimpleName() : message;
   }
 }

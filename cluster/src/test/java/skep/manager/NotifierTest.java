@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,8 @@ final class NotifierTest {
   private String problem = "";
 
   private boolean isSilent;
+  private boolean isRejecting;
+  private Duration retryAfter = Duration.ZERO;
   private MemoryStore store = leader(sample());
 
   private static ClusterState sample() {
@@ -63,7 +66,11 @@ final class NotifierTest {
     return CompletableFuture.completedFuture(
         problem.isEmpty()
             ? new Delivery(notices.stream().map(Notice::id).toList(), "")
-            : new Delivery(List.of(), problem));
+            : new Delivery(
+                List.of(),
+                problem,
+                Optional.of(notices.getFirst().id()).filter(_ -> isRejecting),
+                retryAfter));
   }
 
   private void lose(String node) {
@@ -156,5 +163,34 @@ final class NotifierTest {
 
     assertThat(store.failures).isEmpty();
     assertThat(texts()).containsExactly("node gamma is down: no heartbeat");
+  }
+
+  @Test
+  void a_notice_that_is_always_rejected_is_dropped_and_the_next_one_arrives() {
+    problem = "it answers with status 400";
+    isRejecting = true;
+    lose("w1");
+    world.runFor(Duration.ofMinutes(2));
+    assertThat(requests).isEqualTo(6);
+    assertThat(webhook().waiting()).isEmpty();
+    assertThat(webhook().problem()).isEqualTo(problem + "; a notice was dropped");
+
+    problem = "";
+    got.clear();
+    lose("n2");
+    world.runFor(MOMENT);
+    assertThat(got).extracting(Notice::object).containsExactly("n2");
+    assertThat(webhook().problem()).isEmpty();
+  }
+
+  @Test
+  void retry_after_is_obeyed() {
+    problem = "it answers with status 429";
+    retryAfter = Duration.ofMinutes(10);
+    lose("w1");
+    world.runFor(retryAfter);
+    assertThat(requests).isEqualTo(1);
+    world.runFor(MOMENT);
+    assertThat(requests).isEqualTo(2);
   }
 }

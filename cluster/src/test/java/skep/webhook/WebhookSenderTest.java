@@ -10,12 +10,16 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.Await;
 import skep.manager.Notifier.Delivery;
 import skep.model.Webhook.Notice;
@@ -104,5 +108,40 @@ class WebhookSenderTest {
     assertThat(send(url(), Await.LIMIT).problem()).isEqualTo("nothing answers at its address");
     assertThat(send("http://nobody.invalid/secret", Await.LIMIT).problem())
         .isEqualTo("no address is known for its host");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400, soon, true, 0", "408, -1, false, 0", "429, 30, false, 30", "503, 7, false, 7"})
+  void a_rejection_is_told_from_a_request_to_wait(
+      int status, String retryAfter, boolean isRejected, int seconds) throws Exception {
+    var delivery = sendTo(status, retryAfter);
+    assertThat(delivery.rejected().isPresent()).isEqualTo(isRejected);
+    assertThat(delivery.retryAfter()).hasSeconds(seconds);
+  }
+
+  @Test
+  void retry_after_may_be_a_date() throws Exception {
+    var date = Instant.now().plusSeconds(600).atOffset(ZoneOffset.UTC);
+    assertThat(sendTo(429, DateTimeFormatter.RFC_1123_DATE_TIME.format(date)).retryAfter())
+        .isBetween(Duration.ofMinutes(8), Duration.ofMinutes(10));
+  }
+
+  @Test
+  void no_upgrade_to_h2c_is_offered() throws Exception {
+    sendTo(200, "0");
+    assertThat(got).contains("Content-type").doesNotContain("Upgrade");
+  }
+
+  /// Records the names of the request headers.
+  private Delivery sendTo(int status, String retryAfter) throws Exception {
+    server.createContext(
+        "/fixed",
+        exchange -> {
+          got.addAll(exchange.getRequestHeaders().keySet());
+          exchange.getResponseHeaders().set("Retry-After", retryAfter);
+          exchange.sendResponseHeaders(status, -1);
+          exchange.close();
+        });
+    return send(url() + "/fixed", Await.LIMIT);
   }
 }
