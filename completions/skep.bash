@@ -119,24 +119,24 @@ _skep() {
     takes=' --cluster --ssh-config --host-keys --jar --format --role --label '
     ;;
   'bootstrap adopt')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --dry-run --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap apply')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --dry-run --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap check')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap init')
-    flags='--cluster --install-docker --help'
-    takes=' --cluster '
+    flags='--cluster --install-docker --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --cluster --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap plan')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --exit-code --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap replace')
     flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --yes -y --jar --format --dry-run --help'

@@ -25,9 +25,10 @@ if command -v perl >/dev/null 2>&1 && perl -MIO::Socket::INET -e1 2>/dev/null; t
       }
     }
     for (1 .. 4) {
+      select undef, undef, undef, 0.2 if %udp;
       for my $t (keys %udp) {
         my $s = $udp{$t}; my $in = ""; vec($in, fileno $s, 1) = 1;
-        if (select $in, undef, undef, 0.2) {
+        if (select $in, undef, undef, 0) {
           print "$t ", defined recv($s, my $m, 64, 0) ? "ok" : word($! + 0), "\n"; delete $udp{$t};
         } else { send $s, "skep", 0 }
       }
@@ -42,7 +43,7 @@ sel = selectors.DefaultSelector(); left = {}; udp = {}
 for t in sys.argv[1:]:
     a, p = t.split(":")
     if int(p) < 0:
-        udp[t] = s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(0.2); s.connect((a, -int(p))); s.send(b"skep"); continue
+        udp[t] = s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(0.001); s.connect((a, -int(p))); s.send(b"skep"); continue
     s = socket.socket(); s.setblocking(False)
     e = s.connect_ex((a, int(p)))
     if e == errno.EINPROGRESS: left[s] = t; sel.register(s, selectors.EVENT_WRITE)
@@ -52,6 +53,7 @@ while left and time.time() < end:
     for key, _ in sel.select(0.5):
         s = key.fileobj; sel.unregister(s); print(left.pop(s), word(s.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)))
 for _ in range(4):
+    if udp: time.sleep(0.2)
     for t, s in list(udp.items()):
         try: s.recv(64); print(t, "ok"); del udp[t]
         except socket.timeout:
@@ -66,6 +68,15 @@ elif command -v bash >/dev/null 2>&1; then
       timeout 2 bash -c "exec 3<>/dev/tcp/${t%:*}/${t#*:}" 2>/dev/null
       case $? in 0) echo "$t ok" ;; 124) echo "$t silent" ;; *) echo "$t refused" ;; esac
     ) &
+  done
+  wait
+elif busybox --list 2>/dev/null | grep -qx nc; then
+  for t in $TARGETS; do
+    case $t in *:-*) continue ;; esac
+    (
+      timeout -s KILL 2 busybox nc "${t%:*}" "${t#*:}" -e true
+      case $? in 0) echo "$t ok" ;; 137) echo "$t silent" ;; *) echo "$t refused" ;; esac
+    ) 2>/dev/null &
   done
   wait
 else

@@ -10,19 +10,21 @@ say kernel "$(uname -s)"
 say arch "$(uname -m)"
 say release "$(uname -r)"
 [ -r /etc/os-release ] && (. /etc/os-release && say os "${ID:-linux}$(printf %s "${VERSION_ID:-}" | cut -d. -f1)")
-if ls /lib/ld-musl-* >/dev/null 2>&1; then say libc musl; else say libc glibc; fi
+# musl can be installed beside glibc
+if ! getconf GNU_LIBC_VERSION >/dev/null 2>&1 && ls /lib/ld-musl-* >/dev/null 2>&1; then say libc musl; else say libc glibc; fi
 if [ -d /run/systemd/system ]; then say init systemd
 elif have openrc-run; then say init openrc
 elif have update-rc.d || have chkconfig; then say init sysv
 else say init none; fi
 for p in apt-get dnf yum zypper apk pacman; do if have $p; then say packages ${p%-get}; break; fi; done
+for p in docker ip bridge nft nsenter sysctl tar gzip; do have $p || say missing $p; done
 
 if [ "$(id -u)" = 0 ]; then say sudo root
 elif ! have sudo; then say sudo none
 elif sudo -n true 2>/dev/null; then say sudo passwordless
 else say sudo password; fi
 
-say cpus "$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 0)"
+say cpus "$(getconf _NPROCESSORS_ONLN 2>/dev/null || nproc 2>/dev/null || echo 0)"
 say memory_kb "$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"
 free_kb() { d=$1; while [ ! -d "$d" ]; do d=${d%/*}; d=${d:-/}; done; df -Pk "$d" | awk 'NR == 2 { print $4 }'; }
 say disk.programs_kb "$(free_kb /opt/skep)"
@@ -47,6 +49,8 @@ elif [ -d /sys/fs/cgroup/memory ] || grep -q cgroup /proc/mounts; then say featu
 else say feature.cgroups no; fi
 
 have ip && ip -o -4 addr show scope global 2>/dev/null | awk '{ sub("/.*", "", $4); print "address." $2 "=" $4 }'
+say uplink "$(awk '$2 == "00000000" && $8 == "00000000" { print $1; exit }' /proc/net/route)"
+have ip && ip -o -6 addr show scope global 2>/dev/null | grep -q inet6 && say ipv6 yes
 
 # listening TCP ports: st 0A, local port in hexadecimal
 for f in /proc/net/tcp /proc/net/tcp6; do [ -r $f ] && awk 'NR > 1 && $4 == "0A" { split($2, a, ":"); print a[2] }' $f; done |
@@ -58,6 +62,11 @@ for home in /usr/lib/jvm/* /usr/java/* /opt/jdk* /opt/java/*; do
 done
 
 have dockerd && say docker.installed yes
+for f in /run/user/*/docker.sock; do [ -S "$f" ] && [ ! -L "$f" ] && say docker.unsupported ROOTLESS; done
+if ! have dockerd; then
+  [ -e /snap/bin/docker ] && say docker.unsupported SNAP
+  timeout 5 docker --version 2>/dev/null | grep -qi podman && say docker.unsupported PODMAN
+fi
 pid=
 for f in /run/docker.pid /var/run/docker.pid; do [ -s $f ] && pid=$(cat $f) && break; done
 [ -n "$pid" ] && [ -d "/proc/$pid" ] && say docker.process "$pid"
@@ -89,7 +98,7 @@ elif have dockerd; then say skep.context yes; fi
 if [ -d /run/systemd/system ]; then
   systemctl is-active --quiet skep.service 2>/dev/null && say skep.supervised yes
   systemctl is-enabled --quiet skep.service 2>/dev/null && say skep.enabled yes
-elif [ -s /run/skep-supervisor.pid ] && grep -qz supervise "/proc/$(cat /run/skep-supervisor.pid)/cmdline" 2>/dev/null; then
+elif [ -s /run/skep-supervisor.pid ] && grep -q supervise "/proc/$(cat /run/skep-supervisor.pid)/cmdline" 2>/dev/null; then
   say skep.supervised yes
 fi
 for f in $(grep -l 'skep[.]Main' /proc/[0-9]*/cmdline 2>/dev/null); do

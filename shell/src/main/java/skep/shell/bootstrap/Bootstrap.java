@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.BootstrapPlan;
@@ -157,6 +158,7 @@ final class Bootstrap implements AutoCloseable {
         sights = looking.completed(sights);
         looking.trustNew();
       }
+      sights = looking.addressed(sights);
       tries = looking.ports(sights);
     } catch (HostException e) {
       throw failed(e);
@@ -180,11 +182,23 @@ final class Bootstrap implements AutoCloseable {
       if (!HostProbe.newKeys(sights).isEmpty()) {
         looking.trustNew();
       }
+      long members = members();
       sights = looking.completed(sights);
+      if (members() != members) { // Their addresses were not known before.
+        sights = looking.addressed(sights);
+        tries = looking.ports(sights);
+      }
     } catch (HostException e) {
       throw failed(e);
     }
     judge(start);
+  }
+
+  private long members() {
+    return sights.stream()
+        .flatMap(sight -> sight.facts().stream())
+        .filter(HostFacts::isMember)
+        .count();
   }
 
   private void judge(Instant start) {

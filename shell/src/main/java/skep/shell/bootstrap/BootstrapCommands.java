@@ -56,26 +56,30 @@ public final class BootstrapCommands {
             .runs(MemberCommands::add),
         Command.of("bootstrap adopt", "Make a swarm of hosts and leave their containers alone")
             .takes(HOSTS)
-            .flags(with(HostsOptions.FORMAT, flag("--dry-run", "", "Print the plan and stop")))
+            .flags(withPool(HostsOptions.FORMAT, flag("--dry-run", "", "Print the plan and stop")))
             .examples("skep bootstrap adopt root@m1 root@m2 root@m3")
             .runs(AdoptCommand::run),
         Command.of("bootstrap apply", "Make a swarm of hosts, or bring one up to date")
             .takes(HOSTS)
-            .flags(with(HostsOptions.FORMAT, flag("--dry-run", "", "Print the plan and stop")))
+            .flags(withPool(HostsOptions.FORMAT, flag("--dry-run", "", "Print the plan and stop")))
             .examples(
                 "skep bootstrap apply root@m1 root@m2 root@m3",
                 "skep bootstrap apply -f hosts.yaml --yes")
             .runs(ApplyCommand::run),
         Command.of("bootstrap check", "Check hosts and list all problems, each with its fix")
             .takes(HOSTS)
-            .flags(with(HostsOptions.FORMAT))
+            .flags(withPool(HostsOptions.FORMAT))
             .examples(
                 "skep bootstrap check root@m1 root@m2 root@m3",
                 "skep bootstrap check -f hosts.yaml")
             .runs(BootstrapCommands::runCheck),
         Command.of("bootstrap init", "Print an inventory file for some hosts")
             .takes(Positionals.some("USER@HOST[:PORT] [USER@HOST[:PORT]...]"))
-            .flags(HostsOptions.CLUSTER, HostsOptions.INSTALL)
+            .flags(
+                HostsOptions.CLUSTER,
+                HostsOptions.INSTALL,
+                HostsOptions.POOL,
+                HostsOptions.POOL_MASK)
             .examples("skep bootstrap init root@m1 root@m2 root@m3 >hosts.yaml")
             .runs(
                 (session, arguments) -> {
@@ -88,7 +92,7 @@ public final class BootstrapCommands {
         Command.of("bootstrap plan", "Print what apply would do")
             .takes(HOSTS)
             .flags(
-                with(
+                withPool(
                     HostsOptions.FORMAT,
                     flag("--exit-code", "", "Exit with 10 when there is something to do")))
             .examples("skep bootstrap plan -f hosts.yaml")
@@ -141,6 +145,12 @@ public final class BootstrapCommands {
   private static List<Option> with(Option... more) {
     var options = new ArrayList<>(HostsOptions.COMMON);
     options.addAll(List.of(more));
+    return options;
+  }
+
+  private static List<Option> withPool(Option... more) {
+    var options = with(more);
+    options.addAll(List.of(HostsOptions.POOL, HostsOptions.POOL_MASK));
     return options;
   }
 

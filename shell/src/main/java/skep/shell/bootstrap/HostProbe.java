@@ -19,6 +19,7 @@ import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.SudoMode;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.Preflight.PortTry;
+import skep.bootstrap.run.AddressProber;
 import skep.bootstrap.run.HostProber;
 import skep.bootstrap.run.SwarmAdmin;
 import skep.bootstrap.ssh.SshConnector;
@@ -140,6 +141,17 @@ final class HostProbe implements AutoCloseable {
         facts.features(),
         facts.addresses(),
         facts.listeners());
+  }
+
+  /// The reports, with an address chosen for each new host.
+  List<HostReport> addressed(List<HostReport> reports) throws HostException {
+    var sshNames = new LinkedHashMap<String, String>();
+    hosts.forEach((name, host) -> sshNames.put(name, host.target().address()));
+    var asListed =
+        reports.stream()
+            .map(report -> report.withEntry(inventory.find(report.entry()).orElseThrow()))
+            .toList();
+    return AddressProber.addressed(inventory.network(), asListed, hosts(), sshNames);
   }
 
   List<PortTry> ports(List<HostReport> sights) throws HostException {

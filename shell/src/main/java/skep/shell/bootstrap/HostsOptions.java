@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.HostWords;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
@@ -34,10 +35,19 @@ final class HostsOptions {
       flag("--password-stdin", "", "Read the password for sudo and logins from standard input");
   static final Option EVEN = flag("--allow-even", "", "Allow an even number of managers");
   static final Option INSTALL =
-      flag("--install-docker", "", "Install Docker where it is missing, from the host's packages");
+      flag(
+          "--install-docker",
+          "",
+          "Install Docker and other missing programs from the host's packages");
   static final Option YES =
       flag("--yes", "-y", "Do not ask for confirmation, not even of new host keys");
   static final Option JAR = value("--jar", "path", "The skep to install (default: this one)");
+  static final Option POOL =
+      Option.many(
+          "--default-addr-pool", "Address pool for the networks of a new swarm, in CIDR format");
+  static final Option POOL_MASK =
+      value(
+          "--default-addr-pool-mask-length", "int", "Prefix length of their subnets (default 24)");
   static final Option FORMAT = value("--format", "string", "Format output: table or json");
 
   static final List<Option> COMMON =
@@ -66,8 +76,24 @@ final class HostsOptions {
         policy(arguments, inventory.hostKeys()),
         inventory.sudo(),
         arguments.isOn("--install-docker") ? new Inventory.Docker(true, docker.minMajor()) : docker,
-        inventory.network(),
+        inventory.network().withPool(pool(arguments, inventory.network().pool())),
         inventory.hosts());
+  }
+
+  private static AddressPool pool(Arguments arguments, AddressPool listed) {
+    var ranges =
+        arguments.texts("--default-addr-pool").stream()
+            .flatMap(text -> List.of(text.split(",", -1)).stream())
+            .toList();
+    long length = arguments.count("--default-addr-pool-mask-length").orElse(0L);
+    var pool = new AddressPool(ranges, Math.clamp(length, 0, Integer.MAX_VALUE)).orElse(listed);
+    var error = pool.error();
+    if (error.isPresent()) {
+      throw UserError.usage(
+          error.get(),
+          "example: --default-addr-pool 10.20.0.0/16 --default-addr-pool-mask-length 24");
+    }
+    return pool;
   }
 
   static UserError refused(InventoryException e) {

@@ -21,6 +21,7 @@ final class PlanText {
   static String summary(BootstrapPlan plan, Inventory inventory) {
     var parts = new StringJoiner(" · ", "Plan: ", "");
     add(parts, plan, "docker.install", "install Docker on ");
+    add(parts, plan, "programs.install", "install missing programs on ");
     var touched =
         plan.steps().stream()
             .filter(step -> step.id().equals("version.bring"))

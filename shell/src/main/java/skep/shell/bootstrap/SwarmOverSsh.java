@@ -11,6 +11,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
+import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.SwarmAdmin;
@@ -58,7 +59,11 @@ final class SwarmOverSsh implements SwarmAdmin {
         info.at("Swarm.ControlAvailable").isTrue(),
         version.at("Version").text(),
         info.at("Swarm.Error").text(),
-        labels);
+        labels,
+        info.at("Swarm.NodeAddr").text(),
+        new AddressPool(
+            info.at("Swarm.Cluster.DefaultAddrPool").items().stream().map(Value::text).toList(),
+            number(info, "Swarm.Cluster.SubnetSize")));
   }
 
   private static SortedMap<String, String> texts(Value value) {
@@ -71,8 +76,10 @@ final class SwarmOverSsh implements SwarmAdmin {
   public void found(RemoteHost host, Work.Found work) throws HostException {
     var request =
         Value.noFields()
-            .with("ListenAddr", "0.0.0.0:" + work.port())
+            .with("ListenAddr", work.listen() + ":" + work.port())
             .with("AdvertiseAddr", work.advertise() + ":" + work.port())
+            .withFilled("DefaultAddrPool", Value.ofTexts(work.pool().ranges()))
+            .withFilled("SubnetSize", Value.of(work.pool().maskLength()))
             .with("Spec", Value.noFields().with("Name", "default"));
     post(host, ApiPath.of("swarm", "init"), JsonText.write(request));
   }

@@ -8,10 +8,12 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts.Address;
 import skep.bootstrap.host.HostFacts.DockerFacts;
@@ -86,6 +88,7 @@ public final class FactsScript {
       var addresses = new ArrayList<Address>();
       under("address.")
           .forEach((name, all) -> all.forEach(each -> addresses.add(new Address(name, each))));
+      addresses.sort(Comparator.comparing(one -> !one.networkInterface().equals(text("uplink"))));
       var features = new TreeMap<String, String>();
       under("feature.").forEach((name, all) -> features.put(name, all.getLast()));
       var files = new TreeMap<String, String>();
@@ -130,7 +133,9 @@ public final class FactsScript {
           text("libc"),
           text("init"),
           text("packages"),
-          text("java"));
+          text("java"),
+          all("missing"),
+          text("ipv6").equals("yes"));
     }
 
     private DockerFacts docker() {
@@ -140,7 +145,10 @@ public final class FactsScript {
           text("docker.swarm"),
           all("docker.foreign"),
           all("docker.own").size(),
-          text("docker.process"));
+          text("docker.process"),
+          Stream.of(HostFacts.UnsupportedEngine.values())
+              .filter(engine -> all("docker.unsupported").contains(engine.name()))
+              .toList());
     }
 
     private Sudo sudo() {
@@ -155,7 +163,8 @@ public final class FactsScript {
     /// Relative to the middle of the round trip. A busy host starts the script late, so an offset
     /// smaller than the round trip counts as zero.
     private Duration offset(Instant before, Instant after) {
-      var text = text("clock");
+      // BusyBox's `date` may not know %N.
+      var text = text("clock").replaceFirst("\\.(%?N)?$", "");
       if (!text.matches("\\d{1,12}(\\.\\d{1,9})?")) {
         return Duration.ZERO;
       }

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.bootstrap.inventory.AddressPool;
 
 /// Facts about a host, collected without changing it. Unknown values are absent or empty.
 ///
 /// @param isComplete whether root collected them; an ordinary user cannot see everything
 /// @param clockOffset its clock minus this machine's, accurate to half a round trip
 /// @param features kernel features by name: `yes`, `no` or `unknown`
-/// @param addresses IPv4 addresses by interface
+/// @param addresses IPv4 addresses by interface, that of the default route first
 /// @param listeners programs by the TCP port that they listen on; empty: program unknown
 public record HostFacts(
     boolean isComplete,
@@ -37,6 +38,8 @@ public record HostFacts(
   /// @param init `systemd` or another init system
   /// @param packages package manager: `apt`, `dnf`, ...; empty if unknown
   /// @param java home of an installed Java 25.x; empty if there is none
+  /// @param missingPrograms programs that a node needs and the host lacks
+  /// @param hasIpv6 whether it has a global IPv6 address
   public record Platform(
       String hostname,
       String os,
@@ -44,7 +47,13 @@ public record HostFacts(
       String libc,
       String init,
       String packages,
-      String java) {
+      String java,
+      List<String> missingPrograms,
+      boolean hasIpv6) {
+    public Platform {
+      missingPrograms = List.copyOf(missingPrograms);
+    }
+
     public boolean isSystemd() {
       return init.equals("systemd");
     }
@@ -69,21 +78,42 @@ public record HostFacts(
     NONE
   }
 
+  /// Container engines that provide a `docker` command but cannot serve a node.
+  public enum UnsupportedEngine {
+    ROOTLESS,
+    PODMAN,
+    SNAP
+  }
+
   /// @param isInstalled whether `dockerd` exists
   /// @param version of the running Engine; empty if none answers, or without permission to ask
   /// @param swarm state of Docker's own swarm mode; `inactive` when it is off
   /// @param foreign running containers that skep did not create, as `id started` lines
   /// @param own number of containers that skep created
   /// @param process id of dockerd; empty when it is not running
+  /// @param unsupported engines on the host that skep cannot use
   public record DockerFacts(
       boolean isInstalled,
       String version,
       String swarm,
       List<String> foreign,
       int own,
-      String process) {
+      String process,
+      List<UnsupportedEngine> unsupported) {
     public DockerFacts {
       foreign = List.copyOf(foreign);
+      unsupported = List.copyOf(unsupported);
+    }
+
+    /// For a host without unsupported engines.
+    public DockerFacts(
+        boolean isInstalled,
+        String version,
+        String swarm,
+        List<String> foreign,
+        int own,
+        String process) {
+      this(isInstalled, version, swarm, foreign, own, process, List.of());
     }
 
     public boolean isAnswering() {
@@ -114,6 +144,11 @@ public record HostFacts(
   /// @param networkInterface name of the interface
   public record Address(String networkInterface, String address) {}
 
+  /// Whether the host is known to be in a swarm.
+  public boolean isMember() {
+    return skep.membership().filter(SwarmMembership::isMember).isPresent();
+  }
+
   public HostFacts withMembership(SwarmMembership membership) {
     return new HostFacts(
         isComplete,
@@ -135,6 +170,8 @@ public record HostFacts(
   /// @param version of the daemon
   /// @param error reported by the daemon; empty if there is none
   /// @param labels of the node
+  /// @param address that the node advertises; empty if unknown
+  /// @param pool of the swarm; without ranges if unknown
   public record SwarmMembership(
       String state,
       String node,
@@ -142,10 +179,24 @@ public record HostFacts(
       boolean isManager,
       String version,
       String error,
-      SortedMap<String, String> labels) {
+      SortedMap<String, String> labels,
+      String address,
+      AddressPool pool) {
 
     public SwarmMembership {
       labels = new TreeMap<>(labels);
+    }
+
+    /// With unknown address and pool.
+    public SwarmMembership(
+        String state,
+        String node,
+        String swarm,
+        boolean isManager,
+        String version,
+        String error,
+        SortedMap<String, String> labels) {
+      this(state, node, swarm, isManager, version, error, labels, "", AddressPool.DEFAULT);
     }
 
     public boolean isMember() {

@@ -30,7 +30,11 @@ public record Script(String text, boolean isRoot, Duration limit) {
         """
         if command -v flock >/dev/null; then
           exec 9>%s
-          flock -w %d 9 || { echo 'an earlier step has not ended' >&2; exit 1; }
+          skep_wait=%d # BusyBox's flock has no -w
+          until flock -n 9; do
+            [ $((skep_wait -= 1)) -ge 0 ] || { echo 'an earlier step has not ended' >&2; exit 1; }
+            sleep 1
+          done
         fi
         (
         %s

@@ -29,6 +29,10 @@ public record HostEntry(
     return new HostEntry(name, address, role, other, advertise, hostKey, labels);
   }
 
+  public HostEntry withAdvertise(String other) {
+    return new HostEntry(name, address, role, login, other, hostKey, labels);
+  }
+
   /// Settings for logging in.
   ///
   /// @param identity path of a private key

@@ -33,10 +33,15 @@ public record Inventory(
     public static final Docker DEFAULT = new Docker(false, 20);
   }
 
-  /// @param cidr network of the nodes' addresses; empty: the address that ssh uses
+  /// @param cidr network of the nodes' addresses; empty: chosen by probing
   /// @param raftPort of the managers' group
-  public record Network(String cidr, int raftPort) {
-    public static final Network DEFAULT = new Network("", RAFT_PORT);
+  /// @param pool applies when the swarm is created
+  public record Network(String cidr, int raftPort, AddressPool pool) {
+    public static final Network DEFAULT = new Network("", RAFT_PORT, AddressPool.DEFAULT);
+
+    public Network withPool(AddressPool other) {
+      return new Network(cidr, raftPort, other);
+    }
 
     /// Port of the swarm, which agents and joining nodes dial.
     public int swarmPort() {

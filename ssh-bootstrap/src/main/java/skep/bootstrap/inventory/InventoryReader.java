@@ -212,6 +212,17 @@ public final class InventoryReader {
       network.fault(
           "cidr", "`cidr: " + shown(cidr) + "` is no network", "write it like 10.0.0.0/24");
     }
+    var pool =
+        new AddressPool(
+            network.list("defaultAddrPool"),
+            network.number("defaultAddrPoolMaskLength", 0, AddressPool.MAX_MASK_LENGTH));
+    pool.error()
+        .ifPresent(
+            error ->
+                network.fault(
+                    "defaultAddrPool",
+                    error,
+                    "write a pool like 10.20.0.0/16 and a mask length like 24"));
     only(network, "advertise", "private");
     only(network, "mtu", "auto");
     network.end();
@@ -227,7 +238,7 @@ public final class InventoryReader {
     }
     only(raft, "data", "/var/lib/skep");
     raft.end();
-    return new Inventory.Network(cidr, port);
+    return new Inventory.Network(cidr, port, pool);
   }
 
   /// A key with only one supported value; any other is an error rather than ignored.

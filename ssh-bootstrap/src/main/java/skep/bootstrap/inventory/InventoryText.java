@@ -12,6 +12,7 @@ public final class InventoryText {
 
   public static String of(Inventory inventory) {
     var docker = inventory.docker();
+    var pool = inventory.network().pool();
     return YamlText.compact(
         Value.noFields()
             .with("apiVersion", "skep/v1")
@@ -21,6 +22,8 @@ public final class InventoryText {
             .with("docker.install", docker.isInstalled() ? "if-missing" : "never")
             .with("docker.version", ">=" + docker.minMajor())
             .withFilled("network.cidr", Value.of(inventory.network().cidr()))
+            .withFilled("network.defaultAddrPool", Value.ofTexts(pool.ranges()))
+            .withFilled("network.defaultAddrPoolMaskLength", Value.of(pool.maskLength()))
             .with("raft.port", inventory.network().raftPort())
             .with("hosts", Value.list(inventory.hosts(), InventoryText::host)));
   }

@@ -141,6 +141,27 @@ final class YamlMap {
     return absent;
   }
 
+  /// A list of scalars, or a single one; empty without the key.
+  List<String> list(String key) {
+    if (!has(key)) {
+      return List.of();
+    }
+    if (!(values.get(key) instanceof SequenceNode sequence)) {
+      var text = text(key, "");
+      return text.isEmpty() ? List.of() : List.of(text);
+    }
+    var texts = new ArrayList<String>();
+    for (var node : sequence.getValue()) {
+      if (node instanceof ScalarNode scalar) {
+        texts.add(filled(scalar));
+      } else {
+        reading.fault(
+            mark(node), "an entry of `" + key + "` is a list or a mapping", "write one value");
+      }
+    }
+    return texts;
+  }
+
   String required(String key) {
     var text = text(key, "");
     if (text.isEmpty()) {

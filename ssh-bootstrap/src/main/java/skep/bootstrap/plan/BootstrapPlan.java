@@ -67,7 +67,8 @@ public record BootstrapPlan(List<Stage> stages) {
     for (var sight : sights) {
       sight
           .facts()
-          .ifPresent(facts -> new OneHost(sight.name(), facts, release, prepare, roll).plan());
+          .ifPresent(
+              facts -> new OneHost(sight.name(), facts, release, prepare, roll).plan(inventory));
     }
     var stages = new ArrayList<Stage>();
     add(stages, "prepare the hosts", true, prepare);
@@ -121,7 +122,13 @@ public record BootstrapPlan(List<Stage> stages) {
       boolean isManager = entry.role() == Role.MANAGER;
       if (member.isEmpty() && isManager && !isFounded) {
         isFounded = true;
-        var found = new Work.Found(address, network.swarmPort(), inventory.cluster());
+        var found =
+            new Work.Found(
+                address,
+                Addressing.listen(inventory, entry, facts.get()),
+                network.swarmPort(),
+                inventory.cluster(),
+                network.pool());
         seed.add(swarm(sight, "swarm.found", "seed manager", "no host is in a swarm", found));
       } else if (member.isEmpty()) {
         var join = new Work.Join(entry.role(), address, network.swarmPort());
@@ -171,7 +178,17 @@ public record BootstrapPlan(List<Stage> stages) {
       List<BootstrapStep> prepare,
       List<BootstrapStep> roll) {
 
-    void plan() {
+    void plan(Inventory inventory) {
+      var missing = HostPackages.missing(facts);
+      if (!missing.isEmpty()
+          && inventory.docker().isInstalled()
+          && !facts.platform().packages().isEmpty()) {
+        step(
+            "programs.install",
+            "install " + String.join(", ", missing),
+            "a node needs them",
+            HostPackages.installation(facts.platform(), missing));
+      }
       docker();
       var platform = facts.platform();
       boolean isBrought = release.isRuntimeFor(platform.arch(), platform.libc());
@@ -211,7 +228,7 @@ public record BootstrapPlan(List<Stage> stages) {
             "docker.install",
             "install Docker",
             "there is none",
-            HostScripts.dockerInstallation(facts.platform()));
+            HostPackages.installation(facts.platform(), List.of("dockerd")));
       }
       if (!facts.docker().isAnswering() && facts.docker().process().isEmpty()) {
         step("docker.start", "start Docker", "it does not run", HostScripts.dockerStart());

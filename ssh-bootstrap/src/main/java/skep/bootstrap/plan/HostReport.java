@@ -50,6 +50,10 @@ public record HostReport(
         .isPresent();
   }
 
+  public HostReport withEntry(HostEntry entry) {
+    return new HostReport(entry, connectMillis, key, newKeys, facts, trouble);
+  }
+
   public HostReport withFacts(HostFacts facts) {
     return new HostReport(entry, connectMillis, key, newKeys, Optional.of(facts), trouble);
   }

@@ -17,7 +17,6 @@ final class HostScripts {
   static final String UNIT = "/etc/systemd/system/skep.service";
   static final String NAMESPACE_UNIT = "/etc/systemd/system/skep-netns.service";
   static final String INIT = "/etc/init.d/skep";
-  static final Duration PACKAGES_LIMIT = Duration.ofMinutes(10);
   static final Duration SHORT_LIMIT = Duration.ofSeconds(60);
 
   /// Stops every daemon, however it was started, and waits for its end.
@@ -26,7 +25,7 @@ final class HostScripts {
       if [ -d /run/systemd/system ]; then systemctl stop skep.service 2>/dev/null; fi
       if [ -s /run/skep-supervisor.pid ]; then
         s=$(cat /run/skep-supervisor.pid)
-        if grep -qz supervise "/proc/$s/cmdline" 2>/dev/null; then
+        if grep -q supervise "/proc/$s/cmdline" 2>/dev/null; then
           kill -TERM "$s"
           for _ in $(seq 200); do [ -d "/proc/$s" ] || break; sleep 0.1; done
         fi
@@ -236,32 +235,6 @@ final class HostScripts {
         isThere,
         "umask 022\nrm -rf %1$s.new\nmkdir -p %1$s.new\nchmod 0755 /opt/skep\n%2$stouch %1$s.new/.complete\nmv -T %1$s.new %1$s\nrm -f \"$file\"\n"
             .formatted(target, unpack));
-  }
-
-  static String installDockerHint(String packages) {
-    return "sudo " + installDocker(packages).lines().toList().getLast();
-  }
-
-  static Work.Shell dockerInstallation(HostFacts.Platform platform) {
-    return new Work.Shell(
-        "command -v dockerd",
-        "export DEBIAN_FRONTEND=noninteractive\n" + installDocker(platform.packages()),
-        "command -v dockerd",
-        PACKAGES_LIMIT);
-  }
-
-  private static String installDocker(String packages) {
-    return switch (packages) {
-      case "apt" ->
-          "apt-get -qq update || true\n"
-              + "apt-get -y -q install --no-install-recommends docker.io iptables ca-certificates";
-      case "dnf", "yum" ->
-          packages + " -y install moby-engine || " + packages + " -y install docker";
-      case "zypper" -> "zypper -n install docker";
-      case "apk" -> "apk add docker";
-      case "pacman" -> "pacman -S --noconfirm docker";
-      default -> "false # no package manager that is known";
-    };
   }
 
   static Work.Shell dockerStart() {

@@ -69,6 +69,7 @@ public final class Preflight {
     preflight.together(sights);
     sights.forEach(sight -> preflight.host(sight, sights));
     preflight.clocks(sights);
+    preflight.faults.addAll(AddressChecks.problems(inventory, sights));
     preflight.ports(
         sights,
         tries.stream()
@@ -266,20 +267,9 @@ public final class Preflight {
 
   private void docker(String name, HostFacts facts) {
     var docker = facts.docker();
-    if (!docker.isInstalled()) {
-      if (!inventory.docker().isInstalled()) {
-        problem(
-            name,
-            "has no Docker Engine",
-            "set `docker: {install: if-missing}` or --install-docker, or on %s: %s"
-                .formatted(name, HostScripts.installDockerHint(facts.platform().packages())));
-      } else if (facts.platform().packages().isEmpty()) {
-        problem(
-            name,
-            "has no Docker Engine, and no package manager that skep knows",
-            "install Docker there by hand");
-      }
-      return;
+    faults.addAll(SoftwareChecks.problems(name, facts, inventory.docker().isInstalled()));
+    if (!docker.isInstalled() || facts.platform().missingPrograms().contains("docker")) {
+      return; // The Engine's state is unknown without its client.
     }
     if (!docker.isAnswering() && facts.isComplete() && !docker.process().isEmpty()) {
       problem(
@@ -378,15 +368,6 @@ public final class Preflight {
                   addresses.put(
                       sight.name(), Addressing.of(sight.entry(), facts, inventory.network())));
     }
-    addresses.forEach(
-        (name, address) -> {
-          if (address.isEmpty()) {
-            problem(
-                name,
-                "has no address that other nodes could dial",
-                "set `private: ADDRESS` for it in the inventory");
-          }
-        });
     var closed = new LinkedHashMap<String, List<PortTry>>();
     tries.stream()
         .filter(one -> !one.isOpen())

@@ -3,6 +3,7 @@ package skep.bootstrap.plan;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.Inventory.Role;
 
 /// The action of a step.
@@ -21,7 +22,10 @@ public sealed interface Work {
   record Bring(Cargo cargo, String probe, String install) implements Work {}
 
   /// Creates a swarm with this host as its first manager.
-  record Found(String advertise, int port, String cluster) implements Work {}
+  ///
+  /// @param listen local address of the swarm port
+  record Found(String advertise, String listen, int port, String cluster, AddressPool pool)
+      implements Work {}
 
   /// Joins a host to the swarm.
   record Join(Role role, String advertise, int port) implements Work {}

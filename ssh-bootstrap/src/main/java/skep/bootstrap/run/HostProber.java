@@ -112,7 +112,7 @@ public final class HostProber {
   /// Ports with a listener on a host.
   ///
   /// @param ports actual ports by requested ones; 0 stands for any
-  private record Listening(
+  record Listening(
       String name, SortedMap<Integer, Integer> ports, List<RemoteHost.Stream> streams) {
     void close() {
       for (var stream : streams) {
@@ -138,18 +138,24 @@ public final class HostProber {
     if (host == null) {
       return new Listening(sight.name(), ports, List.of());
     }
+    return listen(sight.name(), host, wanted, ports);
+  }
+
+  /// @param ports those that have a listener already; receives the new ones
+  static Listening listen(
+      String name, RemoteHost host, List<Integer> wanted, SortedMap<Integer, Integer> ports) {
     try {
       var stream = host.start(PortScripts.listen(wanted));
       var ready = new CompletableFuture<Map<Integer, Integer>>();
       Thread.startVirtualThread(() -> follow(stream, ready));
       ports.putAll(ready.get(READY_SECONDS, TimeUnit.SECONDS));
-      return new Listening(sight.name(), ports, List.of(stream));
+      return new Listening(name, ports, List.of(stream));
     } catch (HostException | ExecutionException | TimeoutException _) {
       // Its ports are tested anyway: a refusal then shows that no firewall is in the way.
-      return new Listening(sight.name(), ports, List.of());
+      return new Listening(name, ports, List.of());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      return new Listening(sight.name(), ports, List.of());
+      return new Listening(name, ports, List.of());
     }
   }
 
@@ -186,6 +192,9 @@ public final class HostProber {
     for (var to : all) {
       if (!to.name().equals(from.name())) {
         var address = Addressing.of(to.entry(), to.facts().orElseThrow(), inventory.network());
+        if (address.isEmpty()) {
+          continue;
+        }
         targets(inventory, from, to, listeners)
             .forEach(target -> targets.put(address + ":" + target.port(), target));
       }

@@ -1,0 +1,112 @@
+package skep.bootstrap.plan;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import skep.bootstrap.host.HostFacts;
+import skep.bootstrap.host.HostFacts.Platform;
+
+/// Commands that install Docker and the other programs of a node from a distribution's packages.
+final class HostPackages {
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+  /// Packages that `docker.io` only recommends: the client, which is separate since Debian 13, and
+  /// AppArmor's parser, without which no container starts on a kernel that has AppArmor enabled.
+  private static final String APT_EXTRAS =
+      " iptables ca-certificates $(apt-cache pkgnames docker-cli | grep -x docker-cli)"
+          + " $(grep -qs Y /sys/module/apparmor/parameters/enabled && echo apparmor)";
+
+  private HostPackages() {}
+
+  /// The missing programs, except a client that comes with a missing Engine.
+  static List<String> missing(HostFacts facts) {
+    return facts.platform().missingPrograms().stream()
+        .filter(program -> !program.equals("docker") || facts.docker().isInstalled())
+        .toList();
+  }
+
+  /// The commands that install the Engine from Docker's repository, on distributions that have
+  /// none. Their package `docker` is Podman.
+  static Optional<String> repositorySteps(Platform platform) {
+    if (!platform.os().matches("(rhel|rocky|almalinux|centos|ol)\\d*")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "sudo dnf -y install dnf-plugins-core && sudo dnf config-manager --add-repo"
+            + " https://download.docker.com/linux/"
+            + (platform.os().startsWith("centos") ? "centos" : "rhel")
+            + "/docker-ce.repo && sudo dnf -y install docker-ce docker-ce-cli containerd.io");
+  }
+
+  /// The command for people who install the programs themselves.
+  static String hint(Platform platform, List<String> programs) {
+    return platform.packages().isEmpty()
+        ? "install " + String.join(", ", programs)
+        : "sudo " + command(platform, programs);
+  }
+
+  static Work.Shell installation(Platform platform, List<String> programs) {
+    var action = command(platform, programs);
+    if (platform.packages().equals("apt")) {
+      // A new server often still runs its first unattended upgrade.
+      action =
+          "export DEBIAN_FRONTEND=noninteractive\napt-get -qq update || true\n"
+              + action
+              + (programs.contains("dockerd") ? APT_EXTRAS : "")
+              + " --no-install-recommends --no-remove -o DPkg::Lock::Timeout=300";
+    }
+    var check =
+        "for p in %s; do command -v $p >/dev/null || { echo \"$p is still missing\"; exit 1; }; done"
+            .formatted(String.join(" ", programs));
+    return new Work.Shell(check, action, check, TIMEOUT);
+  }
+
+  private static String command(Platform platform, List<String> programs) {
+    var install =
+        switch (platform.packages()) {
+          case "apt" -> "apt-get -y -q install ";
+          case "zypper" -> "zypper -n install ";
+          case "apk" -> "apk add ";
+          case "pacman" -> "pacman -S --needed --noconfirm ";
+          default -> platform.packages() + " -y install ";
+        };
+    return install
+        + programs.stream()
+            .map(program -> packageOf(platform, program))
+            .distinct()
+            .collect(Collectors.joining(" "));
+  }
+
+  private static String packageOf(Platform platform, String program) {
+    var manager = platform.packages();
+    boolean isRedHat = manager.equals("dnf") || manager.equals("yum");
+    return switch (program) {
+      case "dockerd" -> enginePackage(platform);
+      case "docker" -> clientPackage(platform);
+      case "nft" -> "nftables";
+      case "ip", "bridge" -> isRedHat ? "iproute" : "iproute2";
+      case "nsenter" -> "util-linux";
+      case "sysctl" -> isRedHat || manager.equals("pacman") ? "procps-ng" : "procps";
+      default -> program;
+    };
+  }
+
+  private static String enginePackage(Platform platform) {
+    if (platform.packages().equals("apt")) {
+      return "docker.io";
+    }
+    return platform.packages().matches("dnf|yum") && !platform.os().startsWith("amzn")
+        ? "moby-engine"
+        : "docker";
+  }
+
+  private static String clientPackage(Platform platform) {
+    if (repositorySteps(platform).isPresent()) {
+      return "docker-ce-cli";
+    }
+    return platform.os().matches("debian(1[3-9])?|alpine.*|fedora.*")
+        ? "docker-cli"
+        : enginePackage(platform);
+  }
+}
