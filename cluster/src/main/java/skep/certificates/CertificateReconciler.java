@@ -114,6 +114,18 @@ public final class CertificateReconciler {
         .orElse(AcmeConfig.DEFAULTS);
   }
 
+  /// Whether the operator has chosen a CA, or the swarm needs the default one and has already
+  /// contacted it.
+  public static boolean isCaInUse(ClusterState state) {
+    var config = config(state);
+    boolean wasContacted =
+        state.object(AcmeAccount.KIND, config.directory()).isPresent()
+            || state.all(Certificate.KIND).values().stream()
+                .anyMatch(certificate -> certificate.problem().startsWith(config.directory()));
+    return !config.url().isEmpty()
+        || (wasContacted && hosts(state).containsValue(CertificateSource.ACME));
+  }
+
   /// Whether a certificate may stay until its renewal. One that a user has added or imported may.
   ///
   /// @param wanted where the host's certificates come from

@@ -103,6 +103,7 @@ class WorkerAccessTest {
           "GET /skep/networks/problems",
           "GET /skep/stats",
           "GET /skep/engine-sockets",
+          "GET /skep/outgoing",
           "GET /services/web/logs",
           "GET /tasks/t1/logs");
 

@@ -25,6 +25,7 @@ import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
+import skep.client.OutgoingCheck;
 import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.model.Network;
@@ -158,6 +159,8 @@ final class DoctorCommand {
     asked("networks", () -> SwarmFindings.networks(list(NetworkProblem.class, problems)));
     var sockets = ApiPath.of("skep", "engine-sockets");
     asked("sockets", () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
+    var outgoing = ApiPath.of("skep", "outgoing");
+    asked("outgoing", () -> OutgoingFindings.of(list(OutgoingCheck.class, outgoing)));
     asked(
         "ingress",
         () -> SwarmFindings.ingress(list(IngressPort.class, ApiPath.of("skep", "ingress"))));

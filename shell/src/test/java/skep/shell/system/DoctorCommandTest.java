@@ -33,6 +33,7 @@ class DoctorCommandTest {
         .on("GET /skep/ingress", "[]")
         .on("GET /skep/networks/problems", "[]")
         .on("GET /skep/engine-sockets", "[]")
+        .on("GET /skep/outgoing", "[]")
         .on("GET /nodes", ModelJson.write(List.of(Views.node("m1", "ready"))));
   }
 
@@ -72,6 +73,7 @@ class DoctorCommandTest {
                 [{"NodeID":"n","Node":"m1","Network":"","Text":"nft is missing"},
                  {"NodeID":"n","Node":"m1","Network":"app","Text":"ip link add: exit 2"}]\
                 """)
+            .on("GET /skep/outgoing", "[]")
             .on(
                 "GET /skep/engine-sockets",
                 """
