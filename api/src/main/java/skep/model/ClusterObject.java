@@ -185,6 +185,9 @@ final class KnownKinds {
           AcmeAccount.KIND,
           WebAuthority.KIND,
           Webhook.KIND,
+          Volume.KIND,
+          NodeVolumes.KIND,
+          SlotNodes.KIND,
           Service.KIND,
           Task.KIND);
 

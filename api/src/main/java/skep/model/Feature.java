@@ -28,9 +28,10 @@ public record Feature(String name, int level) {
   public static final Feature METRICS_ADDRESS = new Feature("the setting metrics address", 1);
 
   // One level each: append a constant and raise LEVEL.
+  public static final Feature VOLUMES = new Feature("a volume with a home", 2);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 1;
+  public static final int LEVEL = 2;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -38,7 +38,7 @@ class StoreCodecTest {
 
     Golden.everythingIsSet(golden.name(), batch);
     var encoded = StoreCodec.encode(batch);
-    assertThat(encoded).as("format and level").startsWith(2, 1, '{');
+    assertThat(encoded).as("format and level").startsWith(2, batch.level(), '{');
     golden.check(new String(encoded, 2, encoded.length - 2, UTF_8));
     assertThat(StoreCodec.decode(encoded)).isEqualTo(batch);
   }

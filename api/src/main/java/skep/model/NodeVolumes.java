@@ -1,0 +1,66 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SortedMap;
+import skep.model.ClusterObject.Access;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.ClusterObject.Version;
+import skep.model.Volume.Marker;
+import skep.model.Volume.Storage;
+
+/// The named volumes of a node's Engine, as last reported. The list is kept while the node is Down.
+/// Sizes and times are not in it, because they change all the time.
+///
+/// @param id of the node
+/// @param copies by volume name
+/// @param isOutdated whether the log may have gone back since the report
+@Json
+public record NodeVolumes(
+    @Json.Property("ID") String id,
+    @Json.Property("Version") Version version,
+    @Json.Property("UpdatedAt") Instant updatedAt,
+    @Json.Property("Copies") SortedMap<String, VolumeCopy> copies,
+    @Json.Property("Outdated") boolean isOutdated)
+    implements ClusterObject {
+  public static final ObjectKind<NodeVolumes> KIND =
+      new ObjectKind<>("NodeVolumes", "NODE_VOLUMES", NodeVolumes.class, Access.HIDDEN);
+
+  public NodeVolumes {
+    id = Fields.need(id, "ID");
+    version = Fields.or(version, Version.NONE);
+    updatedAt = Fields.or(updatedAt, Instant.EPOCH);
+    copies = Fields.map(copies);
+  }
+
+  @Override
+  public ObjectKind<NodeVolumes> kind() {
+    return KIND;
+  }
+
+  @Override
+  public String name() {
+    return id;
+  }
+
+  @Override
+  public Feature feature() {
+    return Feature.VOLUMES;
+  }
+
+  @Override
+  public NodeVolumes withVersion(Version version) {
+    return new NodeVolumes(id, version, updatedAt, copies, isOutdated);
+  }
+
+  /// A volume in one node's Engine.
+  @Json
+  public record VolumeCopy(
+      @Json.Property("Storage") Storage storage, @Json.Property("Marker") Optional<Marker> marker) {
+    public VolumeCopy {
+      storage = Fields.or(storage, Storage.LOCAL);
+      marker = Fields.option(marker);
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package skep.spec;
+
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.model.ClusterObject.Version;
+import skep.model.ContainerSpec;
+import skep.model.ContainerSpec.Mount;
+import skep.model.NodeDescription;
+import skep.model.Service;
+import skep.model.ServiceMode;
+import skep.model.ServiceSpec;
+import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec;
+import skep.model.Volume;
+import skep.model.Volume.Storage;
+import skep.model.Volume.VolumeSpec;
+import skep.template.TaskTemplate;
+import skep.template.Template.TemplateException;
+import skep.text.Value;
+
+/// Classifies the mounts that hold a service's data, as far as its spec tells.
+public final class DataMounts {
+  /// Parts of the host that every node has for itself, and that hold no data of a service.
+  private static final List<String> SYSTEM_PATHS =
+      List.of(
+          "/dev",
+          "/proc",
+          "/sys",
+          "/run",
+          "/var/run",
+          "/lib/modules",
+          "/etc/localtime",
+          "/etc/timezone",
+          "/etc/hosts",
+          "/etc/hostname",
+          "/etc/resolv.conf",
+          "/etc/machine-id",
+          "/usr/share/zoneinfo");
+
+  private DataMounts() {}
+
+  /// Which tasks expect the same data in a volume.
+  public enum Scope {
+    /// All tasks of the service: it has one replica, or is a replicated job.
+    SERVICE,
+    /// The tasks of one slot: the name contains `{{.Task.Slot}}`.
+    SLOT,
+    /// The tasks on one node: the service is global or has several replicas, or the name depends on
+    /// the node or the task.
+    NODE
+  }
+
+  /// A named volume that a task mounts.
+  ///
+  /// @param name with templates expanded; unexpanded if it depends on the node or the task
+  /// @param storage as the mount's own options say
+  public record VolumeUse(String name, Scope scope, Storage storage, boolean isWritable) {}
+
+  /// The named volumes of a new task in this slot, each once.
+  public static List<VolumeUse> volumes(Service service, int slot) {
+    var spec = service.spec();
+    return hasVolumes(spec.taskTemplate())
+        ? volumes(
+            new Task(
+                "task",
+                Version.NONE,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                service.id(),
+                spec.name(),
+                slot,
+                Optional.empty(),
+                spec.taskTemplate(),
+                EndpointSpec.NONE,
+                Version.NONE,
+                TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""),
+                TaskState.RUNNING,
+                Optional.empty(),
+                0),
+            Optional.of(service))
+        : List.of();
+  }
+
+  /// The named volumes of a task, each once.
+  ///
+  /// @param service empty if it was removed
+  public static List<VolumeUse> volumes(Task task, Optional<Service> service) {
+    if (!hasVolumes(task.spec())) {
+      return List.of();
+    }
+    var uses = new LinkedHashMap<String, VolumeUse>();
+    for (var mount : task.spec().containerSpec().mounts()) {
+      if (isNamedVolume(mount)) {
+        var use = use(mount, task, service);
+        uses.merge(
+            use.name(),
+            use,
+            (first, next) ->
+                new VolumeUse(
+                    first.name(),
+                    first.scope(),
+                    first.storage(),
+                    first.isWritable() || next.isWritable()));
+      }
+    }
+    return List.copyOf(uses.values());
+  }
+
+  /// What one mount of a named volume means for a task.
+  public static VolumeUse use(Mount mount, Task task, Optional<Service> service) {
+    var mode = service.map(known -> known.spec().mode()).orElse(ServiceMode.replicated(1));
+    var name = mount.source();
+    var scope = mode.isJob() || mode.replicas() <= 1 ? Scope.SERVICE : Scope.NODE;
+    if (name.contains("{{")) {
+      var labelled =
+          task.withServiceLabels(service.map(Service::labels).orElse(task.serviceLabels()));
+      var expanded = expand(name, labelled, "a");
+      if (expanded.isEmpty() || !expanded.equals(expand(name, labelled, "b"))) {
+        scope = Scope.NODE;
+      } else {
+        boolean isPerSlot = !expanded.equals(expand(name, labelled.withSlot(task.slot() + 1), "a"));
+        scope = isPerSlot ? Scope.SLOT : scope;
+        name = expanded;
+      }
+    }
+    return new VolumeUse(
+        name, mode.isReplicated() ? scope : Scope.NODE, spec(mount).storage(), !mount.readOnly());
+  }
+
+  /// @param other stands for everything that differs between two tasks of one slot
+  /// @return empty if the template is faulty; the task's node reports that
+  private static String expand(String template, Task task, String other) {
+    var node =
+        NodeDescription.UNKNOWN
+            .withHostname(other)
+            .withPlatform(new NodeDescription.Platform(other, "linux"));
+    try {
+      return new TaskTemplate(task.withId(other).withNodeId(Optional.of(other)), node)
+          .apply(template);
+    } catch (TemplateException faulty) {
+      return "";
+    }
+  }
+
+  /// The settings with which an Engine creates the mount's volume.
+  public static VolumeSpec spec(Mount mount) {
+    var driver = mount.volumeOptions().get("DriverConfig");
+    return new VolumeSpec(
+        driver.get("Name").text(),
+        texts(driver.get("Options")),
+        texts(mount.volumeOptions().get("Labels")));
+  }
+
+  private static SortedMap<String, String> texts(Value object) {
+    var texts = new TreeMap<String, String>();
+    object.fields().forEach((key, value) -> texts.put(key, value.text()));
+    return texts;
+  }
+
+  public static boolean isNamedVolume(Mount mount) {
+    return (mount.type().isEmpty() || mount.type().equalsIgnoreCase("volume"))
+        && !mount.source().isEmpty();
+  }
+
+  /// Whether any mount is a named volume.
+  public static boolean hasVolumes(TaskSpec spec) {
+    var mounts = spec.containerSpec().mounts();
+    return !mounts.isEmpty() && mounts.stream().anyMatch(DataMounts::isNamedVolume);
+  }
+
+  /// Host paths in which the container may leave data; not sockets and system paths.
+  public static List<String> writableBinds(ContainerSpec container) {
+    return container.mounts().stream()
+        .filter(mount -> mount.type().equalsIgnoreCase("bind") && !mount.readOnly())
+        .map(Mount::source)
+        .filter(path -> !path.endsWith(".sock") && !path.equals("/"))
+        .filter(
+            path ->
+                SYSTEM_PATHS.stream().noneMatch(system -> (path + "/").startsWith(system + "/")))
+        .distinct()
+        .toList();
+  }
+
+  /// Whether a task must stop before its replacement starts, whatever the update order, because
+  /// both would write a volume that normally has one writer.
+  public static boolean isSingleWriter(ServiceSpec spec) {
+    return !"many".equals(spec.labels().get(Volume.WRITERS_LABEL))
+        && volumes(Service.created("service", Instant.EPOCH, spec, Version.NONE), 1).stream()
+            .anyMatch(
+                use ->
+                    use.isWritable()
+                        && use.scope() != Scope.NODE
+                        && use.storage() != Storage.SCRATCH);
+  }
+}
