@@ -52,6 +52,7 @@ class FloorsTest {
     "skep.acme..",
     "skep.webhook..",
     "skep.api.http..",
+    "skep.firewall.linux..",
     "skep.overlay.linux.."
   };
   private static final String[] LOOP_PACKAGES = {
@@ -76,6 +77,7 @@ class FloorsTest {
     "skep.overlay"
   };
   private static final String[] DECISION_PACKAGES = {
+    "skep.firewall.rules..",
     "skep.orchestrator..",
     "skep.allocator..",
     "skep.scheduler..",
@@ -94,6 +96,7 @@ class FloorsTest {
     "skep.text..",
     "skep.model..",
     "skep.store..",
+    "skep.firewall.rules..",
     "skep.orchestrator..",
     "skep.allocator..",
     "skep.scheduler..",

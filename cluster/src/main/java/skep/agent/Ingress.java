@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import skep.firewall.rules.FirewallState;
 import skep.ingress.RequestLog;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -62,6 +64,22 @@ public interface Ingress {
   /// Allows only nodes of the swarm to reach the host ports of tasks. Takes effect soon after the
   /// call; failures are logged.
   default void guard(Guard guard) {}
+
+  /// Names the ports on which this node listens whenever it is a manager, for the host's firewall.
+  default void managerPorts(int swarmPort, int raftPort, BooleanSupplier isManager) {}
+
+  /// Whether the host's firewall has changed since the last table was served. Never blocks.
+  default boolean hasFirewallChanged() {
+    return false;
+  }
+
+  /// What is known about the host's firewall. Callable from any thread; never blocks.
+  default FirewallState firewall() {
+    return FirewallState.NONE;
+  }
+
+  /// Closes what skep has opened in the host's firewall: the node has left the swarm.
+  default void leave() {}
 
   /// Hosts that were blocked recently. Callable from any thread; never blocks.
   default List<Stranger> strangers() {

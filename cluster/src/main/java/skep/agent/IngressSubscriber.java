@@ -138,6 +138,7 @@ final class IngressSubscriber {
   void clear() {
     nodes = Optional.empty();
     ingress.guard(Ingress.Guard.NONE);
+    ingress.leave();
     certificates.clear();
     var _ = ingress.certify("", List.of());
     table = new IngressTable(0, List.of());
@@ -209,7 +210,7 @@ final class IngressSubscriber {
 
   private void tellFaults(List<PortFault> found) {
     for (var fault : found) {
-      if (!faults.contains(fault)) {
+      if (!faults.contains(fault) && !fault.kind().equals(PortFault.PENDING)) {
         LOG.log(Level.WARNING, () -> "published port " + fault.port() + ": " + fault.text());
       }
     }
@@ -224,7 +225,8 @@ final class IngressSubscriber {
       told = now;
       sender.accept(now);
     }
-    if (!faults.isEmpty() && !isServing) {
+    boolean isRetried = faults.stream().anyMatch(fault -> !fault.kind().equals(PortFault.BLOCKED));
+    if (!isServing && (isRetried || (!table.isEmpty() && ingress.hasFirewallChanged()))) {
       serve();
     }
   }

@@ -116,6 +116,9 @@ record IngressView(ClusterState state, IngressFacts facts) {
     if (said.isEmpty()) {
       return "silent";
     }
+    if (fault.filter(found -> found.kind().equals(PortFault.PENDING)).isPresent()) {
+      return "behind";
+    }
     if (fault.isPresent()) {
       return fault.get().isServed() ? "degraded" : "failed";
     }

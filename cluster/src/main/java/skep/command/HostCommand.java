@@ -3,12 +3,12 @@ package skep.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
-/// Runs one of the system's programs and waits for its end, at most 10 s.
+/// Runs one of the system's programs and waits for its end, by default at most 10 s.
 public final class HostCommand {
-  private static final int TIMEOUT_SECONDS = 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int NOT_RUN = 127;
 
   private HostCommand() {}
@@ -32,7 +32,15 @@ public final class HostCommand {
   }
 
   public static Result runWith(String input, String... words) {
-    var builder = new ProcessBuilder(List.of(words)).redirectErrorStream(true);
+    return execute(input, TIMEOUT, List.of(words));
+  }
+
+  public static Result runFor(Duration timeout, List<String> words) {
+    return execute("", timeout, words);
+  }
+
+  private static Result execute(String input, Duration timeout, List<String> words) {
+    var builder = new ProcessBuilder(words).redirectErrorStream(true);
     builder.environment().put("LC_ALL", "C");
     try {
       var process = builder.start();
@@ -46,7 +54,7 @@ public final class HostCommand {
           Thread.ofVirtual()
               .start(
                   () -> {
-                    if (!awaitEnd(process)) {
+                    if (!awaitEnd(process, timeout)) {
                       process.destroyForcibly();
                     }
                   });
@@ -55,16 +63,16 @@ public final class HostCommand {
       return new Result(process.waitFor(), output);
     } catch (IOException e) {
       return new Result(
-          NOT_RUN, "the program %s cannot be run; is it installed?".formatted(words[0]));
+          NOT_RUN, "the program %s cannot be run; is it installed?".formatted(words.getFirst()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Result(NOT_RUN, words[0] + " was interrupted");
+      return new Result(NOT_RUN, words.getFirst() + " was interrupted");
     }
   }
 
-  private static boolean awaitEnd(Process process) {
+  private static boolean awaitEnd(Process process, Duration timeout) {
     try {
-      return process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      return process.waitFor(timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -74,6 +74,13 @@ final class AgentRuntime implements AutoCloseable {
     this.means = means;
     means.ingress().onFailure(onFailure);
     means.overlay().onFailure(onFailure);
+    int swarmPort = HostPort.parse(saved.listen(), Addresses.SWARM_PORT).port();
+    means
+        .ingress()
+        .managerPorts(
+            swarmPort,
+            Addresses.raftPort(swarmPort),
+            () -> tls.identity().role() == NodeRole.MANAGER);
     this.desk =
         new ContainerCalls(
             means.engine().streams(),

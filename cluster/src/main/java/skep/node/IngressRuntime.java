@@ -10,8 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import skep.agent.Ingress;
+import skep.firewall.linux.HostFirewall;
+import skep.firewall.rules.FirewallState;
 import skep.ingress.DataPath;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.DataPath.PortProblem;
@@ -64,6 +67,11 @@ final class IngressRuntime implements Ingress, AutoCloseable {
 
   private Optional<SealKey> sealKey = Optional.empty();
 
+  private final Optional<HostFirewall> firewall;
+
+  /// As it was when the last table was served.
+  private volatile FirewallState servedFirewall = FirewallState.NONE;
+
   // On the loop only.
   private final TaskPortGuard guard = new TaskPortGuard();
   private Guard guarded = new Guard(new TreeSet<>(), new TreeSet<>());
@@ -76,6 +84,7 @@ final class IngressRuntime implements Ingress, AutoCloseable {
     this.settings = DataPathSettings.of(nodeId, loop::fail).withCertificates(certificates);
     this.isPortable = isPortable;
     this.kept = kept;
+    this.firewall = isPortable ? Optional.empty() : Optional.of(HostFirewall.start(loop::fail));
     loop.execute(this::serveKept);
   }
 
@@ -132,6 +141,7 @@ final class IngressRuntime implements Ingress, AutoCloseable {
     if (isPortable) {
       return;
     }
+    firewall.ifPresent(host -> host.nodes(wanted.nodes()));
     loop.execute(
         () -> {
           if (!wanted.equals(guarded)) {
@@ -145,6 +155,26 @@ final class IngressRuntime implements Ingress, AutoCloseable {
   @Override
   public List<Stranger> strangers() {
     return strangers;
+  }
+
+  @Override
+  public void managerPorts(int swarmPort, int raftPort, BooleanSupplier isManager) {
+    firewall.ifPresent(host -> host.managerPorts(swarmPort, raftPort, isManager));
+  }
+
+  @Override
+  public FirewallState firewall() {
+    return firewall.map(HostFirewall::state).orElse(FirewallState.NONE);
+  }
+
+  @Override
+  public boolean hasFirewallChanged() {
+    return !firewall().equals(servedFirewall);
+  }
+
+  @Override
+  public void leave() {
+    firewall.ifPresent(HostFirewall::leave);
   }
 
   private void applyGuard() {
@@ -223,9 +253,17 @@ final class IngressRuntime implements Ingress, AutoCloseable {
     if (loop.hasFailed()) {
       path.ifPresent(DataPath::close);
     }
+    firewall.ifPresent(HostFirewall::close);
   }
 
   private List<PortFault> apply(IngressTable table) {
+    servedFirewall = firewall();
+    var faults = listen(table);
+    firewall.ifPresent(host -> host.publish(FirewallState.listening(table, faults)));
+    return servedFirewall.faults(table, faults);
+  }
+
+  private List<PortFault> listen(IngressTable table) {
     if (path.isEmpty() && table.isEmpty()) {
       removeLeftovers();
       return List.of();
@@ -282,7 +320,8 @@ final class IngressRuntime implements Ingress, AutoCloseable {
     if (isPortable) {
       return new PortableDataPath(settings);
     }
-    return new AcceleratedDataPath(onLinux(), settings.nodeId(), loop);
+    return new AcceleratedDataPath(
+        onLinux(), settings.nodeId(), loop, port -> firewall().isOpenToAll(port));
   }
 
   private DataPath onLinux() {

@@ -54,7 +54,7 @@ final class ServePorts {
     var proxy =
         args[0].equals("linux") ? new LinuxDataPath(settings) : new PortableDataPath(settings);
     try (var loop = new ThreadLoop("nft", Throwable::printStackTrace);
-        var path = new AcceleratedDataPath(proxy, "bench", loop)) {
+        var path = new AcceleratedDataPath(proxy, "bench", loop, _ -> true)) {
       var texts = Arrays.asList(args).subList(1, args.length);
       timeManyPorts(path, table(1, texts).routes());
       path.apply(table(9, texts)).problems().forEach(System.out::println);

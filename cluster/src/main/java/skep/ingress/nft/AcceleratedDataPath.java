@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import skep.ingress.DataPath;
 import skep.ingress.DataPath.AppliedTable;
 import skep.ingress.DataPath.PortProblem;
@@ -41,6 +42,7 @@ public final class AcceleratedDataPath implements DataPath {
   private final DataPath proxy;
   private final String nodeId;
   private final EventLoop loop;
+  private final Predicate<PublishedPort> isOpenToAll;
   private final Firewall firewall = new Firewall();
   private final KernelPath kernel = new KernelPath(firewall);
   private boolean isKeepingSources;
@@ -51,7 +53,11 @@ public final class AcceleratedDataPath implements DataPath {
 
   /// @param proxy the other data path, closed together with this one
   /// @param loop that checks the rules
-  public AcceleratedDataPath(DataPath proxy, String nodeId, EventLoop loop) {
+  /// @param isOpenToAll whether the host's firewall lets every client reach a port; the rules would
+  ///   lead past it, so other ports get none
+  public AcceleratedDataPath(
+      DataPath proxy, String nodeId, EventLoop loop, Predicate<PublishedPort> isOpenToAll) {
+    this.isOpenToAll = isOpenToAll;
     this.proxy = proxy;
     this.nodeId = nodeId;
     this.loop = loop;
@@ -100,7 +106,9 @@ public final class AcceleratedDataPath implements DataPath {
       return;
     }
     isClosed = true;
-    if (kernel.loadFor(STAND_IN, Acceleration.standIn(current, nodeId, served()))) {
+    var open = served();
+    open.removeIf(isOpenToAll.negate());
+    if (kernel.loadFor(STAND_IN, Acceleration.standIn(current, nodeId, open))) {
       awaitLastAnswers();
     } else {
       kernel.remove();
@@ -152,7 +160,8 @@ public final class AcceleratedDataPath implements DataPath {
 
   private void accelerate(IngressTable table, List<PortProblem> problems) {
     boolean isAsked = table.routes().stream().anyMatch(route -> route.options().isAccelerated());
-    var wanted = isAsked ? Acceleration.of(table, nodeId, served()) : Acceleration.NONE;
+    var wanted =
+        isAsked ? Acceleration.of(table, nodeId, served()).within(isOpenToAll) : Acceleration.NONE;
     problems.addAll(wanted.problems());
     tell(kernel.load(wanted.ports()));
     for (var port : wanted.ports()) {

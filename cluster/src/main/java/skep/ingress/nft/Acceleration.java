@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
@@ -43,12 +44,26 @@ record Acceleration(List<Port> ports, List<PortProblem> problems) {
       }
       var obstacle = obstacle(route, node);
       if (obstacle.isPresent()) {
-        problems.add(degraded(route, obstacle.get()));
+        problems.add(degraded(route.published(), obstacle.get()));
       } else if (!route.backends().isEmpty()) {
         ports.add(port(route, node));
       }
     }
     return new Acceleration(ports, problems);
+  }
+
+  /// Leaves the ports that the host's firewall filters to the proxy.
+  Acceleration within(Predicate<PublishedPort> isOpenToAll) {
+    var open = new ArrayList<Port>();
+    var all = new ArrayList<>(problems);
+    for (var port : ports) {
+      if (isOpenToAll.test(port.published())) {
+        open.add(port);
+      } else {
+        all.add(degraded(port.published(), "that would bypass the host's firewall"));
+      }
+    }
+    return new Acceleration(open, all);
   }
 
   /// TCP ports that the kernel can serve without a proxy, whether or not they request it.
@@ -94,10 +109,8 @@ record Acceleration(List<Port> ports, List<PortProblem> problems) {
     return backend.isOn(node) && backend.localAddress().isEmpty();
   }
 
-  private static PortProblem degraded(PortRoute route, String why) {
+  private static PortProblem degraded(PublishedPort port, String why) {
     return new PortProblem(
-        route.published(),
-        PortProblem.Kind.DEGRADED,
-        "served by the proxy, not by nftables: " + why);
+        port, PortProblem.Kind.DEGRADED, "served by the proxy, not by nftables: " + why);
   }
 }

@@ -155,6 +155,12 @@ public record IngressFacts(long version, SortedMap<String, NodeFacts> nodes) {
     /// Kind of a port that is served without an option that it requests.
     public static final String DEGRADED = "DEGRADED";
 
+    /// Kind of a port that the host's firewall keeps clients from.
+    public static final String BLOCKED = "BLOCKED";
+
+    /// Kind of a port for which the host's firewall is still being read or changed.
+    public static final String PENDING = "PENDING";
+
     /// Whether the node serves the port despite the fault.
     public boolean isServed() {
       return kind.equals(DEGRADED);

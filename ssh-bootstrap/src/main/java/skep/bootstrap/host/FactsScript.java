@@ -27,7 +27,7 @@ public final class FactsScript {
   private FactsScript() {}
 
   public static Script script(boolean isRoot) {
-    return new Script(resource("facts.sh"), isRoot, LIMIT);
+    return new Script(resource("facts.sh") + resource("firewall-facts.sh"), isRoot, LIMIT);
   }
 
   /// Reads a resource file of the program.

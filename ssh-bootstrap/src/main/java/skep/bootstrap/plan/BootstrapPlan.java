@@ -301,6 +301,7 @@ public record BootstrapPlan(List<Stage> stages) {
   public static List<Undo> undos() {
     return java.util.stream.Stream.of(
             "service.start",
+            FirewallPlan.ALLOW,
             "service.install",
             "docker.context",
             "launcher.install",

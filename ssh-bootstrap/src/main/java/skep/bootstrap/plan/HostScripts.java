@@ -278,6 +278,7 @@ final class HostScripts {
       case "launcher.install" ->
           "rm -f %1$s; if [ -e /opt/skep/skep.before ]; then mv /opt/skep/skep.before %1$s; fi"
               .formatted(LAUNCHER);
+      case FirewallPlan.ALLOW -> FirewallPlan.undo();
       case "docker.context" -> REMOVE_CONTEXT;
       case "version.activate" -> "rm -f /opt/skep/current";
       case "version.bring" -> "rm -rf /opt/skep/versions /opt/skep/incoming";

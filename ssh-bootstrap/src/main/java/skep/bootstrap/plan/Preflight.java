@@ -387,9 +387,7 @@ public final class Preflight {
               var found =
                   "-> %s %s/%s %s"
                       .formatted(one.to(), one.protocol(), ports(same), because(one.reach()));
-              var fix =
-                  "fix on %s: sudo ufw allow from %s, or what your firewall takes"
-                      .formatted(one.to(), from);
+              var fix = FirewallPlan.fix(sights, one.to(), from);
               faults.add(
                   one.purpose() == PortTry.Purpose.OVERLAY
                       ? new HostProblem(

@@ -280,12 +280,11 @@ class PreflightTest {
     assertThat(texts(Preflight.faults(inventory, sights, tries, RELEASE, false)))
         .containsExactly(
             "X h3: -> h2 tcp/7800,2377 refused by a firewall"
-                + " | fix on h2: sudo ufw allow from 10.0.0.3, or what your firewall takes",
+                + " | h2 runs neither ufw nor firewalld: allow 10.0.0.3 in your provider's firewall, or in its nftables rules",
             "X h1: -> h3 tcp/40000 (any high port) not answered: dropped by a firewall, or no route"
-                + " | fix on h3: sudo ufw allow from 10.0.0.1, or what your firewall takes",
+                + " | h3 runs neither ufw nor firewalld: allow 10.0.0.1 in your provider's firewall, or in its nftables rules",
             "i h1: -> h3 udp/4789 not answered: dropped by a firewall, or no route; overlay"
-                + " networks need it | fix on h3: sudo ufw allow from 10.0.0.1, or what your"
-                + " firewall takes");
+                + " networks need it | h3 runs neither ufw nor firewalld: allow 10.0.0.1 in your provider's firewall, or in its nftables rules");
   }
 
   @Test
