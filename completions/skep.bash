@@ -115,19 +115,19 @@ _skep() {
     choices='init join join-token leave status ca unlock unlock-key update recover transfer-leader backup restore'
     ;;
   'bootstrap add')
-    flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --role --label --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --role --label --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --jar --format --role --label '
     ;;
   'bootstrap adopt')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap apply')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap check')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap init')
@@ -135,26 +135,26 @@ _skep() {
     takes=' --cluster --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap plan')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap replace')
-    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --yes -y --jar --format --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --format --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --jar --format '
     ;;
   'bootstrap reset')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --host --confirm --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --host --confirm --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format --host --confirm '
     ;;
   'bootstrap resume')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --dry-run --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --dry-run --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
     ;;
   'bootstrap schema')
     flags='--help'
     ;;
   'bootstrap status')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
     ;;
   'certificate add')

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +16,7 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.BootstrapPlan.Release;
+import skep.bootstrap.plan.FirewallPlan;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.Preflight;
 import skep.bootstrap.plan.Preflight.HostProblem;
@@ -203,14 +205,17 @@ final class Bootstrap implements AutoCloseable {
 
   private void judge(Instant start) {
     boolean isEvenAllowed = !arguments.command().options().contains(HostsOptions.EVEN);
+    var firewalls = firewalls();
     faults =
-        Preflight.faults(
-            inventory,
-            sights,
-            tries,
-            release,
-            isEvenAllowed || arguments.isOn("--allow-even"),
-            chosen);
+        new ArrayList<>(
+            Preflight.faults(
+                inventory,
+                sights,
+                firewalls.relevant(tries),
+                release,
+                isEvenAllowed || arguments.isOn("--allow-even"),
+                chosen));
+    faults.addAll(firewalls.notes());
     took = Duration.between(start, session.pacer().now());
   }
 
@@ -281,7 +286,7 @@ final class Bootstrap implements AutoCloseable {
     session.line(
         "Preflight  %d host%s  %s   (read-only, nothing changed yet)"
             .formatted(sights.size(), sights.size() == 1 ? "" : "s", RunLines.seconds(took)));
-    session.console().out().print(PreflightText.table(sights, tries));
+    session.console().out().print(PreflightText.table(sights, firewalls().relevant(tries)));
     session.console().out().print(PreflightText.faults(faults));
     var keys = HostProbe.newKeys(sights);
     if (!keys.isEmpty() && !looking.isNewTrusted()) {
@@ -314,7 +319,12 @@ final class Bootstrap implements AutoCloseable {
   }
 
   BootstrapPlan plan() {
-    return BootstrapPlan.of(inventory, sights, release).only(chosen);
+    return firewalls().addedTo(BootstrapPlan.of(inventory, sights, release).only(chosen));
+  }
+
+  private FirewallPlan firewalls() {
+    var flag = Optional.of(HostsOptions.OPEN_FIREWALL.name()).filter(arguments::has);
+    return FirewallPlan.of(sights, chosen, flag.map(arguments::isOn));
   }
 
   @Override

@@ -39,6 +39,8 @@ final class HostsOptions {
           "--install-docker",
           "",
           "Install Docker and other missing programs from the host's packages");
+  static final Option OPEN_FIREWALL =
+      flag("--open-firewall", "", "Let skep keep its ports open in ufw or firewalld, from now on");
   static final Option YES =
       flag("--yes", "-y", "Do not ask for confirmation, not even of new host keys");
   static final Option JAR = value("--jar", "path", "The skep to install (default: this one)");
@@ -52,7 +54,16 @@ final class HostsOptions {
 
   static final List<Option> COMMON =
       List.of(
-          FILE, CLUSTER, ContextCommands.SSH_CONFIG, HOST_KEYS, PASSWORD, EVEN, INSTALL, YES, JAR);
+          FILE,
+          CLUSTER,
+          ContextCommands.SSH_CONFIG,
+          HOST_KEYS,
+          PASSWORD,
+          EVEN,
+          INSTALL,
+          OPEN_FIREWALL,
+          YES,
+          JAR);
 
   private HostsOptions() {}
 

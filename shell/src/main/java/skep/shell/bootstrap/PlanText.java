@@ -7,6 +7,7 @@ import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.BootstrapPlan.Stage;
+import skep.bootstrap.plan.FirewallPlan;
 import skep.bootstrap.plan.Preflight;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Console;
@@ -30,6 +31,7 @@ final class PlanText {
     if (!touched.isEmpty()) {
       parts.add("skep on " + touched.size());
     }
+    add(parts, plan, FirewallPlan.ALLOW, "keep ports open in the firewall of ");
     add(parts, plan, "version.roll", "restart ");
     parts.add(
         "managers "
