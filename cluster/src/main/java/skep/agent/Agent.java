@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -23,6 +24,7 @@ import skep.model.NodeDescription.TlsInfo;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.VolumeClaim;
 import skep.overlay.Overlay;
 import skep.overlay.table.OverlayChange;
 import skep.session.AgentMessage;
@@ -59,6 +61,7 @@ public final class Agent {
   private final TaskRunner runner;
   private final IngressSubscriber ingress;
   private final OverlaySubscriber overlay;
+  private final VolumeTracker volumes;
   private final Reports reports = new Reports();
 
   /// Data of secrets and configs for the next assignments, by id.
@@ -111,7 +114,8 @@ public final class Agent {
             listener);
     this.ingress = new IngressSubscriber(loop, ports.ingress(), session::send);
     this.overlay = new OverlaySubscriber(loop, ports.overlay(), session::send);
-    this.runner = new TaskRunner(loop, engine, ports.overlay(), random, new FromRunner());
+    this.volumes = new VolumeTracker(loop, engine.volumes(), session::send);
+    this.runner = new TaskRunner(loop, engine, ports.overlay(), volumes, random, new FromRunner());
     this.description = withoutEngine(config);
     this.tlsInfo = config.tlsInfo();
     this.reportedNanos = loop.nanoTime() - REPORT_PERIOD.toNanos();
@@ -122,6 +126,7 @@ public final class Agent {
     loop.execute(
         () -> {
           runner.start();
+          volumes.start();
           ingress.start();
           overlay.onDataPath(this::describeAgain);
           describe();
@@ -135,6 +140,11 @@ public final class Agent {
           tlsInfo = Optional.of(info);
           describeAgain();
         });
+  }
+
+  /// Lists the engine's volumes now; completes when any change was sent to the leader.
+  public CompletableFuture<?> reportVolumes() {
+    return CompletableFuture.completedFuture(volumes).thenComposeAsync(VolumeTracker::scan, loop);
   }
 
   /// What the node itself adds to the engine's description has changed.
@@ -169,6 +179,7 @@ public final class Agent {
     isStopped = true;
     session.stop();
     runner.stop();
+    volumes.stop();
     ingress.stop();
     List.of(describeTimer, reportTimer, repeatTimer)
         .forEach(timer -> timer.ifPresent(EventLoop.Timer::cancel));
@@ -303,12 +314,13 @@ public final class Agent {
     }
 
     @Override
-    public void connected(String address, String managerId) {
+    public void connected(String address, String managerId, int level) {
       isSearching = false;
       fileData.clear();
       reports.restart();
       ingress.connected();
       overlay.connected();
+      volumes.connected(level);
       reportSoon();
       listener.session(new SessionState.Connected(address, managerId, loop.now()));
     }
@@ -329,7 +341,9 @@ public final class Agent {
     @Override
     public void assigned(AgentMessage.Assignments assignments) {
       assignments.removed().forEach(reports::drop);
-      runner.assign(assignments.whole(), assignments.tasks(), assignments.removed(), fileData);
+      volumes.assigned();
+      runner.assign(
+          assignments.whole(), assignments.tasks(), assignments.removed(), fileData, description);
       fileData.clear();
       if (assignments.whole()) {
         reportWhatTheManagerDoesNotKnow(assignments);
@@ -367,6 +381,12 @@ public final class Agent {
     @Override
     public void certificates(AgentMessage.Certificates certificates) {
       ingress.certificates(certificates);
+    }
+
+    @Override
+    public void volumeHomes(List<VolumeClaim> claims) {
+      volumes.claimed(claims);
+      runner.retryWaitingFor(claims.stream().map(VolumeClaim::name).toList());
     }
 
     @Override

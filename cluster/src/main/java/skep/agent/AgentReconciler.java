@@ -48,6 +48,10 @@ public final class AgentReconciler {
     if (wantsStop(task)) {
       return shutDown(task, seen, now);
     }
+    boolean isBeforeStart = state == TaskState.PREPARING || state == TaskState.STARTING;
+    if (isBeforeStart && !seen.status().err().equals(seen.volumeProblem())) {
+      return end(state, seen.status().message(), seen.volumeProblem(), seen, now);
+    }
     return switch (state) {
       case NEW, PENDING, ASSIGNED -> to(TaskState.ACCEPTED, "accepted", seen, now);
       case ACCEPTED -> to(TaskState.PREPARING, "preparing", seen, now);
@@ -78,7 +82,7 @@ public final class AgentReconciler {
     return state.compareTo(TaskState.ACCEPTED) < 0;
   }
 
-  private static boolean wantsStop(Task task) {
+  static boolean wantsStop(Task task) {
     // Desired state COMPLETE belongs to a job, which runs until it ends by itself.
     return task.desiredState().compareTo(TaskState.COMPLETE) > 0;
   }
@@ -164,7 +168,7 @@ public final class AgentReconciler {
     return switch (container.phase()) {
       case CREATED ->
           isStarting
-              ? TaskStep.run(new EngineOperation.Start(container.containerId()))
+              ? start(container, seen, now)
               : end(TaskState.FAILED, "started", "container is no longer running", seen, now);
       case RUNNING ->
           switch (container.health()) {
@@ -175,6 +179,18 @@ public final class AgentReconciler {
           };
       case EXITED -> exited(seen, container, now);
     };
+  }
+
+  private static TaskStep start(TaskContainer container, Observation seen, Instant now) {
+    var message =
+        seen.busyMount()
+            .map(source -> "starting: waiting for the previous writer of " + source + " to stop");
+    if (message.isEmpty()) {
+      return TaskStep.run(new EngineOperation.Start(container.containerId()));
+    }
+    return seen.status().message().equals(message.get())
+        ? TaskStep.WAIT
+        : to(TaskState.STARTING, message.get(), seen, now);
   }
 
   private static TaskStep exited(Observation seen, TaskContainer container, Instant now) {

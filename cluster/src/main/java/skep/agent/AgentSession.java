@@ -10,6 +10,7 @@ import java.util.random.RandomGenerator;
 import skep.loop.EventLoop;
 import skep.model.Epoch;
 import skep.model.NodeDescription;
+import skep.model.VolumeClaim;
 import skep.overlay.table.OverlayChange;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.FromAgent;
@@ -58,7 +59,8 @@ public final class AgentSession {
     /// Sent with each heartbeat.
     boolean isEngineUp();
 
-    void connected(String address, String managerId);
+    /// @param level the manager's {@link skep.model.Feature} level
+    void connected(String address, String managerId, int level);
 
     void searching(String reason);
 
@@ -76,6 +78,8 @@ public final class AgentSession {
     void nodeAddresses(List<String> addresses);
 
     void certificates(AgentMessage.Certificates certificates);
+
+    void volumeHomes(List<VolumeClaim> claims);
 
     void reportTaken(long number);
 
@@ -271,6 +275,7 @@ public final class AgentSession {
         }
         case AgentMessage.Certificates certificates -> owner.certificates(certificates);
         case AgentMessage.NodeAddresses(var addresses) -> owner.nodeAddresses(addresses);
+        case AgentMessage.VolumeHomes(var claims) -> owner.volumeHomes(claims);
         case AgentMessage.ReportTaken(var number) -> owner.reportTaken(number);
         case AgentMessage.HeartbeatTaken _ -> isManagerBeating = true;
         case AgentMessage.Role role -> listener.role(role);
@@ -291,7 +296,7 @@ public final class AgentSession {
       later(period, this::beat);
       if (isFirst) {
         LOG.log(Level.INFO, () -> "session with " + address);
-        owner.connected(address, from.peerNodeId());
+        owner.connected(address, from.peerNodeId(), welcome.level());
       }
     }
 

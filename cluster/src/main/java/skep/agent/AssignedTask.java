@@ -10,12 +10,16 @@ import java.util.random.RandomGenerator;
 import skep.agent.AgentReconciler.TaskStep;
 import skep.agent.AgentSession.Backoff;
 import skep.engine.TaskContainer;
+import skep.engine.TaskContainer.Phase;
+import skep.engine.TaskMounts;
 import skep.loop.EventLoop;
 import skep.model.ContainerSpec;
+import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.Volume;
 
 /// A task on this node: assigned by a manager, or known only by its container. Owned by the loop.
 final class AssignedTask {
@@ -30,6 +34,11 @@ final class AssignedTask {
 
   /// Data of its secrets and configs until it has a container, by version id.
   private SortedMap<String, FileSpec> fileData = Collections.emptySortedMap();
+
+  // These outlast the assignment, and are empty for a task that is known only by its container.
+  private String name = "";
+  private String serviceName = "";
+  private TaskMounts mounts = TaskMounts.NONE;
 
   private boolean isStale;
   private Optional<EventLoop.Timer> retry = Optional.empty();
@@ -62,6 +71,47 @@ final class AssignedTask {
     return fileData;
   }
 
+  String name() {
+    return name;
+  }
+
+  String serviceName() {
+    return serviceName;
+  }
+
+  TaskMounts mounts() {
+    return mounts;
+  }
+
+  /// @param source name of a volume, or host path
+  boolean writes(String source) {
+    return mounts.written().contains(source)
+        || seen.container().filter(found -> found.written().contains(source)).isPresent();
+  }
+
+  boolean allowsManyWriters() {
+    return task.filter(known -> "many".equals(known.serviceLabels().get(Volume.WRITERS_LABEL)))
+        .isPresent();
+  }
+
+  /// Whether its container has stopped or is to stop.
+  boolean isLeaving() {
+    return task.map(AgentReconciler::wantsStop).orElse(true) || seen.status().state().isTerminal();
+  }
+
+  /// Includes a container that was not inspected since it was told to start.
+  boolean mayBeRunning() {
+    return isIn(Phase.RUNNING) || (isIn(Phase.CREATED) && (isStale || seen.running().isPresent()));
+  }
+
+  boolean isAboutToStart() {
+    return seen.status().state() == TaskState.STARTING && isIn(Phase.CREATED);
+  }
+
+  private boolean isIn(Phase phase) {
+    return seen.container().filter(found -> found.phase() == phase).isPresent();
+  }
+
   /// Name for the log: `7f3a... web.2`.
   String title() {
     return id + task.map(known -> " " + known.name()).orElse("");
@@ -70,7 +120,10 @@ final class AssignedTask {
   /// Accepts the manager's version of the task. The more advanced of the two statuses is kept.
   ///
   /// @param data of secrets and configs that came with it, by version id
-  void assign(Task assigned, SortedMap<String, FileSpec> data) {
+  void assign(Task assigned, SortedMap<String, FileSpec> data, NodeDescription node) {
+    name = assigned.name();
+    serviceName = assigned.serviceName();
+    mounts = TaskMounts.of(assigned, node);
     task = Optional.of(furtherOf(assigned));
     grace = assigned.spec().containerSpec().stopGrace();
     if (assigned.state().compareTo(seen.status().state()) > 0) {

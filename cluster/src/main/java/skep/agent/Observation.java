@@ -16,6 +16,8 @@ import skep.model.Task.TaskStatus;
 /// @param isUnhealthy whether the container was ever running and unhealthy. Remembered, because
 ///   Docker reports every stopped container with a health check as unhealthy
 /// @param isEngineReachable false: nothing can be done or learned
+/// @param busyMount a volume or host path of the task that a stopping container still writes
+/// @param volumeProblem why the last check of its volumes failed; empty if it did not
 @RecordBuilder
 public record Observation(
     TaskStatus status,
@@ -25,7 +27,9 @@ public record Observation(
     String progress,
     boolean isImagePresent,
     boolean isUnhealthy,
-    boolean isEngineReachable)
+    boolean isEngineReachable,
+    Optional<String> busyMount,
+    String volumeProblem)
     implements ObservationBuilder.With {
 
   /// The engine refused a call.
@@ -36,7 +40,16 @@ public record Observation(
   /// An observation with nothing but a status.
   public static Observation of(TaskStatus status) {
     return new Observation(
-        status, Optional.empty(), Optional.empty(), Optional.empty(), "", false, false, true);
+        status,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        "",
+        false,
+        false,
+        true,
+        Optional.empty(),
+        "");
   }
 
   /// With the container as the engine describes it now.

@@ -3,6 +3,7 @@ package skep.agent;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import skep.engine.Engine.EngineException;
 import skep.engine.TaskContainer;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.loop.EventLoop;
+import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
@@ -41,6 +43,7 @@ final class TaskRunner {
   private final EventLoop loop;
   private final EngineCalls calls;
   private final Engine engine;
+  private final VolumeTracker volumes;
   private final RandomGenerator random;
   private final Outcome outcome;
   private final TreeMap<String, AssignedTask> tasks = new TreeMap<>();
@@ -72,10 +75,16 @@ final class TaskRunner {
   }
 
   TaskRunner(
-      EventLoop loop, Engine engine, Overlay overlay, RandomGenerator random, Outcome outcome) {
+      EventLoop loop,
+      Engine engine,
+      Overlay overlay,
+      VolumeTracker volumes,
+      RandomGenerator random,
+      Outcome outcome) {
     this.loop = loop;
     this.engine = engine;
     this.calls = new EngineCalls(engine, overlay);
+    this.volumes = volumes;
     this.random = random;
     this.outcome = outcome;
   }
@@ -106,7 +115,7 @@ final class TaskRunner {
     watch.ifPresent(TaskRunner::close);
   }
 
-  private static void close(AutoCloseable watch) {
+  static void close(AutoCloseable watch) {
     try {
       watch.close();
     } catch (Exception e) { // what AutoCloseable declares; there is nothing left to do about it
@@ -121,11 +130,13 @@ final class TaskRunner {
 
   /// @param isWhole whether tasks that are not in `assigned` are no longer assigned
   /// @param fileData data of secrets and configs that new tasks need, by version id
+  /// @param node for the templates of mounts
   void assign(
       boolean isWhole,
       List<Task> assigned,
       List<String> removed,
-      SortedMap<String, FileSpec> fileData) {
+      SortedMap<String, FileSpec> fileData,
+      NodeDescription node) {
     isAssigned = true;
     var gone = new TreeSet<>(removed);
     if (isWhole) {
@@ -135,7 +146,7 @@ final class TaskRunner {
     var changed = new ArrayList<AssignedTask>();
     for (var task : assigned) {
       var entry = tasks.computeIfAbsent(task.id(), id -> new AssignedTask(id, random));
-      entry.assign(task, fileData);
+      entry.assign(task, fileData, node);
       changed.add(entry);
     }
     for (var id : gone) {
@@ -146,12 +157,13 @@ final class TaskRunner {
       }
     }
     changed.forEach(this::advance);
+    advanceWaitingWriters();
   }
 
   /// Stops and removes everything of this swarm, then calls {@link Outcome#cleared}.
   void assignNothing() {
     isClearing = true;
-    assign(true, List.of(), List.of(), new TreeMap<>());
+    assign(true, List.of(), List.of(), new TreeMap<>(), NodeDescription.UNKNOWN);
     tellIfCleared();
   }
 
@@ -264,6 +276,13 @@ final class TaskRunner {
     List.copyOf(tasks.values()).forEach(this::advance);
   }
 
+  private void advanceWaitingWriters() {
+    tasks.values().stream()
+        .filter(task -> task.seen().busyMount().isPresent())
+        .toList()
+        .forEach(this::advance);
+  }
+
   /// Takes all steps that are possible now.
   private void advance(AssignedTask task) {
     if (isStopped || !tasks.containsKey(task.id())) {
@@ -271,6 +290,12 @@ final class TaskRunner {
     }
     task.see(task.seen().withIsEngineReachable(isEngineReachable && isListed));
     for (int taken = 0; taken < MAX_STEPS; taken++) {
+      task.see(
+          task.seen()
+              .withBusyMount(
+                  task.isAboutToStart()
+                      ? OneWriter.busyMount(task, tasks.values())
+                      : Optional.empty()));
       var step = task.next(loop.now(), isAssigned);
       if (step.report().isPresent()) {
         report(task, step.report().get());
@@ -337,10 +362,38 @@ final class TaskRunner {
     }
     task.see(task.seen().withRunning(Optional.of(operation)).withProgress(""));
     var _ =
-        calls
-            .call(operation, task.fileData(), progressOf(task, operation))
+        call(task, operation)
             .exceptionally(error -> known -> failed(known, operation, EngineCalls.cause(error)))
             .thenAccept(change -> loop.execute(() -> ended(task, operation, change)));
+  }
+
+  /// Volumes are checked before a create too, because the engine would create a missing one, empty.
+  private CompletableFuture<EngineCalls.Change> call(AssignedTask task, EngineOperation operation) {
+    if (!(operation instanceof EngineOperation.Create
+        || operation instanceof EngineOperation.Start)) {
+      return calls.call(operation, task.fileData(), progressOf(task, operation));
+    }
+    return volumes
+        .check(task.mounts().volumes().keySet())
+        .thenCompose(
+            problem -> {
+              task.see(task.seen().withVolumeProblem(problem.orElse("")));
+              return problem.isEmpty() && !task.isLeaving()
+                  ? calls.call(operation, task.fileData(), _ -> {})
+                  : CompletableFuture.completedFuture(
+                      known -> known.retryLater(loop, () -> advance(known)));
+            });
+  }
+
+  /// Checks again the tasks that wait for one of these volumes.
+  void retryWaitingFor(List<String> names) {
+    for (var task : List.copyOf(tasks.values())) {
+      if (!task.seen().volumeProblem().isEmpty()
+          && !Collections.disjoint(names, task.mounts().volumes().keySet())) {
+        task.retryNow();
+        advance(task);
+      }
+    }
   }
 
   private Consumer<String> progressOf(AssignedTask task, EngineOperation operation) {
@@ -367,6 +420,7 @@ final class TaskRunner {
     change.apply(task);
     tellPorts();
     advance(task);
+    advanceWaitingWriters();
     while (lane.hasRoomForWaiting()) {
       advance(lane.nextWaiting());
     }

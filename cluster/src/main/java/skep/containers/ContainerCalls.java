@@ -35,6 +35,8 @@ public final class ContainerCalls implements AutoCloseable {
   public static final String REQUESTS = "/local/requests";
   public static final String USAGE = "/local/usage";
   public static final String ENGINE_SOCKETS = "/local/engine-sockets";
+  public static final String VOLUMES = "/local/volumes";
+  public static final String IMAGE_VOLUMES = "/local/image-volumes";
   public static final String EXEC = "/local/exec";
   public static final String EXEC_INPUT = "/local/exec/input";
   public static final String EXEC_RESIZE = "/local/exec/resize";
@@ -46,9 +48,15 @@ public final class ContainerCalls implements AutoCloseable {
   private final RequestLog requests;
   private final LocalExecs execs;
   private final UsageSampler usage;
+  private final VolumeCalls volumes;
 
   public ContainerCalls(
-      TaskStreams streams, HostLoad host, InstantSource clock, RequestLog requests) {
+      TaskStreams streams,
+      HostLoad host,
+      InstantSource clock,
+      RequestLog requests,
+      VolumeCalls volumes) {
+    this.volumes = volumes;
     this.requests = requests;
     this.streams = streams;
     this.clock = clock;
@@ -64,6 +72,9 @@ public final class ContainerCalls implements AutoCloseable {
         case "GET " + USAGE -> usage(call);
         case "GET " + ENGINE_SOCKETS ->
             ApiResponse.json(200, await(streams.tasksWithEngineSocket()));
+        case "GET " + VOLUMES -> volumes.usage(call);
+        case "DELETE " + VOLUMES -> volumes.remove(call);
+        case "GET " + IMAGE_VOLUMES -> volumes.imageVolumes();
         case "POST " + EXEC -> execs.create(call);
         case "GET " + EXEC -> execs.start(call);
         case "POST " + EXEC_INPUT -> execs.input(call);

@@ -158,6 +158,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         link.close();
       }
       case AgentMessage.IngressServed version -> ingress.served(nodeId, version);
+      case AgentMessage.Volumes _ -> {}
       case AgentMessage.CertificatesServed served -> ingress.certificates(nodeId, served);
       case AgentMessage.OverlayServed served -> ingress.overlay(nodeId, served);
       case AgentMessage.IngressTraffic traffic -> ingress.traffic(nodeId, traffic);

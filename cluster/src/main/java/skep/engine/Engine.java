@@ -114,6 +114,8 @@ public interface Engine {
   /// Reconnects by itself until closed.
   AutoCloseable watch(EngineListener listener);
 
+  EngineVolumes volumes();
+
   /// Logs, commands and usage of the containers.
   default TaskStreams streams() {
     return TaskStreams.NONE;

@@ -13,6 +13,8 @@ import skep.model.PortConfig;
 /// @param changedAt when it started or ended, by the engine's clock
 /// @param ports host ports that the engine assigned
 /// @param address of the container, reachable from this host only; empty if it has none
+/// @param written names of the volumes and host paths that it mounts writable; may be empty until
+///   the container is inspected
 public record TaskContainer(
     String containerId,
     String taskId,
@@ -23,13 +25,41 @@ public record TaskContainer(
     String error,
     Instant changedAt,
     List<PortConfig> ports,
-    String address) {
+    String address,
+    List<String> written) {
 
   /// Label: id of the swarm that owns the container.
   public static final String SWARM_LABEL = "skep.swarm.id";
 
   public TaskContainer {
     ports = List.copyOf(ports);
+    written = List.copyOf(written);
+  }
+
+  /// A container without writable mounts.
+  public TaskContainer(
+      String containerId,
+      String taskId,
+      Phase phase,
+      Health health,
+      int pid,
+      int exitCode,
+      String error,
+      Instant changedAt,
+      List<PortConfig> ports,
+      String address) {
+    this(
+        containerId,
+        taskId,
+        phase,
+        health,
+        pid,
+        exitCode,
+        error,
+        changedAt,
+        ports,
+        address,
+        List.of());
   }
 
   /// A new container.

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ import skep.agent.Ingress;
 import skep.api.http.ReverseCallClient;
 import skep.ca.SwarmTls;
 import skep.containers.ContainerCalls;
+import skep.containers.VolumeCalls;
 import skep.engine.Engine;
 import skep.loop.ThreadLoop;
 import skep.model.Epoch;
@@ -86,7 +88,8 @@ final class AgentRuntime implements AutoCloseable {
             means.engine().streams(),
             new ProcLoad(Path.of("/proc")),
             InstantSource.system(),
-            means.ingress().requestLog());
+            means.ingress().requestLog(),
+            new VolumeCalls(means.engine().volumes(), this::reportVolumes));
     this.answers = new ReverseCallClient(tls.mutual(Set.of(NodeRole.MANAGER)));
     this.connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
     this.dialer =
@@ -114,6 +117,10 @@ final class AgentRuntime implements AutoCloseable {
 
   private void leave(Runnable onLeft) {
     agent.leave(onLeft);
+  }
+
+  private CompletableFuture<?> reportVolumes() {
+    return agent.reportVolumes();
   }
 
   private void answer(String address, AgentMessage.Call call) {

@@ -21,9 +21,11 @@ import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
+import skep.model.VolumeClaim;
 import skep.overlay.table.OverlayChange;
 
 /// A message of a session between a node's agent and the leader's dispatcher. Messages of one
@@ -152,6 +154,23 @@ public sealed interface AgentMessage {
   /// The node serves HTTPS with the certificates of this revision.
   @Json
   record CertificatesServed(@Json.Property("Revision") long revision) implements FromAgent {}
+
+  /// All named volumes of the node's engine; sent in each session and after each change.
+  @Json
+  record Volumes(@Json.Property("Copies") SortedMap<String, VolumeCopy> copies)
+      implements FromAgent {
+    public Volumes {
+      copies = Fields.map(copies);
+    }
+  }
+
+  /// All volumes whose home the node is; sent before the {@link Assignments} that need them.
+  @Json
+  record VolumeHomes(@Json.Property("Claims") List<VolumeClaim> claims) implements FromManager {
+    public VolumeHomes {
+      claims = Fields.list(claims);
+    }
+  }
 
   /// The dispatcher's answer to {@link Hello}.
   ///

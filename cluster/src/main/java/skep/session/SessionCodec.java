@@ -41,6 +41,8 @@ public final class SessionCodec {
                       AgentMessage.CertificatesServed.class)
                   .named("OverlayNetworks", AgentMessage.OverlayNetworks.class)
                   .named("OverlayServed", AgentMessage.OverlayServed.class)
+                  .named("Volumes", AgentMessage.Volumes.class)
+                  .named("VolumeHomes", AgentMessage.VolumeHomes.class)
                   .named("ReportTaken", AgentMessage.ReportTaken.class)
                   .named("HeartbeatTaken", AgentMessage.HeartbeatTaken.class)
                   .named("Trust", AgentMessage.Trust.class)

@@ -11,14 +11,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
+import skep.engine.EngineVolumes;
+import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
+import skep.engine.TaskMounts;
 import skep.engine.TaskNetworks;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Resources;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.overlay.plan.BridgeNetwork;
@@ -30,6 +34,11 @@ final class FakeEngine implements Engine {
   final TreeMap<String, SortedMap<String, FileSpec>> fileData = new TreeMap<>();
 
   private static final Duration LATENCY = Duration.ofMillis(10);
+
+  /// The volumes on the host's disk. A direct change causes no event.
+  final TreeMap<String, VolumeCopy> disk = new TreeMap<>();
+
+  final MemoryVolumes volumes = new MemoryVolumes(new VolumeHost(), disk);
 
   private final TreeMap<String, BridgeNetwork> networks = new TreeMap<>();
   private final SimScheduler world;
@@ -95,7 +104,8 @@ final class FakeEngine implements Engine {
         old.error(),
         old.changedAt(),
         old.ports(),
-        old.address());
+        old.address(),
+        old.written());
   }
 
   private <T> CompletableFuture<T> after(Duration delay, Supplier<T> answer) {
@@ -176,10 +186,44 @@ final class FakeEngine implements Engine {
     return after(
         LATENCY,
         () -> {
-          var made = Tasks.container(task.id(), Phase.CREATED, Health.NONE, 0);
+          var mounts = TaskMounts.of(task, NodeDescription.UNKNOWN);
+          mounts.volumes().forEach(volumes::create);
+          var made =
+              new TaskContainer(
+                  "c-" + task.id(),
+                  task.id(),
+                  Phase.CREATED,
+                  Health.NONE,
+                  42,
+                  0,
+                  "",
+                  Tasks.NOW,
+                  List.of(),
+                  "",
+                  mounts.written());
           containers.putIfAbsent(made.containerId(), made);
           return need(made.containerId());
         });
+  }
+
+  @Override
+  public EngineVolumes volumes() {
+    return volumes;
+  }
+
+  private final class VolumeHost implements MemoryVolumes.Host {
+    @Override
+    public <T> CompletableFuture<T> call(Supplier<T> effect) {
+      return after(LATENCY, effect);
+    }
+
+    @Override
+    public boolean isInUse(String name) {
+      return containers.values().stream()
+          .anyMatch(
+              container ->
+                  container.phase() == Phase.RUNNING && container.written().contains(name));
+    }
   }
 
   @Override

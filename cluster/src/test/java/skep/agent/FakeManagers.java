@@ -37,6 +37,7 @@ final class FakeManagers implements SessionConnector {
   Epoch epoch = Epoch.FIRST;
   boolean takesReports = true;
   boolean isMute;
+  int level;
   Optional<Link> session = Optional.empty();
   private long number;
 
@@ -107,6 +108,7 @@ final class FakeManagers implements SessionConnector {
       case AgentMessage.AgentEpoch _,
           AgentMessage.Described _,
           AgentMessage.Goodbye _,
+          AgentMessage.Volumes _,
           AgentMessage.IngressServed _,
           AgentMessage.IngressTraffic _,
           AgentMessage.CertificatesServed _,
@@ -122,7 +124,7 @@ final class FakeManagers implements SessionConnector {
     }
     session = Optional.of(link);
     number = 1;
-    link.deliver(new AgentMessage.Welcome(HEARTBEAT, ADDRESSES, 0, ""));
+    link.deliver(new AgentMessage.Welcome(HEARTBEAT, ADDRESSES, level, ""));
     var assigned =
         tasks.values().stream()
             .map(

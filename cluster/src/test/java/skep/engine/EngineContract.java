@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import skep.Await;
@@ -19,13 +20,17 @@ import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskNetworks.NetworkAddress;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
+import skep.model.Volume.Marker;
+import skep.model.Volume.Storage;
 import skep.overlay.plan.BridgeNetwork;
 import skep.overlay.plan.BridgeNetwork.BridgeSubnet;
+import skep.text.Value;
 
 /// What every engine owes the agent. Run on each engine by a test class that implements it.
 public interface EngineContract {
@@ -93,6 +98,58 @@ public interface EngineContract {
     assertThat(said.resources().nanoCpus()).isPositive();
     assertThat(said.resources().memoryBytes()).isPositive();
     assertThat(said.engine().engineVersion()).isNotEmpty();
+  }
+
+  /// `spec` with a volume at `/data`.
+  static ContainerSpec mounting(String volume, ContainerSpec spec) {
+    var none = Value.nothing();
+    return spec.withMounts(
+        List.of(new ContainerSpec.Mount("volume", volume, "/data", false, none, none, none, none)));
+  }
+
+  @Test
+  default void a_marker_lasts_as_long_as_its_volume() throws Exception {
+    var volumes = engine().volumes();
+    var name = "skep-contract-marked";
+    var unmarked = new VolumeCopy(Storage.LOCAL, Optional.empty());
+    assertThat(failure(volumes.mark(name, new Marker("v", 1))).kind())
+        .isEqualTo(EngineException.Kind.NOT_FOUND);
+    var first = run(task("marked1", mounting(name, lasting())));
+    assertThat(get(volumes.list())).containsEntry(name, unmarked);
+
+    get(volumes.mark(name, new Marker("v", 1)));
+    get(volumes.mark(name, new Marker("v", 2)));
+    assertThat(get(engine().inspect(first)).phase()).isEqualTo(Phase.RUNNING);
+    get(engine().remove(first));
+    assertThat(get(volumes.list()))
+        .containsEntry(name, new VolumeCopy(Storage.LOCAL, Optional.of(new Marker("v", 2))));
+
+    get(volumes.remove(name));
+    var second = get(engine().create(task("marked2", mounting(name, lasting()))));
+    assertThat(get(volumes.list())).containsEntry(name, unmarked);
+    get(engine().remove(second.containerId()));
+    get(volumes.remove(name));
+  }
+
+  @Test
+  default void a_volume_is_removed_only_when_its_containers_have_stopped() throws Exception {
+    var volumes = engine().volumes();
+    var name = "skep-contract-used";
+    var changes = new Semaphore(0);
+    try (var _ = volumes.watch(changes::release)) {
+      var id = run(task("user", mounting(name, lasting())));
+      assertThat(get(engine().inspect(id)).written()).containsExactly(name);
+      assertThat(failure(volumes.remove(name))).hasMessageContaining("is in use");
+
+      get(engine().stop(id, GRACE));
+      changes.drainPermits();
+      get(volumes.remove(name));
+
+      assertThat(changes.tryAcquire(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(get(volumes.list())).doesNotContainKey(name);
+      assertThat(failure(volumes.remove(name)).kind()).isEqualTo(EngineException.Kind.NOT_FOUND);
+      get(engine().remove(id));
+    }
   }
 
   @Test

@@ -14,13 +14,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
+import skep.engine.EngineVolumes;
+import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Phase;
+import skep.engine.TaskMounts;
 import skep.engine.TaskNetworks;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Resources;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PortConfig;
 import skep.model.Task;
 import skep.overlay.plan.BridgeNetwork;
@@ -28,6 +32,11 @@ import skep.overlay.plan.BridgeNetwork;
 /// One simulated host's containers. They outlive the daemon, not the host. Images named `missing`
 /// cannot be pulled, those named `crash` exit with 1 after a second, all others run until stopped.
 final class SimEngine implements Engine {
+  /// The volumes on the host's disk. A direct change causes no event.
+  final TreeMap<String, VolumeCopy> disk = new TreeMap<>();
+
+  final MemoryVolumes volumes = new MemoryVolumes(new VolumeHost(), disk);
+
   private final TreeMap<String, BridgeNetwork> networks = new TreeMap<>();
   private final SimScheduler world;
   private final Random random;
@@ -131,6 +140,8 @@ final class SimEngine implements Engine {
             }
           }
           refuseWhenFull();
+          var mounts = TaskMounts.of(task, NodeDescription.UNKNOWN.withHostname(host));
+          mounts.volumes().forEach(volumes::create);
           var id = host + "-" + ++made + "-" + task.spec().containerSpec().image();
           var container =
               new TaskContainer(
@@ -143,10 +154,31 @@ final class SimEngine implements Engine {
                   "",
                   world.now(),
                   ports(task),
-                  "");
+                  "",
+                  mounts.written());
           containers.put(id, container);
           return container;
         });
+  }
+
+  @Override
+  public EngineVolumes volumes() {
+    return volumes;
+  }
+
+  private final class VolumeHost implements MemoryVolumes.Host {
+    @Override
+    public <T> CompletableFuture<T> call(Supplier<T> effect) {
+      return answer(20, effect);
+    }
+
+    @Override
+    public boolean isInUse(String name) {
+      return containers.values().stream()
+          .anyMatch(
+              container ->
+                  container.phase() == Phase.RUNNING && container.written().contains(name));
+    }
   }
 
   @Override
@@ -294,7 +326,8 @@ final class SimEngine implements Engine {
         "",
         world.now(),
         c.ports(),
-        "");
+        "",
+        c.written());
   }
 
   private TaskContainer ended(TaskContainer c, int exitCode) {
@@ -308,7 +341,8 @@ final class SimEngine implements Engine {
         "",
         world.now(),
         c.ports(),
-        "");
+        "",
+        c.written());
   }
 
   private CompletableFuture<Void> done(int millisMax, Runnable effect) {

@@ -306,7 +306,7 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node) {
         .toArray(Capability[]::new);
   }
 
-  private static Mount mount(skep.model.ContainerSpec.Mount asked, TaskTemplate templates) {
+  private Mount mount(skep.model.ContainerSpec.Mount asked, TaskTemplate templates) {
     var type =
         switch (asked.type()) {
           case "bind" -> MountType.BIND;
@@ -317,11 +317,22 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node) {
         };
     var mount = new OpenMount();
     mount.withType(type).withTarget(templates.apply(asked.target())).withReadOnly(asked.readOnly());
-    mount.add("VolumeOptions", asked.volumeOptions(), templates);
+    mount.add("VolumeOptions", volumeOptions(asked), templates);
     mount.add("BindOptions", asked.bindOptions(), templates);
     mount.add("TmpfsOptions", asked.tmpfsOptions(), templates);
     mount.add("ImageOptions", asked.imageOptions(), templates);
     return asked.source().isEmpty() ? mount : mount.withSource(templates.apply(asked.source()));
+  }
+
+  /// Docker applies the labels only if it creates the volume.
+  private Value volumeOptions(ContainerSpec.Mount mount) {
+    var given = mount.volumeOptions();
+    if (!mount.type().equals("volume") || mount.source().isEmpty()) {
+      return given;
+    }
+    var labels = new TreeMap<>(given.get("Labels").fields());
+    labels.put(Labels.CREATED_BY, Value.of(task.id()));
+    return given.with("Labels", new Value.Fields(labels));
   }
 
   /// Whether the Engine is to make the directory that is mounted. Only a mount in Docker's first

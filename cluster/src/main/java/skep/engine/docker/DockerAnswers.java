@@ -61,7 +61,17 @@ final class DockerAnswers {
         text(state.getError()),
         instant(text(changedAt)),
         ports(said, labels.getOrDefault(Labels.INGRESS_PORTS, "")),
-        address(said));
+        address(said),
+        written(said));
+  }
+
+  /// Sorted, because Docker lists mounts in another order each time.
+  private static List<String> written(InspectContainerResponse said) {
+    return Optional.ofNullable(said.getMounts()).orElse(List.of()).stream()
+        .filter(mount -> Boolean.TRUE.equals(mount.getRW()))
+        .map(mount -> text(mount.getName() == null ? mount.getSource() : mount.getName()))
+        .sorted()
+        .toList();
   }
 
   /// The address in the first network that gave one; empty in the host's network.

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineDialer;
+import skep.engine.EngineVolumes;
 import skep.engine.TaskContainer;
 import skep.engine.TaskNetworks;
 import skep.engine.TaskStreams;
@@ -70,6 +71,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   private final DockerStreams streams;
   private final DockerNetworks networks;
+  private final DockerVolumes volumes;
 
   private final TaskFiles files;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -91,6 +93,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)));
     this.patient = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
     this.networks = new DockerNetworks(client, clusterId);
+    this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"));
     this.streams = new DockerStreams(client, patient, config, clusterId, threads);
   }
 
@@ -121,6 +124,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
+    volumes.close();
     try {
       client.close();
       patient.close();
@@ -416,6 +420,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
     return async(() -> DockerAnswers.container(client.inspectContainerCmd(containerId).exec()));
+  }
+
+  @Override
+  public EngineVolumes volumes() {
+    return volumes;
   }
 
   @Override

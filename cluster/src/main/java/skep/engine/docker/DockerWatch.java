@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import skep.engine.Engine.EngineListener;
 
@@ -28,15 +29,20 @@ final class DockerWatch implements AutoCloseable {
 
   private final DockerClient client;
   private final UnaryOperator<EventsCmd> filter;
-  private final EngineListener listener;
+  private final Consumer<Event> onEvent;
+  private final Consumer<Boolean> onReachable;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
 
   private DockerWatch(
-      DockerClient client, UnaryOperator<EventsCmd> filter, EngineListener listener) {
+      DockerClient client,
+      UnaryOperator<EventsCmd> filter,
+      Consumer<Event> onEvent,
+      Consumer<Boolean> onReachable) {
     this.client = client;
     this.filter = filter;
-    this.listener = listener;
+    this.onEvent = onEvent;
+    this.onReachable = onReachable;
     this.thread = Thread.ofVirtual().name("docker-events").start(this::run);
   }
 
@@ -48,7 +54,8 @@ final class DockerWatch implements AutoCloseable {
             events
                 .withEventTypeFilter(EventType.CONTAINER)
                 .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId)),
-        listener);
+        event -> heard(event, listener),
+        listener::reachable);
   }
 
   /// Calls `changed` when a container has joined or left a network, and when the engine is back.
@@ -56,19 +63,36 @@ final class DockerWatch implements AutoCloseable {
     return new DockerWatch(
         client,
         events -> events.withEventTypeFilter(EventType.NETWORK),
-        new EngineListener() {
-          @Override
-          public void changed(String taskId) {
+        event -> {
+          if (NETWORK_CHANGES.contains(String.valueOf(event.getAction()))) {
             changed.run();
           }
+        },
+        whenBack(changed));
+  }
 
-          @Override
-          public void reachable(boolean reachable) {
-            if (reachable) {
-              changed.run();
-            }
+  /// Tells `removed` the name of each removed volume. Calls `changed` after that, when a volume was
+  /// created, and when the engine is back.
+  static DockerWatch ofVolumes(DockerClient client, Consumer<String> removed, Runnable changed) {
+    return new DockerWatch(
+        client,
+        events -> events.withEventTypeFilter(EventType.VOLUME).withEventFilter("create", "destroy"),
+        event -> {
+          var actor = event.getActor();
+          if ("destroy".equals(event.getAction()) && actor != null && actor.getId() != null) {
+            removed.accept(actor.getId());
           }
-        });
+          changed.run();
+        },
+        whenBack(changed));
+  }
+
+  private static Consumer<Boolean> whenBack(Runnable action) {
+    return isReachable -> {
+      if (isReachable) {
+        action.run();
+      }
+    };
   }
 
   @Override
@@ -86,7 +110,7 @@ final class DockerWatch implements AutoCloseable {
         }
         isReachable = false;
         if (closed.getCount() > 0) {
-          listener.reachable(false);
+          onReachable.accept(false);
           closed.await(RETRY_MS, TimeUnit.MILLISECONDS);
         }
       }
@@ -101,11 +125,11 @@ final class DockerWatch implements AutoCloseable {
 
   /// Returns when the stream ends.
   private void follow(boolean isReachable) throws InterruptedException {
-    try (var stream = new Answers<>(this::heard)) {
+    try (var stream = new Answers<>(onEvent)) {
       var _ = filter.apply(client.eventsCmd()).exec(stream);
       stream.awaitStart();
       if (!isReachable) {
-        listener.reachable(true);
+        onReachable.accept(true);
       }
       stream.awaitEnd();
     } catch (IOException | RuntimeException lost) {
@@ -113,18 +137,14 @@ final class DockerWatch implements AutoCloseable {
     }
   }
 
-  private void heard(Event event) {
+  private static void heard(Event event, EngineListener listener) {
     var action = event.getAction();
     var actor = event.getActor();
     if (action == null || actor == null || actor.getAttributes() == null) {
       return;
     }
     var taskId = actor.getAttributes().get(Labels.TASK_ID);
-    if (event.getType() == EventType.NETWORK) {
-      if (NETWORK_CHANGES.contains(action)) {
-        listener.changed("");
-      }
-    } else if (taskId != null && isChange(action)) {
+    if (taskId != null && isChange(action)) {
       listener.changed(taskId);
     }
   }

@@ -41,7 +41,7 @@ final class EngineConfig extends DockerClientConfigDelegate {
   @JsonIgnoreProperties({"Swarm", "RegistryConfig", "Runtimes"})
   private interface InfoRules {}
 
-  @JsonIgnoreProperties({"HostConfig", "Mounts", "Volumes", "VolumesRW", "Node", "GraphDriver"})
+  @JsonIgnoreProperties({"HostConfig", "Volumes", "VolumesRW", "Node", "GraphDriver"})
   private interface ContainerRules {}
 
   @JsonIgnoreProperties({"Config", "ContainerConfig", "GraphDriver", "RootFS"})

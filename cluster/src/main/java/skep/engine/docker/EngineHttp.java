@@ -1,7 +1,10 @@
 package skep.engine.docker;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.transport.DockerHttpClient;
 import java.io.FilterInputStream;
@@ -18,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import skep.client.HttpReader;
+import skep.model.ModelJson;
 
 /// HTTP transport of docker-java's client, with a connection for each request. docker-java's own
 /// transport brings an HTTP client of 1,400 classes, a third of which every daemon would load.
@@ -41,6 +45,20 @@ record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
         wire.close();
         throw failed;
       }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  /// A GET request for fields that docker-java's classes lack. Fails with docker-java's exceptions.
+  <T> T get(String path, Class<T> type) {
+    try (var response = execute(Request.builder().method(Request.Method.GET).path(path).build())) {
+      var body = response.getBody().readAllBytes();
+      return switch (response.getStatusCode()) {
+        case 200 -> ModelJson.read(type, body);
+        case 404 -> throw new NotFoundException(new String(body, UTF_8));
+        default -> throw new DockerException(new String(body, UTF_8), response.getStatusCode());
+      };
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

@@ -23,5 +23,9 @@ final class Labels {
   /// Target ports with an automatically chosen host port for the ingress, `80/tcp,53/udp`.
   static final String INGRESS_PORTS = "skep.ingress.ports";
 
+  /// On a volume: the task whose container created it. A volume's labels never change, so this
+  /// tells it from a later volume with the same name.
+  static final String CREATED_BY = "skep.volume.created-by";
+
   private Labels() {}
 }

@@ -30,10 +30,13 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
+import skep.engine.EngineVolumes;
+import skep.engine.MemoryVolumes;
 import skep.engine.QueueFeed;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
+import skep.engine.TaskMounts;
 import skep.engine.TaskNetworks;
 import skep.engine.TaskStreams;
 import skep.engine.TaskStreams.ContainerUsage;
@@ -74,6 +77,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   private final Map<String, Integer> ports;
 
   private final EmbeddedOverlay overlay;
+  private final MemoryVolumes volumes = new MemoryVolumes(new VolumeHost(), new TreeMap<>());
   private final Random random = new Random();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
@@ -163,8 +167,30 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
               new EmbeddedContainer(
                   id, task, Phase.CREATED, 0, Instant.now(), Optional.empty(), new EmbeddedLog()));
           attached.put(id, given);
+          mounts(task).volumes().forEach(volumes::create);
           return TaskContainer.created(id, task.id());
         });
+  }
+
+  @Override
+  public EngineVolumes volumes() {
+    return volumes;
+  }
+
+  private final class VolumeHost implements MemoryVolumes.Host {
+    @Override
+    public <T> CompletableFuture<T> call(Supplier<T> effect) {
+      return locked(effect);
+    }
+
+    @Override
+    public boolean isInUse(String name) {
+      return containers.values().stream()
+          .anyMatch(
+              container ->
+                  container.phase() == Phase.RUNNING
+                      && mounts(container.task()).volumes().containsKey(name));
+    }
   }
 
   @Override
@@ -224,6 +250,10 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
           ports.put(container.task().id(), server.getAddress().getPort());
           return container.running(server, Instant.now());
         });
+  }
+
+  private TaskMounts mounts(Task task) {
+    return TaskMounts.of(task, NodeDescription.UNKNOWN.withHostname(node));
   }
 
   private void endLater(String containerId, int exitCode) {
@@ -446,7 +476,17 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
       }
       int pid = phase == Phase.RUNNING ? Math.toIntExact(ProcessHandle.current().pid()) : 0;
       return new TaskContainer(
-          id, task.id(), phase, Health.NONE, pid, exitCode, "", changedAt, List.copyOf(ports), "");
+          id,
+          task.id(),
+          phase,
+          Health.NONE,
+          pid,
+          exitCode,
+          "",
+          changedAt,
+          List.copyOf(ports),
+          "",
+          TaskMounts.of(task, NodeDescription.UNKNOWN).written());
     }
   }
 

@@ -54,6 +54,11 @@ final class DockerHost {
       host.importImage();
       return host;
     }
+    return startPrivate();
+  }
+
+  /// For tests that prune, or read the Engine's files. Needs root.
+  static DockerHost startPrivate() throws IOException, InterruptedException {
     var directory = Files.createTempDirectory("skep-dockerd");
     var host =
         new DockerHost(
@@ -66,6 +71,15 @@ final class DockerHost {
 
   URI socket() {
     return socket;
+  }
+
+  /// Runs Docker's client, which must succeed.
+  ///
+  /// @param line arguments, separated by spaces
+  void docker(String line) throws IOException, InterruptedException {
+    if (run(List.of(("docker -H " + socket + " " + line).split(" "))) != 0) {
+      throw new AssertionError("failed: docker " + line);
+    }
   }
 
   /// Whether it is this test's own, and may be restarted.
@@ -87,10 +101,22 @@ final class DockerHost {
     }
   }
 
+  /// Where a private Engine finds plugins. It has its own `/etc/docker`, so no other Engine does.
+  Path plugins() throws IOException {
+    return Files.createDirectories(directory.orElseThrow().resolve("etc/plugins"));
+  }
+
   void startDaemon() throws IOException, InterruptedException {
     var home = directory.orElseThrow();
     var command =
         List.of(
+            "unshare",
+            "--mount",
+            "--propagation=slave",
+            "sh",
+            "-c",
+            "mkdir -p /etc/docker && mount --bind \"$0/..\" /etc/docker && exec \"$@\"",
+            plugins().toString(),
             "/usr/sbin/dockerd",
             "--data-root=" + home.resolve("data"),
             "--exec-root=" + home.resolve("exec"),

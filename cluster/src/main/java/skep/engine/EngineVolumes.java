@@ -1,0 +1,37 @@
+package skep.engine;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import skep.client.ImageVolumes;
+import skep.client.VolumeUsage;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Volume.Marker;
+
+/// The named volumes of an engine, whoever created them. A missing volume is created with the first
+/// container that mounts it. Calls behave like those of {@link Engine}.
+public interface EngineVolumes {
+
+  /// All named volumes, by name.
+  CompletableFuture<SortedMap<String, VolumeCopy>> list();
+
+  /// Stores `marker` durably beside the volume's data, while its containers keep running. The
+  /// marker ends with the volume: one that is created again under the same name has none.
+  CompletableFuture<Void> mark(String name, Marker marker);
+
+  /// Deletes a volume, and the stopped containers of this swarm that mount it. Refused while any
+  /// other container mounts it. Takes as long as the files need.
+  CompletableFuture<Void> remove(String name);
+
+  /// Size and last change of the selected volumes. Measuring continues in the background after a
+  /// short wait, so that a later call has the result.
+  CompletableFuture<List<VolumeUsage>> usage(Predicate<String> names);
+
+  /// The running tasks whose image declares a `VOLUME` that nothing mounts.
+  CompletableFuture<List<ImageVolumes>> imageVolumes();
+
+  /// Calls `changed` when a volume was created or removed, and when the engine is back. Reconnects
+  /// until closed.
+  AutoCloseable watch(Runnable changed);
+}

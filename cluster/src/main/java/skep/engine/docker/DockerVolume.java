@@ -1,0 +1,69 @@
+package skep.engine.docker;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import skep.model.Fields;
+import skep.model.Volume.Storage;
+
+/// A volume in Docker's API. docker-java's class lacks scope, creation time and size.
+///
+/// @param usage only in the response of `/system/df`
+@Json
+record DockerVolume(
+    @Json.Property("Name") String name,
+    @Json.Property("Driver") String driver,
+    @Json.Property("Scope") String scope,
+    @Json.Property("Mountpoint") String mountpoint,
+    @Json.Property("CreatedAt") String createdAt,
+    @Json.Property("Labels") SortedMap<String, String> labels,
+    @Json.Property("Options") SortedMap<String, String> options,
+    @Json.Property("UsageData") Optional<DiskUsage> usage) {
+  private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
+
+  DockerVolume {
+    name = Fields.need(name, "Name");
+    driver = Fields.text(driver);
+    scope = Fields.text(scope);
+    mountpoint = Fields.text(mountpoint);
+    createdAt = Fields.text(createdAt);
+    labels = Fields.map(labels);
+    options = Fields.map(options);
+    usage = Fields.option(usage);
+  }
+
+  /// Whether Docker chose this name.
+  static boolean isAnonymous(String name) {
+    return ANONYMOUS.matcher(name).matches();
+  }
+
+  boolean isPlugin() {
+    return !driver.equals("local");
+  }
+
+  Storage storage() {
+    return scope.equals("global") ? Storage.SHARED : Storage.of(driver, options, labels);
+  }
+
+  /// The host directory of a volume with the option `o=bind`.
+  Optional<String> boundDirectory() {
+    var flags = List.of(options.getOrDefault("o", "").split(","));
+    return !isPlugin() && (flags.contains("bind") || flags.contains("rbind"))
+        ? Optional.ofNullable(options.get("device"))
+        : Optional.empty();
+  }
+
+  /// @param size in bytes; negative if unknown
+  @Json
+  record DiskUsage(@Json.Property("Size") long size) {}
+
+  /// The response of `/volumes` or `/system/df`.
+  @Json
+  record Listing(@Json.Property("Volumes") List<DockerVolume> volumes) {
+    Listing {
+      volumes = Fields.list(volumes);
+    }
+  }
+}
