@@ -30,6 +30,8 @@ public record Cluster(
       new ObjectKind<>("Cluster", "CLUSTER", Cluster.class, Access.NONE);
 
   private static final int DEFAULT_PORT = 4789;
+
+  /// What a stored swarm without a pool has. New swarms get {@link AddressPool#DEFAULT}.
   private static final List<String> DEFAULT_POOL = List.of("10.0.0.0/8");
 
   @Json.Creator

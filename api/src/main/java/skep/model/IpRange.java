@@ -36,6 +36,18 @@ public record IpRange(List<Integer> octets, int prefixLength) {
     return slash < 0 ? address : address.substring(0, slash);
   }
 
+  /// One spelling for each address, since Java and `ip` write IPv6 differently. Text that is no
+  /// address is returned unchanged.
+  public static String canonical(String address) {
+    var octets = parseAddress(address);
+    return octets.isEmpty() ? address : text(octets);
+  }
+
+  /// Whether both texts are addresses or blocks, and have an address in common.
+  public static boolean overlap(String one, String other) {
+    return parse(one).flatMap(range -> parse(other).filter(range::overlaps)).isPresent();
+  }
+
   public boolean contains(String address) {
     return agrees(parseAddress(address), prefixLength);
   }

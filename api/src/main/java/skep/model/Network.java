@@ -13,7 +13,7 @@ import skep.model.ClusterObject.Version;
 
 /// An overlay network: one Ethernet for containers of all nodes.
 ///
-/// @param driver chosen by the leader; contains the VXLAN id
+/// @param driver chosen by the leader; contains the VXLAN id and the MTU
 /// @param ipam the subnets that are in use, requested or chosen by the leader
 /// @param members nodes that have the network, by id (skep's field)
 /// @param isLeaving whether the user has removed it while tasks that are to stop were in it (skep's
@@ -47,6 +47,10 @@ public record Network(
 
   /// Name of the option that encrypts the network; its value has no meaning.
   public static final String ENCRYPTED = "encrypted";
+
+  /// Name of the option that lets the network's subnets overlap routes of the hosts; its value has
+  /// no meaning.
+  public static final String ALLOW_ROUTE_OVERLAP = "skep.allow-route-overlap";
 
   private static final String VXLAN_IDS = "com.docker.network.driver.overlay.vxlanid_list";
 
@@ -117,14 +121,43 @@ public record Network(
   /// The MTU that the user requests for the containers; empty: as large as the hosts' network
   /// allows.
   public Optional<Integer> mtu() {
-    return Optional.ofNullable(spec.driver().options().get(MTU))
+    return mtuOf(spec.driver());
+  }
+
+  /// The MTU of the containers, which never changes. Empty for a network of an earlier version
+  /// until the leader has learned it.
+  public Optional<Integer> storedMtu() {
+    return mtuOf(driver);
+  }
+
+  /// The same network with one more option of the leader.
+  public Network withDriverOption(String name, String value) {
+    var options = new TreeMap<>(driver.options());
+    options.put(name, value);
+    return withDriver(new NetworkDriver(driver.name(), options));
+  }
+
+  public boolean hasIpv6() {
+    return ipam.configs().stream().anyMatch(config -> config.subnet().contains(":"));
+  }
+
+  /// Whether a node refuses the network if it would hide a route of the host. Networks of earlier
+  /// versions go on working there.
+  public boolean avoidsRoutes() {
+    return storedMtu().isPresent()
+        && !driver.options().containsKey(ALLOW_ROUTE_OVERLAP)
+        && !spec.driver().options().containsKey(ALLOW_ROUTE_OVERLAP);
+  }
+
+  private static Optional<Integer> mtuOf(NetworkDriver driver) {
+    return Optional.ofNullable(driver.options().get(MTU))
         .filter(text -> text.matches("\\d{3,5}"))
         .map(Integer::valueOf);
   }
 
   @Override
   public Feature feature() {
-    return FEATURE;
+    return storedMtu().isPresent() ? Feature.NETWORK_MTU : FEATURE;
   }
 
   @Override

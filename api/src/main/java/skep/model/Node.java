@@ -38,6 +38,10 @@ public record Node(
   /// Label with the name of the host in an inventory; `skep bootstrap` sets it.
   public static final String INVENTORY_NAME = "skep.inventory-name";
 
+  /// Label with more source addresses of the node, separated by commas: those that only a NAT
+  /// knows.
+  public static final String ADDRESS_LABEL = "skep.address";
+
   /// Start of every address in the tunnel.
   private static final String IN_TUNNEL = "198.18.";
 
@@ -69,6 +73,33 @@ public record Node(
   @Override
   public Feature feature() {
     return number == 0 ? Feature.NONE : Network.FEATURE;
+  }
+
+  /// Where other nodes reach this one. A manager advertises its address; a worker's address is that
+  /// of its session.
+  public String address() {
+    return managerStatus
+        .map(
+            manager -> manager.addr().replaceFirst(":[^:]*$", "").replace("[", "").replace("]", ""))
+        .filter(host -> host.contains(":") || host.matches("[0-9.]+"))
+        .orElse(status.addr());
+  }
+
+  /// Where other nodes send the packets of overlay networks.
+  public String dataPathAddress() {
+    return description
+        .dataPath()
+        .map(NodeDescription.DataPath::address)
+        .filter(given -> !given.isEmpty())
+        .orElseGet(this::address);
+  }
+
+  /// The addresses in {@link #ADDRESS_LABEL}.
+  public List<String> labelledAddresses() {
+    return Stream.of(spec.labels().getOrDefault(ADDRESS_LABEL, "").split(","))
+        .map(String::strip)
+        .filter(address -> !address.isEmpty())
+        .toList();
   }
 
   /// The node's address in the tunnel; empty: none yet.

@@ -84,11 +84,12 @@ public record NodeDescription(
   /// A node's part in overlay networks.
   ///
   /// @param address that VXLAN packets go to; empty: the node's own address
-  /// @param mtu of the host's network; 0: unknown
+  /// @param mtu the smallest on its routes to other nodes; 0: unknown
   /// @param tunnelKey public key of its WireGuard device; empty: it cannot encrypt
   /// @param containers in its attachable networks, without the swarm's own
   /// @param isTunnelInKernel whether the kernel encrypts, not a program
   /// @param hasPortTunnel whether other nodes can reach its published ports through its tunnel
+  /// @param routing absent from earlier versions
   @Json
   public record DataPath(
       @Json.Property("Addr") String address,
@@ -96,13 +97,26 @@ public record NodeDescription(
       @Json.Property("TunnelKey") String tunnelKey,
       @Json.Property("Containers") List<AttachedContainer> containers,
       @Json.Property("TunnelInKernel") boolean isTunnelInKernel,
-      @Json.Property("PortTunnel") boolean hasPortTunnel) {
+      @Json.Property("PortTunnel") boolean hasPortTunnel,
+      @Json.Property("Routing") Optional<HostRouting> routing) {
 
     @Json.Creator
     public DataPath {
       address = Fields.text(address);
       tunnelKey = Fields.text(tunnelKey);
       containers = Fields.list(containers);
+      routing = Fields.option(routing);
+    }
+
+    /// Without the host's routes.
+    public DataPath(
+        String address,
+        int mtu,
+        String tunnelKey,
+        List<AttachedContainer> containers,
+        boolean isTunnelInKernel,
+        boolean hasPortTunnel) {
+      this(address, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, Optional.empty());
     }
 
     /// Without attached containers.
@@ -112,7 +126,8 @@ public record NodeDescription(
 
     /// The same at an address that the operator chose; empty: the node's own.
     public DataPath at(String chosen) {
-      return new DataPath(chosen, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel);
+      return new DataPath(
+          chosen, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, routing);
     }
   }
 

@@ -5,18 +5,22 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.manager.ControlException.Kind;
+import skep.model.Feature;
+import skep.model.HostRouting;
 import skep.model.IpRange;
 import skep.model.Network;
 import skep.model.Network.IpamConfig;
 import skep.model.Network.NetworkSpec;
+import skep.model.NetworkMtu;
 import skep.model.ServiceSpec;
 import skep.model.TaskSpec.NetworkTarget;
 import skep.store.ClusterState;
 
 /// Validates networks and the networks of a service, with Docker's texts where it has one, and
-/// chooses a new network's subnet and VXLAN id.
+/// chooses a new network's subnet, VXLAN id and MTU.
 record NetworkRules(ClusterState state) {
   /// Docker's own subnet of the predefined `ingress`.
   private static final IpRange INGRESS_SUBNET = IpRange.parse("10.0.0.0/24").orElseThrow();
@@ -26,10 +30,6 @@ record NetworkRules(ClusterState state) {
 
   private static final int VXLAN_COUNT = 9_000_000;
 
-  /// What IPv4 needs; what an IPv4 packet holds.
-  private static final int MTU_MIN = 576;
-
-  private static final int MTU_MAX = 65_535;
   private static final int PREFIX_MIN = 8;
   private static final int PREFIX_MAX = 29;
   private static final long SIZE_MIN = 8;
@@ -77,7 +77,14 @@ record NetworkRules(ClusterState state) {
           "for a network of one node, ask its Docker Engine: `docker network create`");
     }
     checkOptions(spec);
-    return Network.created(id, now, spec, vxlanId(), subnets(spec));
+    var network = Network.created(id, now, spec, vxlanId(), subnets(spec));
+    int mtu = NetworkMtu.of(network, state.nodes().values());
+    if (network.hasIpv6() && mtu < NetworkMtu.IPV6_MIN) {
+      throw invalid("invalid MTU '%d': IPv6 needs at least %d".formatted(mtu, NetworkMtu.IPV6_MIN));
+    }
+    return state.managersWithout(Feature.NETWORK_MTU).isEmpty()
+        ? network.withDriverOption(Network.MTU, String.valueOf(mtu))
+        : network;
   }
 
   private static void checkOptions(NetworkSpec spec) {
@@ -85,22 +92,22 @@ record NetworkRules(ClusterState state) {
         .options()
         .forEach(
             (option, value) -> {
-              if (option.equals(Network.ENCRYPTED)) {
+              if (option.equals(Network.ENCRYPTED) || option.equals(Network.ALLOW_ROUTE_OVERLAP)) {
                 return;
               }
               if (!option.equals(Network.MTU)) {
                 throw new ControlException(
                     Kind.UNIMPLEMENTED,
                     "network option '%s' is not supported by skep".formatted(option),
-                    "the options of networks are %s and %s"
-                        .formatted(Network.ENCRYPTED, Network.MTU));
+                    "the options of networks are %s, %s and %s"
+                        .formatted(Network.ENCRYPTED, Network.MTU, Network.ALLOW_ROUTE_OVERLAP));
               }
               if (!value.matches("\\d{3,5}")
-                  || Integer.parseInt(value) < MTU_MIN
-                  || Integer.parseInt(value) > MTU_MAX) {
+                  || Integer.parseInt(value) < NetworkMtu.IPV4_MIN
+                  || Integer.parseInt(value) > NetworkMtu.MAX) {
                 throw invalid(
                     "invalid MTU '%s': must be between %d and %d"
-                        .formatted(value, MTU_MIN, MTU_MAX));
+                        .formatted(value, NetworkMtu.IPV4_MIN, NetworkMtu.MAX));
               }
             });
     var ipam = spec.ipam().driver();
@@ -125,16 +132,20 @@ record NetworkRules(ClusterState state) {
   }
 
   private List<IpamConfig> subnets(NetworkSpec spec) {
+    var routes =
+        spec.driver().options().containsKey(Network.ALLOW_ROUTE_OVERLAP)
+            ? List.<Used>of()
+            : routes();
     var subnets = new ArrayList<IpamConfig>();
     for (var config : spec.ipam().configs()) {
       if (!config.subnet().isEmpty()) {
-        subnets.add(checked(config, subnets));
+        subnets.add(checked(config, subnets, routes));
       } else if (!config.range().isEmpty() || !config.gateway().isEmpty()) {
         throw invalid("every ip-range or gateway must have a corresponding subnet");
       }
     }
     if (subnets.stream().allMatch(config -> config.subnet().contains(":"))) {
-      subnets.addFirst(chosen(spec.isAttachable()));
+      subnets.addFirst(chosen(spec.isAttachable(), routes));
     }
     if (spec.isIpv6() && subnets.stream().noneMatch(config -> config.subnet().contains(":"))) {
       throw invalid("a network with IPv6 needs an IPv6 subnet, such as fd00:1::/64");
@@ -144,7 +155,7 @@ record NetworkRules(ClusterState state) {
     return subnets;
   }
 
-  private IpamConfig checked(IpamConfig config, List<IpamConfig> before) {
+  private IpamConfig checked(IpamConfig config, List<IpamConfig> before, List<Used> routes) {
     var subnet =
         IpRange.parse(config.subnet())
             .filter(_ -> config.subnet().contains("/"))
@@ -175,6 +186,14 @@ record NetworkRules(ClusterState state) {
         throw invalid("subnet %s overlaps %s".formatted(subnet, used.owner()));
       }
     }
+    for (var route : routes) {
+      if (route.range().overlaps(subnet)) {
+        throw invalid("subnet %s overlaps %s".formatted(subnet, route.owner()))
+            .withHint(
+                "choose another subnet, or hide these addresses from the host with the driver option "
+                    + Network.ALLOW_ROUTE_OVERLAP);
+      }
+    }
     return new IpamConfig(
         subnet.toString(),
         config.range(),
@@ -182,30 +201,47 @@ record NetworkRules(ClusterState state) {
   }
 
   /// The first free subnet of the swarm's address pool.
-  private IpamConfig chosen(boolean isAttachable) {
+  private IpamConfig chosen(boolean isAttachable, List<Used> routes) {
     var cluster = state.cluster().orElseThrow();
     // Each node gives some of the addresses of an attachable network.
     int nodes = isAttachable ? state.nodes().size() : 0;
     int length = Math.min(cluster.subnetSize(), nodes > 100 ? 16 : nodes > 12 ? 20 : PREFIX_MAX);
-    var used = used();
+    var used = new ArrayList<>(routes);
+    used.addAll(used());
     for (var text : cluster.addressPool()) {
       var pool = IpRange.parse(text).orElseThrow();
       int partLength = Math.max(length, pool.prefixLength());
       for (long i = 0; i < 1L << (partLength - pool.prefixLength()); i++) {
         var part = pool.part(partLength, i);
-        if (used.stream().noneMatch(each -> each.range().overlaps(part))) {
+        var taken = used.stream().map(Used::range).filter(part::overlaps).findFirst();
+        if (taken.isEmpty()) {
           return new IpamConfig(part.toString(), "", part.address(1));
         }
+        // Skips to the last part of a larger range: a route may cover millions of them.
+        i |= (1L << Math.max(0, partLength - taken.get().prefixLength())) - 1;
       }
     }
     throw new ControlException(
         Kind.PRECONDITION,
         "no free subnet of /%d in the swarm's address pool %s"
             .formatted(length, String.join(", ", cluster.addressPool())),
-        "remove a network, or choose one with --subnet");
+        "networks and the nodes' routes take all of it: remove a network, choose a --subnet, or"
+            + " change the pool with `skep swarm update --default-addr-pool`");
   }
 
   private record Used(IpRange range, String owner) {}
+
+  /// The hosts' specific routes, which the bridge of a network would hide.
+  private List<Used> routes() {
+    var routes = new TreeMap<String, Used>();
+    for (var node : state.nodes().values()) {
+      for (var route : HostRouting.of(node).routes()) {
+        var owner = "the route to %s of node %s".formatted(route, node.name());
+        IpRange.parse(route).ifPresent(range -> routes.putIfAbsent(route, new Used(range, owner)));
+      }
+    }
+    return List.copyOf(routes.values());
+  }
 
   /// Subnets that a new network must not overlap: of two equal routes, a host uses only one.
   private List<Used> used() {

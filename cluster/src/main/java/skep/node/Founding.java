@@ -24,6 +24,7 @@ import skep.client.SwarmRequests.InitRequest;
 import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
 import skep.manager.ControlRequest;
+import skep.model.AddressPool;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterObject.Version;
@@ -31,7 +32,6 @@ import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.EncryptionConfig;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Feature;
-import skep.model.IpRange;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -70,7 +70,10 @@ record Founding(NodeIdentity identity, SavedNode saved, ControlRequest.InitClust
             problem -> {
               throw ControlException.rpc(Kind.INVALID, problem);
             });
-    checkAddressPool(request);
+    var pool = AddressPool.initial(request.defaultAddrPool(), request.subnetSize());
+    if (pool.problem().isPresent()) {
+      throw ControlException.rpc(Kind.INVALID, pool.problem().get());
+    }
     checkDataPathPort(request.dataPathPort());
     var dataPath = addresses.dataPath(request.dataPathAddr());
     var random = new SecureRandom();
@@ -99,8 +102,8 @@ record Founding(NodeIdentity identity, SavedNode saved, ControlRequest.InitClust
                 new JoinTokens(
                     JoinToken.random(root.digest(), random).text(),
                     JoinToken.random(root.digest(), random).text())),
-            request.defaultAddrPool(),
-            request.subnetSize(),
+            pool.ranges(),
+            pool.subnetSize(),
             request.dataPathPort());
     var unlockKey = isLocked ? UnlockKey.random().text() : "";
     var key = RootKey.first(now, root.certificatePem(), root.keyPem(), unlockKey);
@@ -115,26 +118,6 @@ record Founding(NodeIdentity identity, SavedNode saved, ControlRequest.InitClust
       throw ControlException.rpc(
           Kind.INVALID,
           "invalid data path port %d: must be between 1024 and 49151".formatted(port));
-    }
-  }
-
-  private static void checkAddressPool(InitRequest request) {
-    int size = request.subnetSize() == 0 ? 24 : request.subnetSize();
-    if (size < 8 || size > 29) {
-      throw ControlException.rpc(
-          Kind.INVALID, "subnet size %d: must be between 8 and 29".formatted(size));
-    }
-    for (var text : request.defaultAddrPool()) {
-      var pool = IpRange.parse(text).filter(range -> range.isV4() && text.contains("/"));
-      if (pool.isEmpty()) {
-        throw ControlException.rpc(
-            Kind.INVALID,
-            "invalid default address pool %s: write it as 10.20.0.0/16".formatted(text));
-      }
-      if (pool.get().prefixLength() > size) {
-        throw ControlException.rpc(
-            Kind.INVALID, "address pool %s has no room for a subnet of /%d".formatted(text, size));
-      }
     }
   }
 

@@ -337,6 +337,7 @@ final class Membership {
       Optional<ManagerRuntime> manager,
       TrustKeeper trust) {
     connected = new CountDownLatch(1);
+    means.overlay().underlayAddresses(saved.underlayAddresses());
     var renewal =
         new Renewal(
             tls,
@@ -467,6 +468,8 @@ final class Membership {
 
   void managers(List<String> addresses) {
     updateSaved(known -> known.withManagers(addresses));
+    parts.ifPresent(
+        now -> now.agent().overlay().underlayAddresses(now.saved().underlayAddresses()));
   }
 
   void metricsAddress(String address) {

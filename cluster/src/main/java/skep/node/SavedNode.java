@@ -128,6 +128,15 @@ public record SavedNode(
         : Stream.concat(Stream.of(advertise), managers.stream()).distinct().toList();
   }
 
+  /// Known addresses on the network that carries the overlay networks.
+  List<String> underlayAddresses() {
+    return dataPath.isEmpty()
+        ? managersForAgent().stream()
+            .map(manager -> HostPort.parse(manager, Addresses.SWARM_PORT).host())
+            .toList()
+        : List.of(dataPath);
+  }
+
   HostPort listenAddress() {
     return HostPort.parse(listen, Addresses.SWARM_PORT);
   }

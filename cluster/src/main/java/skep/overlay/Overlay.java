@@ -1,5 +1,6 @@
 package skep.overlay;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -61,6 +62,11 @@ public interface Overlay {
 
   /// How other nodes' networks reach this node; empty: it can have none, and gets no such task.
   Optional<NodeDescription.DataPath> dataPath();
+
+  /// Names addresses on the network between the nodes, whose routes give the MTU of {@link
+  /// #dataPath} before this node has peers in any table. The first call reads the routes before it
+  /// returns.
+  default void underlayAddresses(List<String> addresses) {}
 
   /// Builds the node's networks of `table`, removes others, and puts back what is taken away, until
   /// the next table comes. Tables are served in the order in which they are given.

@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.allocator.Allocator;
 import skep.allocator.NetworkMembers;
+import skep.allocator.NetworkUpgrade;
 import skep.orchestrator.Dependencies;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.FileVersionReaper;
@@ -37,6 +38,7 @@ public final class Pass {
           new Dependencies(),
           new Allocator(),
           new Scheduler(),
+          new NetworkUpgrade(),
           new NetworkMembers(),
           new TaskReaper(),
           new FileVersionReaper());

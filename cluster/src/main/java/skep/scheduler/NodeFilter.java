@@ -7,6 +7,7 @@ import skep.model.Constraint;
 import skep.model.Feature;
 import skep.model.GenericResource;
 import skep.model.Network;
+import skep.model.NetworkMtu;
 import skep.model.NodeDescription.Platform;
 import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
@@ -46,6 +47,13 @@ sealed interface NodeFilter {
             .anyMatch(Network::isEncrypted);
     if (isEncrypted) {
       filters.add(new Encryption());
+    }
+    // Earlier versions cannot create devices that are too small for IPv6.
+    if (task.networks().stream()
+        .flatMap(each -> state.object(Network.KIND, each.network().id()).stream())
+        .flatMap(network -> network.storedMtu().stream())
+        .anyMatch(mtu -> mtu < NetworkMtu.IPV6_MIN)) {
+      filters.add(new KnownFeature(Feature.NETWORK_MTU));
     }
     if (state.encryptsPorts() && task.endpoint().ports().stream().anyMatch(p -> !p.isHostMode())) {
       filters.add(new PortTunnels());

@@ -18,6 +18,7 @@ import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task.TaskState;
 import skep.overlay.plan.NodeNetworks;
 import skep.overlay.plan.OverlayPlan;
+import skep.overlay.plan.Underlay;
 import skep.overlay.table.OverlayRouter;
 import skep.overlay.table.OverlayTable.OverlayNetwork;
 import skep.reconcile.World;
@@ -148,7 +149,7 @@ class NetworksPassTest {
     world.settle();
 
     var nothing = NodeNetworks.parse(List.of(), "", "", "", "");
-    var plan = OverlayPlan.of(OverlayRouter.table(world.state()), "n1", nothing);
+    var plan = OverlayPlan.of(OverlayRouter.table(world.state()), "n1", nothing, Underlay.UNKNOWN);
     assertThat(plan.toString()).contains("dstport 7789");
     assertThat(plan.rules().orElseThrow().text()).contains("udp dport != 7789 accept");
   }

@@ -141,11 +141,11 @@ final class OverlayTest {
     inSpy(
             "$inside ip link add forged address %s type vxlan id %s dstport 4789 remote %s"
                     .formatted(hardware, vxlanId(), skep().host(2).address())
-                + " && $inside ip addr add 10.0.1.250/24 dev forged"
+                + " && $inside ip addr add 10.236.0.250/24 dev forged"
                 + " && $inside ip link set forged up")
         .ok();
     var learned = "bridge fdb show | grep -q " + hardware;
-    inSpy("$inside curl -sm 2 10.0.1.249");
+    inSpy("$inside curl -sm 2 10.236.0.249");
     assertThat(skep().shell(2, learned).exit()).isNotZero();
 
     // Without the rules they do, as packets of host 1.
@@ -154,7 +154,7 @@ final class OverlayTest {
         "host 2 knows the sender",
         () -> {
           skep().shell(1, "nft delete table inet skep_vxlan");
-          inSpy("$inside curl -sm 1 10.0.1.249");
+          inSpy("$inside curl -sm 1 10.236.0.249");
           return skep().shell(2, learned).exit() == 0;
         });
     inSpy("$inside ip link del forged").ok();
@@ -187,7 +187,7 @@ final class OverlayTest {
         .shell(
             4,
             ("ip link add forged type vxlan id %s dstport 4789 local %s remote %s;"
-                    + " ip addr add 10.0.1.250/24 dev forged; ip link set forged up")
+                    + " ip addr add 10.236.0.250/24 dev forged; ip link set forged up")
                 .formatted(vxlanId(), skep().host(4).address(), skep().host(1).address()))
         .ok();
     var ask = "curl -sm 2 http://" + addressOf(1, "web");

@@ -15,7 +15,6 @@ import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.model.Node;
-import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
@@ -35,7 +34,7 @@ import skep.store.ClusterState;
 public final class IngressRouter {
   /// Node label with more source addresses of the node, separated by commas: those that only a NAT
   /// knows.
-  public static final String ADDRESS_LABEL = "skep.address";
+  public static final String ADDRESS_LABEL = Node.ADDRESS_LABEL;
 
   private IngressRouter() {}
 
@@ -52,12 +51,11 @@ public final class IngressRouter {
       }
       own.forEach(address -> addresses.add(address.replaceFirst("/.*", "")));
       addresses.add(node.status().addr());
-      addresses.add(address(node));
+      addresses.add(node.address());
       if (state.hasPortTunnels()) {
         node.tunnelAddress().ifPresent(addresses::add);
       }
-      addresses.addAll(
-          List.of(node.spec().labels().getOrDefault(ADDRESS_LABEL, "").strip().split("\\s*,\\s*")));
+      addresses.addAll(node.labelledAddresses());
     }
     addresses.remove("");
     return addresses;
@@ -200,7 +198,7 @@ public final class IngressRouter {
   /// swarm encrypts.
   private static String dialled(ClusterState state, Node node) {
     if (!state.encryptsPorts()) {
-      return address(node);
+      return node.address();
     }
     return node.description().tunnelObstacle().isEmpty() ? node.tunnelAddress().orElse("") : "";
   }
@@ -226,24 +224,5 @@ public final class IngressRouter {
                     given.publishedPort(),
                     at.address(),
                     port.targetPort()));
-  }
-
-  /// A manager advertises its address; a worker's address is that of its session.
-  public static String address(Node node) {
-    return node.managerStatus()
-        .map(ManagerStatus::addr)
-        .map(IngressRouter::host)
-        .filter(IngressRouter::isNumeric)
-        .orElse(node.status().addr());
-  }
-
-  private static String host(String address) {
-    int colon = address.lastIndexOf(':');
-    var host = colon < 0 ? address : address.substring(0, colon);
-    return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-  }
-
-  private static boolean isNumeric(String host) {
-    return host.contains(":") || host.matches("[0-9.]+");
   }
 }

@@ -28,6 +28,7 @@ import skep.engine.TaskNetworks;
 import skep.engine.TaskNetworks.NetworkAddress;
 import skep.loop.EventLoop;
 import skep.loop.ThreadLoop;
+import skep.model.HostRouting;
 import skep.model.IpRange;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
@@ -38,6 +39,7 @@ import skep.overlay.plan.NodeNetworks;
 import skep.overlay.plan.OverlayPlan;
 import skep.overlay.plan.OverlayPlan.NetworkSteps;
 import skep.overlay.plan.Tunnel;
+import skep.overlay.plan.Underlay;
 import skep.overlay.table.OverlayTable;
 import skep.overlay.table.OverlayTable.OverlayNetwork;
 import skep.overlay.table.OverlayTable.OverlayNode;
@@ -75,6 +77,11 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private final PortTunnel portTunnel = new PortTunnel();
   private final PlainContainers plain;
   private volatile Runnable whenDataPathChanges = () -> {};
+  private volatile List<String> underlayAddresses = List.of();
+  private volatile Underlay underlay = Underlay.UNKNOWN;
+
+  /// See {@link HostRouting#bridgeMtus}.
+  private volatile SortedMap<String, Integer> bridgeMtus = new TreeMap<>();
 
   /// Tables that arrived while another was applied. Only the last is applied, for all of them.
   private final List<CompletableFuture<SortedMap<String, String>>> answers = new ArrayList<>();
@@ -162,11 +169,12 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         ? Optional.of(
             new NodeDescription.DataPath(
                 "",
-                mtu(),
+                underlay.mtu(),
                 wireGuard.publicKey(),
                 plain.attached(),
                 wireGuard.isInKernel(),
-                portTunnel.isUp()))
+                portTunnel.isUp(),
+                Optional.of(new HostRouting(underlay.routes(), underlay.sources(), bridgeMtus))))
         : Optional.empty();
   }
 
@@ -179,23 +187,34 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 
-  /// The smallest MTU of the interfaces that lead to other hosts; 0 if unknown.
-  private static int mtu() {
-    int smallest = 0;
-    try {
-      for (var link : NetworkInterface.networkInterfaces().toList()) {
-        boolean isOfContainers = link.getName().matches("(docker|br-|veth|sk).*");
-        if (link.isUp()
-            && !link.isLoopback()
-            && !isOfContainers
-            && link.inetAddresses().anyMatch(address -> !address.isLinkLocalAddress())) {
-          smallest = smallest == 0 ? link.getMTU() : Math.min(smallest, link.getMTU());
-        }
-      }
-    } catch (SocketException unknown) {
-      return 0;
+  @Override
+  public void underlayAddresses(List<String> addresses) {
+    underlayAddresses = List.copyOf(addresses);
+    // The node's first description has its routes: a network may be created right after it joins.
+    if (underlay.mtu() == 0) {
+      underlay = UnderlayReader.read(addresses);
     }
-    return smallest;
+  }
+
+  private void readUnderlay() {
+    var addresses = new ArrayList<>(underlayAddresses);
+    table.nodes().forEach(node -> addresses.add(node.address()));
+    var now = UnderlayReader.read(addresses);
+    if (!now.equals(underlay)) {
+      underlay = now;
+      whenDataPathChanges.run();
+    }
+  }
+
+  private void reportBridgeMtus(NodeNetworks has) {
+    var now = new TreeMap<String, Integer>();
+    table.networks().stream()
+        .filter(network -> !network.settings().isMtuStored())
+        .forEach(network -> now.put(network.id(), has.mtu(network)));
+    if (!now.equals(bridgeMtus)) {
+      bridgeMtus = now;
+      whenDataPathChanges.run();
+    }
   }
 
   @Override
@@ -463,7 +482,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   /// Compares the networks with the table and repairs them. Without networks, one check is enough.
   private void build(Runnable whenDone) {
+    readUnderlay();
     if (table.isEmpty() && isClean) {
+      lookAfter();
       whenDone.run();
     } else {
       build(new TreeMap<>(), whenDone);
@@ -478,13 +499,14 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     isRemoving = false;
     try {
       var has = look();
+      reportBridgeMtus(has);
       hasLooked = true;
       var tunnel =
           wireGuard.publicKey().isEmpty() ? Optional.<Tunnel>empty() : Tunnel.of(table, nodeId);
       if (!table.networks().isEmpty() || tunnel.isPresent()) {
         prepareNamespace();
       }
-      var plan = OverlayPlan.of(table, nodeId, has);
+      var plan = OverlayPlan.of(table, nodeId, has, underlay);
       if (!plan.networks().isEmpty()) {
         services.rebuilt();
       }
@@ -543,10 +565,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   private void lookAfter() {
     look.ifPresent(EventLoop.Timer::cancel);
+    // Without networks, this only reads the routes.
     look =
-        isClean
-            ? Optional.empty()
-            : Optional.of(loop.schedule(LOOK_AFTER, () -> build(this::lookedAfter)));
+        Optional.of(loop.schedule(LOOK_AFTER, () -> build(isClean ? () -> {} : this::lookedAfter)));
   }
 
   private NodeNetworks look() {
@@ -559,12 +580,22 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     }
     var guard = HostCommand.run("nft", "list table inet skep_vxlan; list table bridge skep");
     var rules = RULES.matcher(guard.output());
+    var fdb = done(HostCommand.run("bridge", "fdb", "show"));
+    deleteStaleEntries(fdb);
     return NodeNetworks.parse(
         ask(bridges),
         done(host),
-        done(HostCommand.run("bridge", "fdb", "show")),
+        fdb,
         Files.exists(NAMESPACE) ? done(inside("", "ip", "-o", "addr", "show")) : "",
         guard.isDone() && rules.find() ? rules.group(1) : "");
+  }
+
+  /// A failure is no problem: an entry may have expired or been learned again meanwhile.
+  private void deleteStaleEntries(String fdb) {
+    var lines = OverlayPlan.staleEntries(table, fdb);
+    if (!lines.isEmpty()) {
+      HostCommand.runWith(String.join("\n", lines) + "\n", "bridge", "-force", "-batch", "-");
+    }
   }
 
   private void prepareNamespace() {

@@ -47,17 +47,17 @@ final class PortTunnel {
 
   private static void connect(Tunnel tunnel) {
     if (!exists()) {
-      onHost(
-          "link add %s type veth peer name %s netns skep\n".formatted(ON_HOST, TO_HOST)
-              + "link set %s addrgenmode none\n".formatted(ON_HOST));
+      onHost("link add %s type veth peer name %s netns skep\n".formatted(ON_HOST, TO_HOST));
+      // Fails on a kernel without IPv6, where there is nothing to turn off.
+      HostCommand.run("ip", "link", "set", ON_HOST, "addrgenmode", "none");
     }
     LinuxOverlay.done(LinuxOverlay.inside(rules(tunnel.port()), "nft", "-f", "-"));
     inNamespace(
         "link set %1$s mtu %2$d up\naddr replace %3$s/30 dev %1$s\n"
-            .formatted(TO_HOST, tunnel.mtu(), NAMESPACE_IP));
+            .formatted(TO_HOST, tunnel.portsMtu(), NAMESPACE_IP));
     onHost(
         "link set %1$s mtu %2$d up\naddr replace %3$s/30 dev %1$s\nroute replace %4$s via %5$s\n"
-            .formatted(ON_HOST, tunnel.mtu(), HOST_IP, Tunnel.RANGE, NAMESPACE_IP));
+            .formatted(ON_HOST, tunnel.portsMtu(), HOST_IP, Tunnel.RANGE, NAMESPACE_IP));
   }
 
   private static boolean exists() {

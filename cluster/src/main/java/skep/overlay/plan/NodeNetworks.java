@@ -9,6 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import skep.model.IpRange;
+import skep.overlay.table.OverlayTable.OverlayNetwork;
 
 /// Existing overlay networks of a node, as reported by its engine and `ip`.
 ///
@@ -30,7 +32,7 @@ public record NodeNetworks(
   private static final Pattern DEVICE =
       Pattern.compile("^\\d+: (sk[xl]-\\d+)(?:@\\S+)?: <([^>]*)> mtu (\\d+)(?:.*? master (\\S+))?");
   private static final Pattern VXLAN =
-      Pattern.compile(" vxlan id (\\d+) .*?local (\\S+) .*?dstport (\\d+) ");
+      Pattern.compile(" vxlan id (\\d+) (?:.*?local (?!any |:: )(\\S+) )?.*?dstport (\\d+) ");
   private static final Pattern PEER =
       Pattern.compile("^00:00:00:00:00:00 dev (skx-\\d+) dst (\\S+) ");
   private static final Pattern ADDRESS = Pattern.compile("^\\d+: (\\S+) +inet6? (\\S+) ");
@@ -62,6 +64,18 @@ public record NodeNetworks(
     return new NodeNetworks(bridges, devices(host), peers(fdb), legs, subnets, rules);
   }
 
+  /// The MTU of the network's containers on this node. An existing bridge decides, because the
+  /// engine cannot change it.
+  public int mtu(OverlayNetwork network) {
+    var bridge = bridges.get(network.id());
+    return bridge != null && bridge.mtu() > 0 ? bridge.mtu() : network.settings().mtu();
+  }
+
+  /// Whether an interface of the host has this address.
+  boolean owns(String address) {
+    return subnets.stream().anyMatch(own -> IpRange.overlap(own.split("[/ ]", 2)[0], address));
+  }
+
   /// The same once a network and its devices are removed.
   NodeNetworks without(BridgeNetwork network) {
     var id = network.bridge().substring("sk-".length());
@@ -89,8 +103,13 @@ public record NodeNetworks(
               .formatted(
                   device.group(3),
                   vxlan.find()
-                      ? " type vxlan id %s dstport %s local %s"
-                          .formatted(vxlan.group(1), vxlan.group(3), vxlan.group(2))
+                      ? " type vxlan id %s dstport %s%s"
+                          .formatted(
+                              vxlan.group(1),
+                              vxlan.group(3),
+                              vxlan.group(2) == null
+                                  ? ""
+                                  : " local " + IpRange.canonical(vxlan.group(2)))
                       : "",
                   device.group(4) == null ? "" : " master " + device.group(4),
                   isUp ? " up" : ""));
@@ -103,7 +122,9 @@ public record NodeNetworks(
     for (var line : fdb.lines().toList()) {
       var peer = PEER.matcher(line);
       if (peer.find()) {
-        peers.computeIfAbsent(peer.group(1), _ -> new TreeSet<>()).add(peer.group(2));
+        peers
+            .computeIfAbsent(peer.group(1), _ -> new TreeSet<>())
+            .add(IpRange.canonical(peer.group(2)));
       }
     }
     return peers;

@@ -1,7 +1,5 @@
 package skep.overlay.plan;
 
-import static java.util.stream.Collectors.joining;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -9,7 +7,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import skep.model.IpRange;
+import skep.model.NetworkMtu;
 import skep.overlay.table.OverlayTable;
 import skep.overlay.table.OverlayTable.OverlayMember;
 import skep.overlay.table.OverlayTable.OverlayNetwork;
@@ -26,30 +26,8 @@ import skep.overlay.table.OverlayTable.OverlayNode;
 ///   devices the others may need
 /// @param rules the file for `nft`; empty when the right rules are loaded
 public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
-  /// Rules that keep ARP and neighbour discovery of the hosts out of the tunnel: gateways and
-  /// virtual addresses exist on every node, so no node may answer for them on another.
-  private static final String APART =
-      """
-        chain to_host {
-          type filter hook input priority 0; policy accept;
-          iifname "skx-*" ether type arp drop
-          iifname "skx-*" icmpv6 type { %1$s } drop
-        }
-        chain of_host {
-          type filter hook output priority 0; policy accept;
-          oifname "skx-*" ether type arp drop
-          oifname "skx-*" icmpv6 type { %1$s } drop
-        }
-        chain across {
-          type filter hook forward priority 0; policy accept;
-          iifname "skx-*" oifname "skl-*" arp operation request arp daddr ip != @legs drop
-        }
-      """
-          .formatted(
-              "nd-neighbor-solicit, nd-neighbor-advert, nd-router-solicit, nd-router-advert");
-
-  /// Containers can send packets with any sender's address through these.
-  private static final List<String> DOCKERS_BRIDGES = List.of("docker*", "br-*", "sk-*");
+  private static final Pattern LEARNED =
+      Pattern.compile("(?m)^(?!00:00:00:00:00:00)\\S+ dev skx-\\d+ dst (\\S+)");
 
   public OverlayPlan {
     networks = List.copyOf(networks);
@@ -92,7 +70,8 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
   public record Rules(String version, String text) {}
 
   /// @param table of all nodes, or of this one only
-  public static OverlayPlan of(OverlayTable table, String nodeId, NodeNetworks has) {
+  public static OverlayPlan of(
+      OverlayTable table, String nodeId, NodeNetworks has, Underlay links) {
     var wanted = new TreeMap<String, OverlayNetwork>();
     for (var network : table.networks()) {
       network.member(nodeId).ifPresent(_ -> wanted.put(network.id(), network));
@@ -107,21 +86,28 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
     }
     leftovers(left, wanted.values()).ifPresent(steps::add);
     for (var network : wanted.values()) {
-      steps.add(build(table, network, network.member(nodeId).orElseThrow(), left));
+      steps.add(build(table, network, network.member(nodeId).orElseThrow(), left, links));
     }
-    var rules = rules(table.of(nodeId), nodeId);
+    var rules = OverlayRules.of(table.of(nodeId), nodeId, has, links);
     return new OverlayPlan(
         steps.stream().filter(each -> !each.isEmpty()).toList(),
         rules.version().equals(has.rules()) ? Optional.empty() : Optional.of(rules));
   }
 
   private static NetworkSteps build(
-      OverlayTable table, OverlayNetwork network, OverlayMember self, NodeNetworks has) {
+      OverlayTable table,
+      OverlayNetwork network,
+      OverlayMember self,
+      NodeNetworks has,
+      Underlay links) {
     var wanted = BridgeNetwork.of(network, self);
     var underlay = underlay(table, network, self.nodeId());
     boolean isEncrypted = network.settings().isEncrypted();
     var existing = Optional.ofNullable(has.bridges().get(network.id()));
     var problem = existing.isEmpty() ? overlap(wanted, has) : "";
+    if (problem.isEmpty() && existing.isEmpty()) {
+      problem = obstacle(network, links);
+    }
     if (underlay.isEmpty()) {
       problem =
           isEncrypted
@@ -143,27 +129,31 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
     var peers = new ArrayList<String>();
     var inside = new ArrayList<String>();
     var bridge = existing.orElse(wanted).bridge();
-    var mtu = "mtu " + network.settings().mtu();
+    int mtu = has.mtu(network);
+    var port = new BridgePort(bridge, mtu, links.hasIpv6() && mtu >= NetworkMtu.IPV6_MIN);
 
+    // Behind NAT the node's address is not on the host, and the kernel cannot send from it.
+    boolean isLocal = isEncrypted || has.owns(underlay);
     var vxlan =
-        "type vxlan id %d dstport %d local %s".formatted(id, network.settings().port(), underlay);
+        "type vxlan id %d dstport %d".formatted(id, network.settings().port())
+            + (isLocal ? " local " + underlay : "");
+    var family = !isLocal && underlay.contains(":") ? " local ::" : "";
     boolean isVxlanNew =
         // The packets of a device go through the namespace in which it was created.
         device(
                 host,
                 has,
                 "skx-" + id,
-                mtu,
+                port,
                 vxlan,
-                isEncrypted ? "link-netns skep " + vxlan : vxlan,
-                bridge)
+                isEncrypted ? "link-netns skep " + vxlan : vxlan + family)
             || existing.isEmpty();
     var known = isVxlanNew ? new TreeSet<String>() : has.peers().getOrDefault("skx-" + id, none());
     peers(peers, "skx-" + id, known, underlays(table, network, self, underlay));
 
     var veth = "type veth peer name n%d netns skep".formatted(id);
-    boolean isLegNew = device(host, has, "skl-" + id, mtu, "", veth, bridge);
-    legs(inside, network, self, isLegNew ? none() : has.legs().getOrDefault("n" + id, none()));
+    boolean isLegNew = device(host, has, "skl-" + id, port, "", veth);
+    legs(inside, network, self, mtu, isLegNew ? none() : has.legs().getOrDefault("n" + id, none()));
     return new NetworkSteps(
         network.id(),
         "",
@@ -174,6 +164,9 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
         inside);
   }
 
+  /// @param hasIpv6 whether the device has IPv6 settings at all
+  private record BridgePort(String bridge, int mtu, boolean hasIpv6) {}
+
   /// Makes a port of the bridge unless it is there as it should be.
   ///
   /// @param shown its kind as {@link NodeNetworks#devices} has it
@@ -182,11 +175,11 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
       List<String> host,
       NodeNetworks has,
       String name,
-      String mtu,
+      BridgePort port,
       String shown,
-      String made,
-      String bridge) {
-    var right = (mtu + " " + shown).strip() + " master " + bridge + " up";
+      String made) {
+    var mtu = "mtu " + port.mtu();
+    var right = (mtu + " " + shown).strip() + " master " + port.bridge() + " up";
     var now = has.devices().get(name);
     if (right.equals(now)) {
       return false;
@@ -195,7 +188,9 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
       host.add("link del " + name);
     }
     host.add("link add %s %s %s".formatted(name, mtu, made));
-    host.add("link set %s master %s addrgenmode none up".formatted(name, bridge));
+    host.add(
+        "link set %s master %s%s up"
+            .formatted(name, port.bridge(), port.hasIpv6() ? " addrgenmode none" : ""));
     return true;
   }
 
@@ -241,7 +236,11 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
   }
 
   private static void legs(
-      List<String> lines, OverlayNetwork network, OverlayMember self, SortedSet<String> has) {
+      List<String> lines,
+      OverlayNetwork network,
+      OverlayMember self,
+      int mtu,
+      SortedSet<String> has) {
     var name = "n" + network.settings().vxlanId();
     var wanted = new TreeSet<String>();
     for (int i = 0; i < Math.min(self.legs().size(), network.settings().subnets().size()); i++) {
@@ -249,7 +248,7 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
       wanted.add(self.legs().get(i) + subnet.substring(subnet.indexOf('/')));
     }
     if (has.isEmpty()) {
-      lines.add("link set %s mtu %d up".formatted(name, network.settings().mtu()));
+      lines.add("link set %s mtu %d up".formatted(name, mtu));
     }
     for (var gone : has) {
       if (!wanted.contains(gone)) {
@@ -275,6 +274,42 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
       }
     }
     return "";
+  }
+
+  /// Why the host's own network rules out `network`; empty if it does not.
+  private static String obstacle(OverlayNetwork network, Underlay links) {
+    for (var subnet : network.settings().subnets()) {
+      if (subnet.subnet().contains(":") && !links.hasIpv6()) {
+        return "network %s needs IPv6, which is disabled in this node's kernel"
+            .formatted(network.name());
+      }
+      for (var route : links.routes()) {
+        if (network.settings().avoidsRoutes() && IpRange.overlap(subnet.subnet(), route)) {
+          return "subnet %s of network %s would hide this node's route to %s; create the network again"
+              .formatted(subnet.subnet(), network.name(), route);
+        }
+      }
+    }
+    return "";
+  }
+
+  /// Lines for `bridge -batch` that delete what VXLAN devices have learned of addresses that no
+  /// node has any more. Frames for the containers of a node that moved would go there for minutes.
+  ///
+  /// @param fdb `bridge fdb show`
+  public static List<String> staleEntries(OverlayTable table, String fdb) {
+    var current = new TreeSet<String>();
+    for (var node : table.nodes()) {
+      current.add(node.address());
+      current.addAll(node.sources());
+      Tunnel.ip(node).ifPresent(current::add);
+    }
+    return LEARNED
+        .matcher(fdb)
+        .results()
+        .filter(entry -> !current.contains(IpRange.canonical(entry.group(1))))
+        .map(entry -> "fdb del " + entry.group())
+        .toList();
   }
 
   private static NetworkSteps remove(BridgeNetwork bridge, NodeNetworks has) {
@@ -309,84 +344,6 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
         .filter(name -> has.devices().containsKey(name))
         .map(name -> "link del " + name)
         .toList();
-  }
-
-  /// On the host: what is in the bridges, and who may send VXLAN packets.
-  private static Rules rules(OverlayTable own, String nodeId) {
-    var drop = "delete table bridge skep\ndelete table inet skep_vxlan\n";
-    var begin = "add table bridge skep\nadd table inet skep_vxlan\n" + drop;
-    if (own.networks().isEmpty()) {
-      return new Rules("", begin);
-    }
-    var legs = new TreeSet<String>();
-    var ids = new TreeSet<Integer>();
-    var encrypted = new TreeSet<Integer>();
-    for (var network : own.networks()) {
-      (network.settings().isEncrypted() ? encrypted : ids).add(network.settings().vxlanId());
-      network.member(nodeId).stream()
-          .flatMap(self -> self.legs().stream())
-          .filter(leg -> !leg.contains(":"))
-          .forEach(legs::add);
-    }
-    var text =
-        new StringBuilder("table bridge skep {\n")
-            .append("  set legs { type ipv4_addr; elements = { %s }; }\n".formatted(list(legs)))
-            .append(APART)
-            .append("}\ntable inet skep_vxlan {\n  chain guard {\n")
-            .append("    type filter hook prerouting priority raw; policy accept;\n")
-            .append("    meta l4proto != udp accept\n")
-            .append(
-                "    udp dport != %d accept\n"
-                    .formatted(own.networks().getFirst().settings().port()));
-    // What containers send leaves with the address of this node, so it would get in elsewhere.
-    for (var family : List.of("ip", "ip6")) {
-      var known = addresses(own, family);
-      text.append(
-          known.isEmpty()
-              ? "    meta nfproto %s fib daddr type != local accept\n"
-                  .formatted(family.equals("ip") ? "ipv4" : "ipv6")
-              : "    fib daddr type != local %s daddr != { %s } accept\n"
-                  .formatted(family, list(known)));
-    }
-    for (var bridges : DOCKERS_BRIDGES) {
-      text.append("    iifname \"%s\" fib saddr . iif oif missing drop\n".formatted(bridges));
-    }
-    if (!encrypted.isEmpty()) {
-      text.append("    @th,96,24 { %s } drop\n".formatted(list(encrypted)));
-    }
-    // Other programs of the host may use the same port.
-    text.append("    fib daddr type local ")
-        .append(ids.isEmpty() ? "accept\n" : "@th,96,24 != { %s } accept\n".formatted(list(ids)));
-    for (var family : List.of("ip", "ip6")) {
-      var known = addresses(own, family);
-      if (!known.isEmpty()) {
-        text.append("    %s saddr { %s } accept\n".formatted(family, list(known)));
-      }
-    }
-    text.append("    drop\n  }\n}\n");
-    var version = "rules_%08x".formatted(text.toString().hashCode());
-    return new Rules(version, begin + text + "add chain bridge skep %s\n".formatted(version));
-  }
-
-  /// Those of members; the tunnel for published ports leads to other nodes too.
-  ///
-  /// @param family `ip` or `ip6`
-  private static SortedSet<String> addresses(OverlayTable table, String family) {
-    var members = new TreeSet<String>();
-    table.networks().forEach(each -> each.members().forEach(it -> members.add(it.nodeId())));
-    var addresses = new TreeSet<String>();
-    for (var node : table.nodes()) {
-      if (members.contains(node.id())
-          && !node.address().isEmpty()
-          && node.address().contains(":") == family.equals("ip6")) {
-        addresses.add(node.address());
-      }
-    }
-    return addresses;
-  }
-
-  private static String list(Collection<?> elements) {
-    return elements.stream().map(String::valueOf).collect(joining(", "));
   }
 
   /// One step a line, as tests and the log show it.

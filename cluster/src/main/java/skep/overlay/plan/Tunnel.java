@@ -3,6 +3,7 @@ package skep.overlay.plan;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import skep.model.NetworkMtu;
 import skep.model.Node;
 import skep.overlay.table.OverlayTable;
 import skep.overlay.table.OverlayTable.OverlayMember;
@@ -16,16 +17,13 @@ import skep.overlay.table.OverlayTable.OverlayNode;
 /// @param mtu of the device
 /// @param port that VXLAN packets go to, inside the tunnel
 /// @param peers the other nodes that it leads to
-/// @param hasPorts whether it leads to this node's published ports too
-public record Tunnel(String address, int mtu, int port, List<TunnelPeer> peers, boolean hasPorts) {
+/// @param portsMtu of connections to published ports, which fits all nodes; 0: it carries none
+public record Tunnel(String address, int mtu, int port, List<TunnelPeer> peers, int portsMtu) {
   /// UDP port of WireGuard on every node.
   public static final int PORT = 51_871;
 
   /// Addresses of all nodes in the tunnel.
   public static final String RANGE = "198.18.0.0/16";
-
-  /// Headers that VXLAN adds over IPv4.
-  private static final int VXLAN = 50;
 
   private static final int VXLAN_PORT = 4789;
 
@@ -66,7 +64,7 @@ public record Tunnel(String address, int mtu, int port, List<TunnelPeer> peers, 
         new Tunnel(
             own.get() + "/16",
             encrypted.stream()
-                .mapToInt(each -> each.settings().mtu() + VXLAN)
+                .mapToInt(each -> each.settings().mtu() + NetworkMtu.VXLAN_V4)
                 .reduce(portsMtu, Math::max),
             encrypted.stream().map(each -> each.settings().port()).findFirst().orElse(VXLAN_PORT),
             members.stream()
@@ -74,7 +72,12 @@ public record Tunnel(String address, int mtu, int port, List<TunnelPeer> peers, 
                 .filter(node -> ip(node).isPresent())
                 .map(node -> new TunnelPeer(node.tunnelKey(), node.address(), ip(node).get()))
                 .toList(),
-            portsMtu > 0));
+            portsMtu));
+  }
+
+  /// Whether it leads to this node's published ports too.
+  public boolean hasPorts() {
+    return portsMtu > 0;
   }
 
   /// A node's address inside the tunnel; empty if it cannot encrypt.

@@ -7,8 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.ingress.table.IngressRouter;
 import skep.model.Cluster;
+import skep.model.HostRouting;
 import skep.model.IpRange;
 import skep.model.Network;
+import skep.model.NetworkMtu;
 import skep.model.Node;
 import skep.model.NodeDescription;
 import skep.model.Service;
@@ -29,16 +31,6 @@ import skep.store.ClusterState;
 /// Computes the parts of the table of overlay networks from the state. The tasks of a service are
 /// chosen as for published ports.
 public final class OverlayRouter {
-  private static final int MTU_DEFAULT = 1500;
-
-  /// Headers that VXLAN adds to a packet, over IPv4 and IPv6, and through the tunnel.
-  private static final int VXLAN_V4 = 50;
-
-  private static final int VXLAN_V6 = 70;
-  private static final int TUNNEL = 130;
-
-  /// Headers of the tunnel itself.
-  private static final int WIREGUARD = 80;
 
   /// Length of a container's id in its hostname.
   private static final int SHORT_ID = 12;
@@ -62,29 +54,44 @@ public final class OverlayRouter {
 
   /// The nodes that other nodes can reach.
   public static List<OverlayNode> nodes(ClusterState state) {
-    int mtu = state.hasPortTunnels() ? underlayMtu(state) - WIREGUARD : 0;
+    int mtu =
+        state.hasPortTunnels()
+            ? NetworkMtu.underlay(state.nodes().values()) - NetworkMtu.WIREGUARD
+            : 0;
     return state.nodes().values().stream()
         .map(
             node ->
                 new OverlayNode(
                     node.id(),
-                    address(node),
+                    node.dataPathAddress(),
                     node.number(),
                     node.description()
                         .dataPath()
                         .map(NodeDescription.DataPath::tunnelKey)
                         .orElse(""),
-                    mtu))
+                    mtu,
+                    sources(node)))
         .filter(node -> !node.address().isEmpty())
         .toList();
   }
 
-  private static String address(Node node) {
-    return node.description()
-        .dataPath()
-        .map(NodeDescription.DataPath::address)
-        .filter(given -> !given.isEmpty())
-        .orElseGet(() -> IngressRouter.address(node));
+  /// Behind NAT, a node's packets come from its private address for some peers and from its public
+  /// one for others.
+  private static List<String> sources(Node node) {
+    var sources = new ArrayList<>(node.labelledAddresses());
+    // A data path address keeps the networks off the link of the control traffic.
+    if (node.dataPathAddress().equals(node.address())) {
+      sources.add(node.status().addr());
+      sources.addAll(HostRouting.of(node).sources());
+    }
+    var address = IpRange.canonical(node.dataPathAddress());
+    return sources.stream()
+        .filter(source -> !source.contains("/") && IpRange.parse(source).isPresent())
+        .map(IpRange::canonical)
+        .filter(source -> !source.equals(address))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /// A service as it is in each of its networks, by network id; empty if there is no such service.
@@ -118,11 +125,13 @@ public final class OverlayRouter {
             network.ipam().configs().stream()
                 .map(config -> new OverlaySubnet(config.subnet(), config.gateway()))
                 .toList(),
-            network.mtu().orElseGet(() -> mtu(state, network)),
+            NetworkMtu.of(network, state.nodes().values()),
             network.spec().isInternal(),
             network.spec().isAttachable(),
             network.isEncrypted(),
-            state.cluster().map(Cluster::dataPathPort).orElse(0)),
+            state.cluster().map(Cluster::dataPathPort).orElse(0),
+            network.storedMtu().isPresent(),
+            network.avoidsRoutes()),
         members,
         List.copyOf(services),
         containers(state, network.id()));
@@ -139,23 +148,6 @@ public final class OverlayRouter {
                             new OverlayContainer(
                                 container.id(), node.id(), container.names(), container.ips())))
         .toList();
-  }
-
-  /// What fits through the network of every host.
-  private static int mtu(ClusterState state, Network network) {
-    int header = VXLAN_V4;
-    for (var node : state.nodes().values()) {
-      header = address(node).contains(":") ? VXLAN_V6 : header;
-    }
-    return underlayMtu(state) - (network.isEncrypted() ? TUNNEL : header);
-  }
-
-  private static int underlayMtu(ClusterState state) {
-    return state.nodes().values().stream()
-        .flatMap(node -> node.description().dataPath().stream())
-        .mapToInt(NodeDescription.DataPath::mtu)
-        .filter(mtu -> mtu > 0)
-        .reduce(MTU_DEFAULT, Math::min);
   }
 
   private static OverlayService service(String network, Service service, List<Task> tasks) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import skep.model.Fields;
+import skep.model.IpRange;
 
 /// The overlay networks of one node, or of the whole swarm: who has them, and what is in them. All
 /// addresses are numeric. Lists are in order of their elements' ids, so equal states give equal
@@ -71,13 +72,20 @@ public record OverlayTable(
   /// @param tunnelKey public key of the node's WireGuard device; empty: it has none
   /// @param portTunnelMtu of the tunnel through which nodes reach each other's published ports; 0:
   ///   they do not. Also for nodes without a key, so that these do not dial past the tunnel
+  /// @param sources other addresses that its VXLAN packets may come from
   @Json
   public record OverlayNode(
       @Json.Property("ID") String id,
       @Json.Property("Address") String address,
       @Json.Property("Number") int number,
       @Json.Property("TunnelKey") String tunnelKey,
-      @Json.Property("PortTunnelMTU") int portTunnelMtu) {
+      @Json.Property("PortTunnelMTU") int portTunnelMtu,
+      @Json.Property("Sources") List<String> sources) {
+
+    /// With one address.
+    public OverlayNode(String id, String address, int number, String tunnelKey, int portTunnelMtu) {
+      this(id, address, number, tunnelKey, portTunnelMtu, List.of());
+    }
 
     /// Without a tunnel for published ports.
     public OverlayNode(String id, String address, int number, String tunnelKey) {
@@ -87,7 +95,8 @@ public record OverlayTable(
     @Json.Creator
     public OverlayNode {
       id = Fields.need(id, "ID");
-      address = Fields.text(address);
+      address = IpRange.canonical(Fields.text(address));
+      sources = Fields.list(sources);
       tunnelKey = Fields.text(tunnelKey);
     }
 
@@ -133,6 +142,8 @@ public record OverlayTable(
   /// @param subnets the first is IPv4
   /// @param mtu of the containers' interfaces
   /// @param port that VXLAN packets go to, over UDP
+  /// @param isMtuStored false: the leader waits for nodes to report the MTU of their containers
+  /// @param avoidsRoutes whether a node refuses the network if it would hide a route of the host
   @Json
   public record OverlaySettings(
       @Json.Property("Name") String name,
@@ -142,7 +153,9 @@ public record OverlayTable(
       @Json.Property("Internal") boolean isInternal,
       @Json.Property("Attachable") boolean isAttachable,
       @Json.Property("Encrypted") boolean isEncrypted,
-      @Json.Property("Port") int port) {
+      @Json.Property("Port") int port,
+      @Json.Property("MTUStored") boolean isMtuStored,
+      @Json.Property("AvoidsRoutes") boolean avoidsRoutes) {
     private static final int DEFAULT_PORT = 4789;
 
     /// With the usual port.
@@ -154,7 +167,17 @@ public record OverlayTable(
         boolean isInternal,
         boolean isAttachable,
         boolean isEncrypted) {
-      this(name, vxlanId, subnets, mtu, isInternal, isAttachable, isEncrypted, DEFAULT_PORT);
+      this(
+          name,
+          vxlanId,
+          subnets,
+          mtu,
+          isInternal,
+          isAttachable,
+          isEncrypted,
+          DEFAULT_PORT,
+          true,
+          true);
     }
 
     @Json.Creator

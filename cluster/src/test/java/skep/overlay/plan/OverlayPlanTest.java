@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.overlay.table.OverlayTable;
 import skep.overlay.table.OverlayTable.OverlayMember;
 import skep.overlay.table.OverlayTable.OverlayNetwork;
@@ -16,6 +18,7 @@ import skep.overlay.table.OverlayTable.OverlaySettings;
 import skep.overlay.table.OverlayTable.OverlaySubnet;
 
 class OverlayPlanTest {
+  private static final Underlay ETHERNET = new Underlay(1500, List.of(), List.of(), true);
   private static final String HOST =
       "2: eth0    inet 192.0.2.1/24 brd 192.0.2.255 scope global eth0";
 
@@ -62,7 +65,7 @@ class OverlayPlanTest {
     for (int i = 2; i <= members; i++) {
       fdb.append("00:00:00:00:00:00 dev skx-4097 dst 192.0.2.%d self permanent\n".formatted(i));
     }
-    var plan = OverlayPlan.of(table(members), "n1", nothing(HOST));
+    var plan = OverlayPlan.of(table(members), "n1", nothing(HOST), ETHERNET);
     return NodeNetworks.parse(
         List.of(plan.networks().getFirst().create().orElseThrow()),
         links + HOST + "\n4: sk-4097    inet 10.0.1.1/24 scope global sk-4097",
@@ -72,7 +75,7 @@ class OverlayPlanTest {
   }
 
   private static String plan(OverlayTable table, NodeNetworks has) {
-    return OverlayPlan.of(table, "n1", has).toString().replaceAll("rules_\\w+", "rules");
+    return OverlayPlan.of(table, "n1", has, ETHERNET).toString().replaceAll("rules_\\w+", "rules");
   }
 
   @Test
@@ -97,7 +100,7 @@ class OverlayPlanTest {
   /// Tried with real packets by `OverlayTest`.
   @Test
   void only_nodes_may_send_vxlan_packets_and_containers_may_not_in_their_name() {
-    assertThat(OverlayPlan.of(table(2), "n1", nothing(HOST)).rules().orElseThrow().text())
+    assertThat(OverlayPlan.of(table(2), "n1", nothing(HOST), ETHERNET).rules().orElseThrow().text())
         .contains(
             """
               chain guard {
@@ -125,7 +128,11 @@ class OverlayPlanTest {
             198.18.0.1
             """,
             "  bridge fdb append 00:00:00:00:00:00 dev skx-4097 dst 198.18.0.2\n");
-    assertThat(OverlayPlan.of(table(2, true), "n1", nothing(HOST)).rules().orElseThrow().text())
+    assertThat(
+            OverlayPlan.of(table(2, true), "n1", nothing(HOST), ETHERNET)
+                .rules()
+                .orElseThrow()
+                .text())
         .contains("    @th,96,24 { 4097 } drop\n    fib daddr type local accept\n");
     var tunnel = Tunnel.of(table(2, true), "n1").orElseThrow();
     assertThat(tunnel.address()).isEqualTo("198.18.0.1/16");
@@ -158,9 +165,125 @@ class OverlayPlanTest {
     assertThat(table.of("n3").nodes()).as("and n3 knows why").hasSize(3);
 
     var withNetwork = new OverlayTable(1, nodes, table(2).networks());
-    assertThat(OverlayPlan.of(withNetwork, "n1", nothing(HOST)).rules().orElseThrow().text())
+    assertThat(
+            OverlayPlan.of(withNetwork, "n1", nothing(HOST), ETHERNET).rules().orElseThrow().text())
         .as("n3 is in no network")
         .contains("ip saddr { 192.0.2.1, 192.0.2.2 } accept");
+  }
+
+  private static OverlayTable withSettings(int mtu, boolean avoidsRoutes) {
+    var network = table(2).networks().getFirst();
+    var settings =
+        new OverlaySettings(
+            "app",
+            4097,
+            network.settings().subnets(),
+            mtu,
+            false,
+            false,
+            false,
+            0,
+            true,
+            avoidsRoutes);
+    return new OverlayTable(
+        1,
+        table(2).nodes(),
+        List.of(new OverlayNetwork("net1", settings, network.members(), List.of(), List.of())));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1280,true,true", "1279,true,false", "1450,false,false"})
+  void ipv6_is_configured_only_on_devices_that_have_it(int mtu, boolean inKernel, boolean isSet) {
+    var links = new Underlay(1500, List.of(), List.of(), inKernel);
+
+    var plan = OverlayPlan.of(withSettings(mtu, true), "n1", nothing(HOST), links).toString();
+
+    assertThat(plan).contains("link add skx-4097 mtu " + mtu);
+    assertThat(plan.contains("addrgenmode")).isEqualTo(isSet);
+  }
+
+  @Test
+  void devices_keep_the_mtu_of_running_containers() {
+    assertThat(plan(withSettings(1230, true), built(2))).isEmpty();
+  }
+
+  @Test
+  void a_node_with_a_smaller_mtu_clamps_tcp_and_keeps_its_devices() {
+    var small = new Underlay(1280, List.of(), List.of(), true);
+
+    var plan = OverlayPlan.of(table(2), "n1", built(2), small);
+
+    assertThat(plan.networks()).isEmpty();
+    assertThat(plan.rules().orElseThrow().text()).contains("size set 1190", "size set 1170");
+    assertThat(
+            OverlayPlan.of(table(2, true), "n1", nothing(HOST), small).rules().orElseThrow().text())
+        .contains("size set 1110");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "203.0.113.1, inet 10.9.0.1/24, '', 203.0.113.2, 203.0.113.2",
+    "fd00:0:0:0:0:0:0:1, inet6 fd00::1/64, ' local fd00::1', fd00:0:0:0:0:0:0:2, fd00::2"
+  })
+  void a_device_behind_nat_or_over_ipv6_is_built_once(
+      String address, String own, String local, String peer, String peerListed) {
+    var table =
+        new OverlayTable(
+            1,
+            List.of(new OverlayNode("n1", address, 1, ""), new OverlayNode("n2", peer, 2, "")),
+            table(2).networks());
+    var host = "2: eth0    %s scope global\n".formatted(own);
+    var device =
+        "5: skx-4097: <UP> mtu 1450 master sk-4097 vxlan id 4097%s srcport 0 0 dstport 4789 ttl"
+            .formatted(local);
+    var has =
+        NodeNetworks.parse(
+            built(2).bridges().values(),
+            host + device,
+            "00:00:00:00:00:00 dev skx-4097 dst %s self".formatted(peerListed),
+            "",
+            "");
+
+    assertThat(plan(table, nothing(host))).contains("dstport 4789" + local + "\n");
+    assertThat(plan(table, has)).doesNotContain("skx-");
+  }
+
+  @Test
+  void members_may_send_from_each_of_their_source_addresses() {
+    var behindNat = new OverlayNode("n2", "203.0.113.2", 2, "", 0, List.of("192.0.2.2"));
+    var table =
+        new OverlayTable(1, List.of(table(2).nodes().getFirst(), behindNat), table(2).networks());
+
+    assertThat(OverlayPlan.of(table, "n1", nothing(HOST), ETHERNET).rules().orElseThrow().text())
+        .contains(
+            "ip saddr { 192.0.2.1, 192.0.2.2, 203.0.113.2 } accept",
+            "ip daddr != { 192.0.2.1, 192.0.2.2, 203.0.113.2 } accept");
+  }
+
+  @Test
+  void what_was_learned_of_a_former_address_is_deleted() {
+    var fdb =
+        """
+        00:00:00:00:00:00 dev skx-4097 dst 192.0.2.9 self permanent
+        02:42:0a:00:01:05 dev skx-4097 dst 192.0.2.9 self
+        02:42:0a:00:01:06 dev skx-4097 dst 192.0.2.2 self
+        02:42:0a:00:01:07 dev skx-4098 dst 198.18.0.2 link-netnsid 0 self
+        02:42:0a:00:01:08 dev flannel.1 dst 192.0.2.9 self
+        """;
+
+    assertThat(OverlayPlan.staleEntries(table(2, true), fdb))
+        .containsExactly("fdb del 02:42:0a:00:01:05 dev skx-4097 dst 192.0.2.9");
+  }
+
+  @Test
+  void a_route_keeps_out_only_networks_that_did_not_run_there_before() {
+    var routed = new Underlay(1500, List.of(), List.of("10.0.0.0/16"), true);
+
+    assertThat(OverlayPlan.of(table(2), "n1", nothing(HOST), routed).toString())
+        .contains("would hide this node's route to 10.0.0.0/16");
+    assertThat(OverlayPlan.of(table(2), "n1", built(2), routed).toString()).isEmpty();
+    assertThat(OverlayPlan.of(withSettings(1450, false), "n1", nothing(HOST), routed).toString())
+        .contains("engine: create app");
   }
 
   @Test
