@@ -79,7 +79,7 @@ _skep() {
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
-    choices='add adopt apply check init plan replace reset resume schema status'
+    choices='add adopt apply check init plan replace reset resume rm schema status'
     ;;
   certificate)
     choices='add ca import inspect ls rm'
@@ -149,6 +149,10 @@ _skep() {
   'bootstrap resume')
     flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --dry-run --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
+    ;;
+  'bootstrap rm')
+    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --node --force --dry-run --help'
+    takes=' --cluster --ssh-config --host-keys --format --node '
     ;;
   'bootstrap schema')
     flags='--help'

@@ -1,14 +1,17 @@
 package skep.shell;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.shell.context.DaemonEndpoint;
+import skep.shell.context.DockerOverSsh;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
@@ -171,6 +174,11 @@ final class ScriptsAndPrompt {
     @Override
     public synchronized String dockerHost() {
       return endpoint.ways().getFirst().url();
+    }
+
+    @Override
+    public synchronized Optional<Path> dockerPath() throws IOException {
+      return DockerOverSsh.wrapperDirectory(endpoint.ways().getFirst(), environment);
     }
 
     @Override

@@ -1,15 +1,9 @@
 package skep.shell.bootstrap;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -23,7 +17,6 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
-import skep.bootstrap.inventory.InventoryText;
 import skep.bootstrap.plan.Addressing;
 import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.HostReport;
@@ -32,26 +25,21 @@ import skep.bootstrap.run.Bootstrapper;
 import skep.bootstrap.run.Journal;
 import skep.bootstrap.run.RunContext;
 import skep.bootstrap.run.SwarmAdmin;
-import skep.shell.context.Contexts;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.shell.kit.Wait;
 import skep.text.JsonText;
 
 /// `skep bootstrap apply`: looks, shows, asks once, does, and looks again from outside.
 final class ApplyCommand {
-  private static final DateTimeFormatter STAMP =
-      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
   private static final Duration WELL_LIMIT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(250);
 
   private final CommandContext session;
   private final Bootstrap bootstrap;
-  private final UserDirectories places;
+  private final SavedSwarm saved;
 
   /// Name of a host that is on its way out; empty: none.
   private final String leaving;
@@ -68,7 +56,7 @@ final class ApplyCommand {
     this.first = first;
     this.session = session;
     this.bootstrap = bootstrap;
-    this.places = UserDirectories.of(session.console().environment());
+    this.saved = new SavedSwarm(session, bootstrap);
   }
 
   static Exit run(CommandContext session, Arguments arguments) {
@@ -111,7 +99,7 @@ final class ApplyCommand {
     first.run();
     if (plan.isEmpty()) {
       var health = verified();
-      save(bootstrap.inventory());
+      saved.refresh(bootstrap.inventory());
       say("0 changes   " + health.text() + " · " + since(start));
       tell(health, 0, start, Duration.ZERO);
       return ended();
@@ -192,7 +180,8 @@ final class ApplyCommand {
         "hint:  the other hosts are done; when it is back: skep bootstrap apply; if it never"
             + " comes back: skep bootstrap replace "
             + away.getFirst().name()
-            + " USER@HOST");
+            + " USER@HOST, or skep bootstrap rm "
+            + away.getFirst().name());
     return Exit.PARTLY_FAILED;
   }
 
@@ -227,18 +216,11 @@ final class ApplyCommand {
   }
 
   private Exit carryOut(BootstrapPlan plan, java.time.Instant start) {
-    var directory =
-        places
-            .state()
-            .resolve("runs")
-            .resolve(STAMP.format(start) + "-" + bootstrap.inventory().cluster());
     var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
-    try (var _ = locked()) {
-      Files.createDirectories(directory);
-      Files.writeString(
-          directory.resolve("inventory.yaml"), InventoryText.of(bootstrap.inventory()));
+    try (var _ = saved.lock()) {
+      var directory = saved.beginRun(bootstrap.inventory(), start);
       if (!KnownSwarms.of(session).isKnown(bootstrap.inventory().cluster())) {
-        save(bootstrap.inventory());
+        saved.save(bootstrap.inventory());
       }
       var journal =
           new Journal(
@@ -250,7 +232,7 @@ final class ApplyCommand {
         return failed(result, directory);
       }
       var health = verified();
-      keep(bootstrap.inventory());
+      saved.keep(bootstrap.inventory());
       say(
           "%s · %d changes · %s (%s without uploads) · log %s"
               .formatted(
@@ -272,29 +254,12 @@ final class ApplyCommand {
     }
   }
 
-  /// Runs of this machine for the same swarm keep each other out; ends with the process.
-  private FileChannel locked() throws IOException {
-    Files.createDirectories(places.state());
-    var file = places.state().resolve(bootstrap.inventory().cluster() + ".lock");
-    var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    try {
-      if (channel.tryLock() != null) {
-        return channel;
-      }
-    } catch (OverlappingFileLockException _) {
-      // another run of this very process
-    }
-    channel.close();
-    throw new UserError(
-        Exit.CONFLICT, "another bootstrap of this swarm runs on this machine", "wait for it");
-  }
-
   private String owner() {
     return "%s, process %d, since %s"
         .formatted(
             System.getProperty("user.name", "?"),
             ProcessHandle.current().pid(),
-            STAMP.format(session.pacer().now()));
+            SavedSwarm.STAMP.format(session.pacer().now()));
   }
 
   private RunContext context(BootstrapPlan plan, Journal journal, RunLines lines)
@@ -397,74 +362,6 @@ final class ApplyCommand {
     return unwell.isEmpty()
         ? healths.stream().max(Comparator.comparingInt(SwarmAdmin.Health::nodes))
         : Optional.empty();
-  }
-
-  /// Keeps inventory and context, so that next time no host has to be named.
-  void keep(Inventory inventory) {
-    save(inventory);
-    saveContext(inventory);
-  }
-
-  private void save(Inventory inventory) {
-    var file = HostsOptions.saved(places, inventory.cluster());
-    try {
-      Files.createDirectories(places.config());
-      Files.writeString(file, InventoryText.of(inventory));
-    } catch (IOException e) {
-      session.warn("warning: cannot write " + file + ": " + FileTrouble.reason(e));
-    }
-  }
-
-  /// A new one is used from now on; one that was there is not put before the one in use.
-  private void saveContext(Inventory inventory) {
-    var contexts = new Contexts(places);
-    try {
-      var context = context(inventory);
-      var before = contexts.inUse();
-      boolean isNew = contexts.read(context.name()).isEmpty();
-      contexts.write(context);
-      if (before.isEmpty() || (isNew && !before.get().equals(context.name()))) {
-        contexts.use(context.name());
-        say(
-            "context %s is in use%s"
-                .formatted(
-                    context.name(),
-                    before
-                        .map(name -> ", not " + name + " any more: skep context use " + name)
-                        .orElse("")));
-      }
-    } catch (IOException e) {
-      session.warn("warning: the context was not saved: " + e.getMessage());
-    }
-  }
-
-  /// The context of a swarm that was just made.
-  private Contexts.Context context(Inventory inventory) {
-    var ways = new ArrayList<Contexts.Way>();
-    for (var host : inventory.managers()) {
-      var login = inventory.login(host);
-      ways.add(
-          new Contexts.Way(
-              url(host, login),
-              login.identity(),
-              login.jump(),
-              host.hostKey(),
-              bootstrap.sshConfig()));
-    }
-    return new Contexts.Context(inventory.cluster(), ways);
-  }
-
-  /// With what ssh's configuration says, unless the host was away.
-  private String url(HostEntry host, HostEntry.Login login) {
-    var looking = bootstrap.looking();
-    var target = Optional.ofNullable(looking.hosts().get(host.name()));
-    var user = target.isPresent() ? looking.host(host.name()).target().user() : login.user();
-    int port = target.isPresent() ? looking.host(host.name()).target().port() : login.port();
-    var word = target.isPresent() ? looking.host(host.name()).target().word() : host.address();
-    return "ssh://"
-        + (user.isEmpty() ? "" : user + "@")
-        + (word.contains(":") ? "[" + word + "]" : word)
-        + (port == 0 ? "" : ":" + port);
   }
 
   private String since(java.time.Instant start) {

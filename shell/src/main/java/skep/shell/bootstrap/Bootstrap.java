@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +27,6 @@ import skep.bootstrap.run.Upload;
 import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshConnector;
 import skep.shell.context.AskedSecrets;
-import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -89,7 +89,7 @@ final class Bootstrap implements AutoCloseable {
     var config =
         SshConfig.ofSystem(
             places.home(),
-            configured(session, arguments),
+            configured(session, SshConfigFile.of(session, arguments, inventory)),
             session.console().environment().getOrDefault("PATH", ""));
     var looking =
         new HostProbe(inventory, new SshConnector(config, secrets), secrets, new SwarmOverSsh());
@@ -97,12 +97,19 @@ final class Bootstrap implements AutoCloseable {
         session, arguments, inventory, chosen, looking, ProgramJar.of(arguments.text("--jar")));
   }
 
-  private static Optional<Path> configured(CommandContext session, Arguments arguments) {
+  /// A missing file is refused here: without it every host would look dead.
+  private static Optional<Path> configured(CommandContext session, String given) {
     var named =
-        arguments.has("--ssh-config")
-            ? arguments.text("--ssh-config")
-            : session.console().environment().getOrDefault("SKEP_SSH_CONFIG", "");
-    return Optional.of(named).filter(path -> !path.isEmpty()).map(Path::of);
+        given.isEmpty()
+            ? session.console().environment().getOrDefault("SKEP_SSH_CONFIG", "")
+            : given;
+    var file = Optional.of(named).filter(path -> !path.isEmpty()).map(Path::of);
+    if (file.isPresent() && !named.equals("none") && !Files.isReadable(file.get())) {
+      throw UserError.usage(
+          "cannot read the SSH configuration " + named,
+          "name another file with --ssh-config, or use --ssh-config '' for ~/.ssh/config");
+    }
+    return file;
   }
 
   private static UserDirectories places(CommandContext session) {
@@ -155,17 +162,42 @@ final class Bootstrap implements AutoCloseable {
     var start = session.pacer().now();
     try {
       sights = looking.look();
-      if (sights.stream().anyMatch(Bootstrap::isUnconfirmed) && isAgreed(unconfirmed())) {
-        looking.trustNew();
-        sights = looking.completed(sights);
-        looking.trustNew();
-      }
+      confirmKeys();
       sights = looking.addressed(sights);
       tries = looking.ports(sights);
     } catch (HostException e) {
       throw failed(e);
     }
     judge(start);
+  }
+
+  /// Confirming the key of a jump host can reveal the new key of the host behind it.
+  private void confirmKeys() throws HostException {
+    var asked = new HashSet<String>();
+    while (sights.stream().anyMatch(Bootstrap::isUnconfirmed)
+        && asked.add(unconfirmed())
+        && isAgreed(unconfirmed())) {
+      looking.trustNew();
+      sights = looking.completed(sights);
+      looking.trustNew();
+    }
+  }
+
+  /// Like {@link #see}, for commands that go on to act as root: new keys must be confirmed first.
+  void seeConfirmed() throws HostException {
+    sights = looking.look();
+    var keys = String.join("  ", HostProbe.newKeys(sights));
+    if (!keys.isEmpty()) {
+      if (!isAgreed("New host keys: " + keys + "\nAre they theirs? [y/N] ")) {
+        throw new UserError(
+            Exit.NEEDS_CONFIRMATION,
+            "new host keys were not confirmed: " + keys + "; nothing was changed",
+            "check them, then use --yes");
+      }
+      looking.trustNew();
+      sights = looking.completed(sights);
+    }
+    confirmKeys();
   }
 
   /// Looks at all hosts without trying their ports.
@@ -227,7 +259,7 @@ final class Bootstrap implements AutoCloseable {
   }
 
   private String unconfirmed() {
-    var text = new StringBuilder("New host keys, of hosts that want a password to log in:\n");
+    var text = new StringBuilder("New host keys, to be confirmed before logging in:\n");
     sights.stream()
         .filter(Bootstrap::isUnconfirmed)
         .forEach(
@@ -264,9 +296,9 @@ final class Bootstrap implements AutoCloseable {
     return faults.stream().anyMatch(HostProblem::isBlocking);
   }
 
-  /// The file given as ssh's configuration; empty: none.
+  /// The file given or remembered as ssh's configuration; empty: none.
   String sshConfig() {
-    return arguments.has("--ssh-config") ? ContextCommands.sshConfig(arguments) : "";
+    return SshConfigFile.of(session, arguments, inventory);
   }
 
   boolean isJson() {

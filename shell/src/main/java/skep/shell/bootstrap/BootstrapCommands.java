@@ -23,6 +23,7 @@ import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.InventoryReader;
 import skep.bootstrap.inventory.InventoryText;
+import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -126,6 +127,20 @@ public final class BootstrapCommands {
             .flags(with(HostsOptions.FORMAT, flag("--dry-run", "", "Print the plan and stop")))
             .examples("skep bootstrap resume", "skep bootstrap resume --cluster prod")
             .runs(LastRun::resume),
+        Command.of("bootstrap rm", "Drain a host, remove it from the swarm and forget it")
+            .takes(Positionals.one("HOST"))
+            .flags(
+                HostsOptions.CLUSTER,
+                ContextCommands.SSH_CONFIG,
+                HostsOptions.HOST_KEYS,
+                HostsOptions.PASSWORD,
+                HostsOptions.YES,
+                HostsOptions.FORMAT,
+                Option.value("--node", "string", "The node of a dead host, if skep cannot tell"),
+                flag("--force", "", "Remove a ready node even if SSH to it fails"),
+                flag("--dry-run", "", "Print the plan and stop"))
+            .examples("skep bootstrap rm n4", "skep bootstrap rm --dry-run m2")
+            .runs(RemoveCommand::run),
         Command.of("bootstrap schema", "Print the JSON Schema of inventory files, for editors")
             .examples("skep bootstrap schema >inventory.schema.json")
             .runs(

@@ -38,8 +38,11 @@ final class KnownSwarms {
     var environment = session.console().environment();
     this.places = UserDirectories.of(environment);
     this.contexts = new Contexts(places);
+    // The place of a remote daemon is the name of its context, also after --context and `use`.
     this.inUse =
-        Optional.of(environment.getOrDefault("SKEP_CONTEXT", ""))
+        Optional.of(session.api().place())
+            .filter(contexts.names()::contains)
+            .or(() -> Optional.of(environment.getOrDefault("SKEP_CONTEXT", "")))
             .filter(name -> !name.isEmpty())
             .or(this::current);
     for (var name : contexts.names()) {
@@ -86,6 +89,15 @@ final class KnownSwarms {
 
   boolean isKnown(String cluster) {
     return inventories.containsKey(cluster);
+  }
+
+  /// Whether the saved inventory of the same name has one of these hosts.
+  boolean sharesHostWithSaved(Inventory inventory) {
+    return read(inventory.cluster()).stream()
+        .flatMap(saved -> saved.hosts().stream())
+        .anyMatch(
+            host ->
+                inventory.hosts().stream().anyMatch(one -> one.address().equals(host.address())));
   }
 
   /// The swarm that hosts are added to: the named one, the one in use, or the only one.

@@ -1,5 +1,6 @@
 package skep.shell.bootstrap;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -61,13 +62,15 @@ final class Replacement {
     if (!isInPlace) {
       retire(isMember);
     }
-    apply.keep(
-        bootstrap
-            .inventory()
-            .withHosts(
-                bootstrap.inventory().hosts().stream()
-                    .filter(host -> isInPlace || !host.name().equals(old.name()))
-                    .toList()));
+    var remaining =
+        bootstrap.inventory().hosts().stream()
+            .filter(host -> isInPlace || !host.name().equals(old.name()))
+            .toList();
+    try {
+      new SavedSwarm(session, bootstrap).shrinkTo(bootstrap.inventory().withHosts(remaining));
+    } catch (IOException e) {
+      session.warn("warning: inventory and context were not saved: " + e.getMessage());
+    }
     say(newcomer.name() + " is in the place of " + (isInPlace ? "its old self" : old.name()));
     return exit;
   }

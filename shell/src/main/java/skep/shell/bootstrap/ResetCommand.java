@@ -70,6 +70,12 @@ final class ResetCommand {
     }
     if (failures.isEmpty()) {
       session.line("reset " + names(chosen));
+      if (chosen.size() < bootstrap.inventory().hosts().size()) {
+        session.warn(
+            "note: the next `bootstrap apply` installs skep there again; to forget a host:"
+                + " skep bootstrap rm "
+                + chosen.getFirst().name());
+      }
       return Exit.OK;
     }
     throw new UserError(
@@ -146,10 +152,17 @@ final class ResetCommand {
     return String.join(" ", hosts.stream().map(HostEntry::name).toList());
   }
 
+  /// The context stays if it has a manager that was not reset, as after `reset USER@HOST`.
   private void forgetContext() {
+    var inventory = bootstrap.inventory();
+    var addresses = inventory.hosts().stream().map(HostEntry::address).toList();
     try {
-      new Contexts(UserDirectories.of(session.console().environment()))
-          .remove(bootstrap.inventory().cluster());
+      var contexts = new Contexts(UserDirectories.of(session.console().environment()));
+      if (contexts.read(inventory.cluster()).stream()
+          .flatMap(context -> context.managers().stream())
+          .allMatch(way -> addresses.contains(way.host()))) {
+        contexts.remove(inventory.cluster());
+      }
     } catch (IOException e) {
       session.warn("warning: the context is still there: " + e.getMessage());
     }

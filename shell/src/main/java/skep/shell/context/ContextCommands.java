@@ -124,7 +124,8 @@ public final class ContextCommands {
 
   /// Absolute path of the given ssh configuration, so that it works in any directory.
   public static String sshConfig(Arguments arguments) {
-    return Path.of(arguments.text("--ssh-config")).toAbsolutePath().toString();
+    var text = arguments.text("--ssh-config");
+    return text.isEmpty() || text.equals("none") ? text : Path.of(text).toAbsolutePath().toString();
   }
 
   private interface Action {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,34 @@ public record Contexts(UserDirectories places) {
   /// @param jump hosts to go through; empty: by ssh's configuration
   /// @param hostKey `SHA256:...`; empty: as known_hosts has it
   /// @param config file of ssh's configuration; empty: the usual one
-  public record Way(String url, String identity, String jump, String hostKey, String config) {}
+  public record Way(String url, String identity, String jump, String hostKey, String config) {
+    /// The host of an SSH URL, without user, port and brackets.
+    public String host() {
+      return url.replaceFirst("^ssh://(.*@)?", "")
+          .replaceFirst(":[^:\\]]*$", "")
+          .replaceAll("[\\[\\]]", "");
+    }
+
+    Optional<Path> configFile(Map<String, String> environment) {
+      return Optional.of(
+              config.isEmpty() ? environment.getOrDefault("SKEP_SSH_CONFIG", "") : config)
+          .filter(path -> !path.isEmpty())
+          .map(Path::of);
+    }
+
+    /// The same settings as arguments of `ssh`.
+    List<String> sshOptions(Map<String, String> environment) {
+      var words = new ArrayList<String>();
+      configFile(environment).ifPresent(file -> words.addAll(List.of("-F", file.toString())));
+      if (!identity.isEmpty()) {
+        words.addAll(List.of("-i", identity));
+      }
+      if (!jump.isEmpty()) {
+        words.addAll(List.of("-J", jump));
+      }
+      return words;
+    }
+  }
 
   private Path directory() {
     return places.config().resolve("contexts");

@@ -40,14 +40,14 @@ final class KeptConnection {
   private final Context context;
   private final Path directory;
   private final Path socket;
-  private final String config;
+  private final Map<String, String> environment;
 
   /// @param environment of the operator
   KeptConnection(Context context, Map<String, String> environment) {
     this.context = context;
     this.directory = UserDirectories.of(environment).runtime();
     this.socket = directory.resolve(context.name() + SOCKET);
-    this.config = environment.getOrDefault("SKEP_SSH_CONFIG", "");
+    this.environment = environment;
   }
 
   /// Connects through it, if it is there and leads to a member of a swarm.
@@ -133,16 +133,7 @@ final class KeptConnection {
             "ServerAliveInterval=5")) {
       words.addAll(List.of("-o", option));
     }
-    var file = way.config().isEmpty() ? config : way.config();
-    if (!file.isEmpty()) {
-      words.addAll(List.of("-F", file));
-    }
-    if (!way.identity().isEmpty()) {
-      words.addAll(List.of("-i", way.identity()));
-    }
-    if (!way.jump().isEmpty()) {
-      words.addAll(List.of("-J", way.jump()));
-    }
+    words.addAll(way.sshOptions(environment));
     words.addAll(List.of("-L", socket + ":" + RemoteDaemon.ApiOverSsh.SOCKET, way.url(), "true"));
     return words;
   }

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.RemoteHost;
@@ -200,29 +199,21 @@ public final class RemoteDaemon implements DaemonDialer {
     var environment = console.environment();
     var home = UserDirectories.of(environment).home();
     var path = environment.getOrDefault("PATH", "");
-    var config = SshConfig.ofSystem(home, file(way, environment), path);
+    var config = SshConfig.ofSystem(home, way.configFile(environment), path);
     return connect(way, new SshConnector(config, secrets));
-  }
-
-  private static Optional<Path> file(Contexts.Way way, Map<String, String> environment) {
-    return Optional.of(
-            way.config().isEmpty() ? environment.getOrDefault("SKEP_SSH_CONFIG", "") : way.config())
-        .filter(path -> !path.isEmpty())
-        .map(Path::of);
   }
 
   private static SshHost connect(Contexts.Way way, SshConnector connector) throws HostException {
     var address = way.url().substring("ssh://".length());
-    int at = address.indexOf('@');
+    int at = address.lastIndexOf('@');
     var user = at < 0 ? "" : address.substring(0, at);
     var place = address.substring(at + 1);
     int colon = place.lastIndexOf(':');
     boolean hasPort = colon > place.lastIndexOf(']');
-    var host = (hasPort ? place.substring(0, colon) : place).replace("[", "").replace("]", "");
     int port = hasPort ? port(place.substring(colon + 1), way.url()) : 0;
     var connection =
         connector.connect(
-            host,
+            way.host(),
             new Login(user, port, way.identity(), way.jump()),
             new SshTarget.Trust(HostKeyPolicy.STRICT, way.hostKey()));
     // refused at once where no daemon answers, so that the next manager is tried

@@ -141,12 +141,16 @@ public final class LineShell {
   }
 
   /// A command of Docker's client about containers, images and volumes, for the node's Engine.
-  private String engineCommand(String line) {
+  private String engineCommand(String line) throws IOException {
     var host = commands.dockerHost();
     return "command -v docker >/dev/null || { echo 'error: `docker %s` needs the docker program,"
             .formatted(line.split("[ |>]", 2)[0].replace("'", ""))
         + " which is not installed here' >&2; exit 127; }; "
         + (host.isEmpty() ? "" : "export DOCKER_HOST=" + ShellWords.quoted(host) + "; ")
+        + commands
+            .dockerPath()
+            .map(path -> "PATH=" + ShellWords.quoted(path.toString()) + ":$PATH; ")
+            .orElse("")
         + "docker "
         + line;
   }
@@ -307,6 +311,11 @@ public final class LineShell {
     /// `DOCKER_HOST` for Docker's own client, so that it asks the same node; empty: as it is.
     default String dockerHost() {
       return "";
+    }
+
+    /// A directory that Docker's client needs first in its `PATH` to reach that node.
+    default Optional<Path> dockerPath() throws IOException {
+      return Optional.empty();
     }
   }
 

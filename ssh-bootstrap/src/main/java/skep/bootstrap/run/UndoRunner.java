@@ -2,6 +2,7 @@ package skep.bootstrap.run;
 
 import java.time.Duration;
 import java.util.List;
+import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -45,6 +46,10 @@ public final class UndoRunner {
       if (isOurs) {
         run(name, host, undo);
       }
+      if (isOurs && undo.id().equals("service.start")) {
+        // Only now: a running daemon restores its devices and rules.
+        run(name, host, new BootstrapPlan.Undo("leftovers", FactsScript.resource("leftovers.sh")));
+      }
     }
     run(name, host, BootstrapPlan.forgetting());
     return true;
@@ -72,7 +77,7 @@ public final class UndoRunner {
       throw new HostException(
           Reason.FAILED,
           "could not undo " + undo.id() + ": " + outcome.complaint(),
-          "fix it, then reset again");
+          "fix it, then run the same command again");
     }
     tell(name, "undo " + undo.id(), "done");
   }

@@ -1,0 +1,288 @@
+package skep.shell.bootstrap;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.host.RemoteHost;
+import skep.bootstrap.inventory.HostEntry;
+import skep.bootstrap.inventory.Inventory;
+import skep.bootstrap.inventory.Inventory.Role;
+import skep.bootstrap.plan.HostReport;
+import skep.bootstrap.run.UndoRunner;
+import skep.shell.bootstrap.RemovalRules.Identity;
+import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.kit.UserError.FileTrouble;
+import skep.text.JsonText;
+import skep.text.Value;
+import skep.view.Quorum;
+
+/// `skep bootstrap rm`: drains a host, removes its node, uninstalls skep and forgets the host. The
+/// inventory changes last, so the same command completes an interrupted run.
+final class RemoveCommand {
+  private final CommandContext session;
+  private final Arguments arguments;
+  private final Bootstrap bootstrap;
+  private final HostReport host;
+  private final List<HostReport> others;
+  private final SwarmOverSsh swarm = new SwarmOverSsh();
+
+  private RemoveCommand(CommandContext session, Arguments arguments, Bootstrap bootstrap) {
+    this.session = session;
+    this.arguments = arguments;
+    this.bootstrap = bootstrap;
+    this.host = find(bootstrap, arguments.positional(0));
+    this.others = bootstrap.sights().stream().filter(other -> !other.equals(host)).toList();
+  }
+
+  static Exit run(CommandContext session, Arguments arguments) {
+    var inventory = HostsOptions.withFlags(KnownSwarms.of(session).target(arguments), arguments);
+    try (var bootstrap = Bootstrap.of(session, arguments, inventory);
+        var _ = new SavedSwarm(session, bootstrap).lock()) {
+      bootstrap.seeConfirmed();
+      return new RemoveCommand(session, arguments, bootstrap).run();
+    } catch (HostException e) {
+      throw Bootstrap.failed(e);
+    } catch (IOException e) {
+      throw new UserError(
+          Exit.FAILED,
+          "cannot update the saved inventory and context: " + FileTrouble.reason(e),
+          "check ~/.config/skep and ~/.local/state/skep, then run the same command again");
+    }
+  }
+
+  /// By name in the inventory, else by `[USER@]ADDRESS` or host name.
+  private static HostReport find(Bootstrap bootstrap, String word) {
+    var all = bootstrap.sights();
+    var alias = word.substring(word.lastIndexOf('@') + 1);
+    var found = all.stream().filter(one -> one.name().equals(word)).toList();
+    if (found.isEmpty()) {
+      found = all.stream().filter(one -> identity(one).aliases().contains(alias)).toList();
+    }
+    if (found.size() == 1) {
+      return found.getFirst();
+    }
+    var names = all.stream().map(one -> one.name() + " (" + one.entry().address() + ")").toList();
+    throw new UserError(
+        found.isEmpty() ? Exit.NOT_FOUND : Exit.CONFLICT,
+        "%s host %s in the swarm %s"
+            .formatted(
+                found.isEmpty() ? "no" : "more than one", word, bootstrap.inventory().cluster()),
+        "there are: " + String.join(", ", names));
+  }
+
+  private static Identity identity(HostReport report) {
+    var entry = report.entry();
+    var aliases = new TreeSet<>(List.of(entry.address(), entry.advertise()));
+    aliases.add(entry.address().replaceFirst("^([A-Za-z][^.]*)\\..*", "$1"));
+    report.facts().ifPresent(facts -> aliases.add(facts.platform().hostname()));
+    aliases.remove("");
+    return new Identity(
+        entry.name(), membership(report).map(SwarmMembership::node).orElse(""), aliases);
+  }
+
+  private static Optional<SwarmMembership> membership(HostReport report) {
+    return report
+        .facts()
+        .flatMap(facts -> facts.skep().membership())
+        .filter(SwarmMembership::isMember);
+  }
+
+  private static boolean isManager(HostReport report) {
+    return membership(report).filter(SwarmMembership::isManager).isPresent();
+  }
+
+  private Exit run() throws HostException, IOException {
+    var manager = manager();
+    var node =
+        RemovalRules.nodeOf(
+            identity(host),
+            others.stream().map(RemoveCommand::identity).toList(),
+            swarm.nodes(manager),
+            arguments.text("--node"));
+    var obstacle = obstacle(manager, node.isPresent());
+    requireForceIfUnreachable(node, obstacle);
+    showPlan(manager, node, obstacle);
+    if (arguments.isOn("--dry-run")) {
+      printJson(node, false, false);
+      return Exit.OK;
+    }
+    if (!bootstrap.mayChange("Remove " + host.name() + "? [y/N] ")) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
+    }
+    var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
+    if (node.isPresent()) {
+      removeNode(manager, node.get(), lines);
+    }
+    boolean isUninstalled =
+        obstacle.isEmpty()
+            && new UndoRunner(swarm, lines).undo(host.name(), connection(host), List.of());
+    var remaining = remaining();
+    new SavedSwarm(session, bootstrap).shrinkTo(remaining);
+    say("removed " + host.name() + "; delete it from your own inventory file too, if you have one");
+    printNotes(remaining);
+    printJson(node, true, isUninstalled);
+    return Exit.OK;
+  }
+
+  private RemoteHost connection(HostReport report) {
+    return bootstrap.looking().host(report.name());
+  }
+
+  /// A manager that stays and can change the swarm.
+  private RemoteHost manager() throws HostException {
+    var managers = others.stream().filter(RemoveCommand::isManager).toList();
+    for (var manager : managers) {
+      if (swarm.health(connection(manager)).isWritable()) {
+        return connection(manager);
+      }
+    }
+    if (!managers.isEmpty()) {
+      throw new UserError(
+          Exit.NO_LEADER,
+          "the managers have no quorum; nothing was changed",
+          "bring one back; see skep swarm status for other ways out");
+    }
+    if (others.stream().anyMatch(other -> other.entry().role() == Role.MANAGER)) {
+      throw new UserError(
+          Exit.UNREACHABLE,
+          "none of the managers that would remain can be reached; nothing was changed",
+          "see skep bootstrap status");
+    }
+    throw new UserError(
+        Exit.CONFLICT,
+        host.name() + " is the last manager; nothing was changed",
+        "first promote another node (skep node promote), or remove the whole swarm:"
+            + " skep bootstrap reset");
+  }
+
+  /// Why skep cannot be uninstalled from the host; empty if it can.
+  private Optional<String> obstacle(RemoteHost manager, boolean hasNode) throws HostException {
+    if (host.trouble().isPresent()) {
+      return host.trouble().map(HostReport.Trouble::text);
+    }
+    if (host.facts().filter(facts -> facts.isComplete()).isEmpty()) {
+      return Optional.of("the login cannot become root");
+    }
+    var membership = membership(host).filter(_ -> !hasNode);
+    if (membership.isPresent()
+        && !membership.get().swarm().equals(swarm.membership(manager).swarm())) {
+      // Workers do not report their swarm, but one that was removed from it reports an error.
+      if (!membership.get().swarm().isEmpty() || membership.get().error().isEmpty()) {
+        return Optional.of("it belongs to another swarm");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void requireForceIfUnreachable(Optional<NodeRow> node, Optional<String> obstacle) {
+    if (obstacle.isPresent()
+        && node.filter(NodeRow::isReady).isPresent()
+        && !arguments.isOn("--force")) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s is a ready node, but skep cannot be uninstalled there: %s; nothing was changed"
+              .formatted(host.name(), obstacle.get()),
+          "fix that, or use --force to remove the node and leave skep installed");
+    }
+  }
+
+  private void showPlan(RemoteHost manager, Optional<NodeRow> node, Optional<String> obstacle)
+      throws HostException {
+    var demotion = "";
+    if (node.filter(NodeRow::isManager).isPresent()) {
+      var health = swarm.health(manager);
+      // With one voter, which stays, an earlier run has already taken this node's vote.
+      if (health.voters() > 1) {
+        var quorum = new Quorum(health.voters(), health.reachable());
+        demotion = ": " + RemovalRules.demotion(host.name(), quorum, node.get().isReady()).effect();
+      }
+    }
+    say(
+        "Removes %s (%s) from the swarm %s:"
+            .formatted(host.name(), host.entry().address(), bootstrap.inventory().cluster()));
+    if (node.isPresent()) {
+      var action = node.get().isReady() ? "drains and removes the" : "removes the down";
+      say("  " + action + " node " + node.get().hostname() + demotion);
+    }
+    say(
+        obstacle
+            .map(why -> "  changes nothing on the host: " + why)
+            .orElse("  undoes what bootstrap did on the host; its volumes stay there"));
+    say("  deletes it from the saved inventory and the context");
+  }
+
+  private void removeNode(RemoteHost manager, NodeRow node, RunLines lines) throws HostException {
+    if (node.isReady()) {
+      lines.step(host.name(), "node.drain", "", "begin", "");
+      swarm.drain(manager, node.id());
+      lines.step(host.name(), "node.drain", "", "done", "");
+    }
+    lines.step(host.name(), "node.remove", "", "begin", "");
+    if (node.isReady() && membership(host).isPresent()) {
+      swarm.leave(connection(host), List.of(manager));
+    } else {
+      swarm.remove(manager, node);
+    }
+    lines.step(host.name(), "node.remove", "", "done", "");
+  }
+
+  /// Nodes that were promoted with `node promote` become managers of the inventory, or the context
+  /// could be left without one.
+  private Inventory remaining() {
+    return bootstrap
+        .inventory()
+        .withHosts(
+            others.stream()
+                .map(other -> isManager(other) ? promoted(other.entry()) : other.entry())
+                .toList());
+  }
+
+  private static HostEntry promoted(HostEntry entry) {
+    return new HostEntry(
+        entry.name(),
+        entry.address(),
+        Role.MANAGER,
+        entry.login(),
+        entry.advertise(),
+        entry.hostKey(),
+        entry.labels());
+  }
+
+  private void printNotes(Inventory remaining) {
+    if (host.trouble().isPresent()) {
+      say("note: to uninstall skep when the host is back: skep bootstrap reset USER@HOST");
+    }
+    if (remaining.managers().size() % 2 == 0) {
+      say(
+          "note: %d managers remain, an even number: skep bootstrap add --role manager USER@HOST"
+              .formatted(remaining.managers().size()));
+    }
+  }
+
+  private void say(String text) {
+    if (!bootstrap.isJson()) {
+      session.line(text);
+      session.console().out().flush();
+    }
+  }
+
+  private void printJson(Optional<NodeRow> node, boolean isRemoved, boolean isUninstalled) {
+    if (bootstrap.isJson()) {
+      session.line(
+          JsonText.write(
+              Value.noFields()
+                  .with("Host", host.name())
+                  .with("NodeID", node.map(NodeRow::id).orElse(""))
+                  .with("Removed", Value.of(isRemoved))
+                  .with("Uninstalled", Value.of(isUninstalled))));
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package skep.shell.bootstrap;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Optional;
+import skep.bootstrap.inventory.HostEntry;
+import skep.bootstrap.inventory.Inventory;
+import skep.bootstrap.inventory.InventoryText;
+import skep.shell.context.Contexts;
+import skep.shell.context.Contexts.UserDirectories;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.kit.UserError.FileTrouble;
+
+/// What the operator's machine stores about a swarm: inventory, context, runs and their lock.
+final class SavedSwarm {
+  static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+  private final CommandContext session;
+  private final Bootstrap bootstrap;
+  private final UserDirectories places;
+  private final Contexts contexts;
+
+  SavedSwarm(CommandContext session, Bootstrap bootstrap) {
+    this.session = session;
+    this.bootstrap = bootstrap;
+    this.places = UserDirectories.of(session.console().environment());
+    this.contexts = new Contexts(places);
+  }
+
+  /// Runs of this machine for the same swarm keep each other out; ends with the process.
+  FileChannel lock() throws IOException {
+    Files.createDirectories(places.state());
+    var file = places.state().resolve(bootstrap.inventory().cluster() + ".lock");
+    var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try {
+      if (channel.tryLock() != null) {
+        return channel;
+      }
+    } catch (OverlappingFileLockException _) {
+      // another run of this very process
+    }
+    channel.close();
+    throw new UserError(
+        Exit.CONFLICT, "another bootstrap of this swarm runs on this machine", "wait for it");
+  }
+
+  /// Creates the directory of a run, with the inventory that `resume` applies.
+  Path beginRun(Inventory inventory, Instant start) throws IOException {
+    var name = STAMP.format(start) + "-" + inventory.cluster();
+    var directory = Files.createDirectories(places.state().resolve("runs").resolve(name));
+    Files.writeString(directory.resolve("inventory.yaml"), InventoryText.of(inventory));
+    return directory;
+  }
+
+  /// Forgets all other hosts, so that neither `apply` nor `resume` installs them again.
+  void shrinkTo(Inventory inventory) throws IOException {
+    beginRun(inventory, session.pacer().now());
+    contexts.write(context(inventory));
+    write(inventory);
+  }
+
+  /// After a run without changes. The context is written only if it is missing or has another
+  /// `--ssh-config`.
+  void refresh(Inventory inventory) {
+    save(inventory);
+    try {
+      if (contexts.read(inventory.cluster()).stream()
+          .flatMap(context -> context.managers().stream())
+          .noneMatch(way -> way.config().equals(bootstrap.sshConfig()))) {
+        saveContext(inventory);
+      }
+    } catch (IOException e) {
+      session.warn("warning: cannot read the context: " + FileTrouble.reason(e));
+    }
+  }
+
+  /// Keeps inventory and context, so that next time no host has to be named.
+  void keep(Inventory inventory) {
+    save(inventory);
+    saveContext(inventory);
+  }
+
+  void save(Inventory inventory) {
+    var file = HostsOptions.saved(places, inventory.cluster());
+    try {
+      write(inventory);
+    } catch (IOException e) {
+      session.warn("warning: cannot write " + file + ": " + FileTrouble.reason(e));
+    }
+  }
+
+  private void write(Inventory inventory) throws IOException {
+    Files.createDirectories(places.config());
+    SshConfigFile.save(places, inventory.cluster(), bootstrap.sshConfig());
+    Files.writeString(HostsOptions.saved(places, inventory.cluster()), InventoryText.of(inventory));
+  }
+
+  /// A new one is used from now on; one that was there is not put before the one in use.
+  private void saveContext(Inventory inventory) {
+    try {
+      var context = context(inventory);
+      var before = contexts.inUse();
+      boolean isNew = contexts.read(context.name()).isEmpty();
+      contexts.write(context);
+      if (before.isEmpty() || (isNew && !before.get().equals(context.name()))) {
+        contexts.use(context.name());
+        say(
+            "context %s is in use%s"
+                .formatted(
+                    context.name(),
+                    before
+                        .map(name -> ", not " + name + " any more: skep context use " + name)
+                        .orElse("")));
+      }
+    } catch (IOException e) {
+      session.warn("warning: the context was not saved: " + e.getMessage());
+    }
+  }
+
+  /// The context of a swarm that was just made.
+  private Contexts.Context context(Inventory inventory) throws IOException {
+    var ways = new ArrayList<Contexts.Way>();
+    for (var host : inventory.managers()) {
+      var login = inventory.login(host);
+      ways.add(
+          new Contexts.Way(
+              url(host, login),
+              login.identity(),
+              login.jump(),
+              host.hostKey(),
+              bootstrap.sshConfig()));
+    }
+    boolean isKept =
+        contexts.read(inventory.cluster()).filter(Contexts.Context::isKept).isPresent();
+    return new Contexts.Context(inventory.cluster(), ways, isKept);
+  }
+
+  /// With what ssh's configuration says, unless the host was away.
+  private String url(HostEntry host, HostEntry.Login login) {
+    var looking = bootstrap.looking();
+    var target = Optional.ofNullable(looking.hosts().get(host.name()));
+    var user = target.isPresent() ? looking.host(host.name()).target().user() : login.user();
+    int port = target.isPresent() ? looking.host(host.name()).target().port() : login.port();
+    var word = target.isPresent() ? looking.host(host.name()).target().word() : host.address();
+    return "ssh://"
+        + (user.isEmpty() ? "" : user + "@")
+        + (word.contains(":") ? "[" + word + "]" : word)
+        + (port == 0 ? "" : ":" + port);
+  }
+
+  private void say(String text) {
+    if (!bootstrap.isJson()) {
+      session.line(text);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package skep.shell.bootstrap;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import skep.bootstrap.inventory.Inventory;
+import skep.shell.context.ContextCommands;
+import skep.shell.context.Contexts;
+import skep.shell.context.Contexts.UserDirectories;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.kit.UserError.FileTrouble;
+
+/// The `--ssh-config` of a swarm. The context has it; a file beside the saved inventory has it too,
+/// because there is no context until the first run succeeds, and none after `reset`.
+final class SshConfigFile {
+  private SshConfigFile() {}
+
+  /// The path from the command line, else the remembered one; empty: none.
+  static String of(CommandContext session, Arguments arguments, Inventory inventory) {
+    if (arguments.has("--ssh-config")) {
+      return ContextCommands.sshConfig(arguments);
+    }
+    var swarms = KnownSwarms.of(session);
+    var places = UserDirectories.of(session.console().environment());
+    boolean isNamed = arguments.has("--cluster") || arguments.has("--file");
+    boolean isSaved = swarms.sharesHostWithSaved(inventory);
+    var cluster =
+        isNamed || isSaved ? inventory.cluster() : swarms.nameInUse().orElse(inventory.cluster());
+    try {
+      var context = new Contexts(places).read(cluster);
+      if (context.isPresent()) {
+        return context.get().managers().stream().map(Contexts.Way::config).findFirst().orElse("");
+      }
+      var file = file(places, cluster);
+      return isSaved && Files.exists(file) ? Files.readString(file) : "";
+    } catch (IOException e) {
+      throw new UserError(
+          Exit.FAILED, "cannot read contexts: " + FileTrouble.reason(e), "see " + places.config());
+    }
+  }
+
+  static void save(UserDirectories places, String cluster, String path) throws IOException {
+    if (path.isEmpty()) {
+      Files.deleteIfExists(file(places, cluster));
+    } else {
+      Files.writeString(file(places, cluster), path);
+    }
+  }
+
+  private static Path file(UserDirectories places, String cluster) {
+    return places.config().resolve(cluster + ".ssh-config");
+  }
+}
