@@ -149,8 +149,10 @@ write_ssh_config() {
     echo "  ConnectTimeout 5"
     for host in $(all_hosts); do
       echo "Host $host $(hostname_of "$host")"
-      echo "  HostName $(address_of "$host")"
+      echo "  HostName $(public_address_of "$host")"
       echo "$(address_of "$host") $(<"$dir/$host/seed/etc/ssh/ssh_host_ed25519_key.pub")" >&3
+      ! is_rough "$host" ||
+        echo "$(public_address_of "$host") $(<"$dir/$host/seed/etc/ssh/ssh_host_ed25519_key.pub")" >&3
     done
   } >"$dir/ssh_config" 3>>"$dir/known_hosts"
 }
@@ -161,6 +163,7 @@ hosts_file() {
   for host in $(all_hosts); do
     printf '%s\t%s %s\n' "$(address_of "$host")" "$(hostname_of "$host")" "$host"
   done
+  public_names
 }
 
 # --- hosts ---
@@ -214,6 +217,7 @@ power_on() { # HOST: returns at once, await_ready waits
   ip link add eth0 netns "$pid" address "02:77:00:00:00:$(printf %02x "${host#h}")" \
     type veth peer name "$host" netns "$(<"$dir/switch.pid")"
   in_switch ip link set "$host" master br0 up
+  [[ ! -e $dir/$host/options/apart ]] || in_switch bridge link set dev "$host" isolated on
 }
 
 power_off() { # HOST: link first, as no FIN or RST leaves a machine that loses power
