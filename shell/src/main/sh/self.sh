@@ -6,7 +6,13 @@ case $self in
 */*) ;;
 *) if [ ! -f "$self" ]; then self=$(command -v -- "$self"); fi ;;
 esac
-if [ -L "$self" ]; then self=$(readlink -f -- "$self"); fi
+while [ -L "$self" ]; do # macOS has `readlink -f` only since 12.3
+  target=$(readlink -- "$self")
+  case $target in
+  /*) self=$target ;;
+  *) self=$(dirname -- "$self")/$target ;;
+  esac
+done
 case $self in
 /*) ;;
 *) self=$PWD/$self ;;

@@ -63,23 +63,6 @@ final class DashBenchmark {
   /// Letters that no other text on the screen has, so that each is seen when it is drawn.
   private static final int FIRST_LETTER = 'Ā';
 
-  /// As launch.sh starts it.
-  private static final List<String> JVM =
-      List.of(
-          "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:-UsePerfData",
-          "-XX:+UseCompactObjectHeaders",
-          "-XX:ReservedCodeCacheSize=24m",
-          "-Xss512k",
-          "-Xms16m",
-          "-Xmn8m",
-          "-Xmx64m",
-          "-XX:MinHeapFreeRatio=10",
-          "-XX:MaxHeapFreeRatio=25",
-          "-XX:-ShrinkHeapInSteps",
-          "--enable-native-access=ALL-UNNAMED");
-
   @Test
   void what_the_dashboard_costs(@TempDir Path directory) throws IOException {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "needs util-linux's script");
@@ -118,7 +101,7 @@ final class DashBenchmark {
   }
 
   private static Pty dash(Path socket, int width, int height) throws IOException {
-    return new Pty(socket, width, height, Pty.skep(JVM, "dash"));
+    return new Pty(socket, width, height, Pty.skep("dash"));
   }
 
   /// Keys and changes are timed while everything else goes on changing.

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.node.Demo;
 
 /// `launch.sh` has the daemon of a real swarm run what only reads. In Java's place is a program
@@ -71,9 +73,9 @@ class LauncherTest {
     var out = directory.resolve("out");
     var err = directory.resolve("err");
     var builder = new ProcessBuilder(line);
+    builder.environment().put("SKEP_AOT", "0");
     builder.environment().putAll(environment);
     builder.environment().put("HOME", directory.toString());
-    builder.environment().put("SKEP_AOT", "0");
     builder.environment().put("JAVA_HOME", directory.toString());
     var process = builder.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
@@ -100,6 +102,51 @@ class LauncherTest {
       assertThat(nosuch.exit()).as(shell).isEqualTo(3);
       assertThat(nosuch.err()).as(shell).contains("no such");
     }
+  }
+
+  /// The stub takes only the options of BSD's `stat`, or only those of BusyBox's.
+  @ParameterizedTest
+  @ValueSource(strings = {"-f %i-%z-%c", "-c %i-%s-%Z"})
+  void the_aot_cache_is_found_without_gnu_stat(String format, @TempDir Path tools)
+      throws Exception {
+    var stat = tools.resolve("stat");
+    Files.writeString(
+        stat,
+        """
+        #!/bin/sh
+        [ "$1 $2 $3" = '-L %s' ] && echo 1-2-3 && echo 4-5-6
+        """
+            .formatted(format));
+    Files.setPosixFilePermissions(stat, PosixFilePermissions.fromString("rwx------"));
+    var cache = Files.createFile(tools.resolve("1-2-3-4-5-6-skep.aot"));
+    var environment =
+        Map.of(
+            "PATH",
+            tools + ":" + System.getenv("PATH"),
+            "SKEP_AOT",
+            "1",
+            "SKEP_CACHE",
+            tools.toString(),
+            "SKEP_JAR",
+            jar.toString());
+
+    assertThat(run("sh", environment, "version").exit()).isEqualTo(JAVA);
+    assertThat(directory.resolve("options")).content().startsWith("-XX:AOTCache=" + cache);
+  }
+
+  @Test
+  void the_daemon_answers_where_perl_reports_macos(@TempDir Path modules) throws Exception {
+    Files.writeString(modules.resolve("Mac.pm"), "$^O = 'darwin';\n");
+    var environment =
+        Map.of(
+            "PERL5OPT",
+            "-I" + modules + " -MMac",
+            "SKEP_HOST",
+            "unix://" + swarm.socket(),
+            "SKEP_JAR",
+            jar.toString());
+
+    assertThat(run("sh", environment, "node", "ls").out()).contains("node5");
   }
 
   @Test

@@ -8,7 +8,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /// A program in a pseudo-terminal of `script`, that is typed on and timed.
@@ -38,16 +37,10 @@ final class Pty implements AutoCloseable {
     Thread.ofPlatform().daemon(true).start(this::read);
   }
 
-  /// Skep from the class path of this test.
-  ///
-  /// @param jvm its options
-  static String skep(List<String> jvm, String words) {
-    return "%s %s -cp '%s' skep.Main %s"
-        .formatted(
-            Path.of(System.getProperty("java.home", ""), "bin", "java"),
-            String.join(" ", jvm),
-            System.getProperty("java.class.path"),
-            words);
+  /// Skep from the class path of this test, started by the launcher.
+  static String skep(String words) {
+    return "env JAVA_HOME='%s' SKEP_JAR='%s' sh ../launch.sh %s"
+        .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"), words);
   }
 
   private void read() {

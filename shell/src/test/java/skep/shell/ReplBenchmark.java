@@ -25,12 +25,6 @@ final class ReplBenchmark {
   private static final int SAMPLES = 40;
   private static final int STARTS = 7;
   private static final Duration QUIET = Duration.ofMillis(300);
-  private static final List<String> JVM =
-      List.of(
-          "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:-UsePerfData",
-          "--enable-native-access=ALL-UNNAMED");
 
   @Test
   void what_the_prompt_costs(@TempDir Path directory) throws IOException {
@@ -61,8 +55,7 @@ final class ReplBenchmark {
 
   private static Pty repl(Path socket) throws IOException {
     var launcher = System.getProperty("skep.launcher", "");
-    return new Pty(
-        socket, 110, 30, launcher.isEmpty() ? Pty.skep(JVM, "repl") : launcher + " repl");
+    return new Pty(socket, 110, 30, launcher.isEmpty() ? Pty.skep("repl") : launcher + " repl");
   }
 
   /// From one key to what it makes appear.

@@ -1,7 +1,6 @@
 #!/bin/sh
-# Runs skep.jar, on a host as /usr/local/bin/skep. The one place for the JVM's options, but for a
-# daemon that `init` or `join` starts (DetachedDaemon.java has the same for that). POSIX sh; starts
-# as few processes as it can, for each costs a millisecond or two.
+# Runs skep.jar, on a host as /usr/local/bin/skep. The one place for the JVM's options. POSIX sh with
+# GNU, BusyBox or BSD tools; starts as few processes as it can, for each costs a millisecond or two.
 set -eu
 
 jar=${SKEP_JAR:-/usr/local/lib/skep.jar}
@@ -36,12 +35,16 @@ certificate | completion | config | events | info | ingress | logs | network | n
 esac
 if [ -S "$socket" ] && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null; then
   code=0
-  # Without modules, which take as long as all the rest. The numbers are Linux's.
+  # On Linux without modules, which take as long as all the rest. The BSDs and macOS have another
+  # layout of socket addresses and another number for TIOCGWINSZ.
   perl -e '
     $SIG{PIPE} = "IGNORE"; $SIG{ALRM} = sub { exit 99 }; alarm 2; $| = 1;
     ($socket, $jar, $context) = splice @ARGV, 0, 3;
     splice @ARGV, 0, 2 if $ARGV[0] eq "--context";
-    length $socket < 108 and socket S, 1, 1, 0 and connect S, pack "Sa108", 1, $socket or exit 99;
+    $linux = $^O eq "linux";
+    length($socket) < ($linux ? 108 : 104) or exit 99;
+    $address = $linux ? pack("Sa108", 1, $socket) : eval { require Socket; Socket::pack_sockaddr_un($socket) };
+    socket S, 1, 1, 0 and connect S, $address or exit 99;
     if ($context eq "") { @set = "program=" . join "-", (stat $jar)[1, 7, 9] }
     else { # another host has another file of the same content: the list of its entries has their checksums
       open F, "<", $jar and seek F, -22, 2 and read F, $end, 22 or exit 99;
@@ -51,7 +54,7 @@ if [ -S "$socket" ] && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null;
     }
     if (-t STDOUT) {
       push @set, "terminal=1";
-      ioctl STDOUT, 0x5413, $size = "\0" x 8;
+      ioctl STDOUT, $linux ? 0x5413 : 0x40087468, $size = "\0" x 8;
       @ENV{"LINES", "COLUMNS"} = unpack "SS", $size if $ENV{TERM} && "$ENV{COLUMNS}" !~ /^\d+$/;
     }
     push @set, map "$_=$ENV{$_}", grep defined $ENV{$_},
@@ -77,7 +80,8 @@ fi
 java=${JAVA_HOME:+$JAVA_HOME/bin/java}
 if [ ! -x "$java" ]; then
   for java in /usr/lib/jvm/*25*/bin/java /usr/lib64/jvm/*25*/bin/java /usr/java/*25*/bin/java \
-    /opt/*25*/bin/java java; do
+    /opt/*25*/bin/java /Library/Java/JavaVirtualMachines/*25*/Contents/Home/bin/java \
+    /opt/homebrew/opt/openjdk@25/bin/java /usr/local/opt/openjdk@25/bin/java java; do
     if [ -x "$java" ]; then break; fi
   done
   case $java in
@@ -92,13 +96,13 @@ daemon)
   # leaves the node's memory to its containers
   export MALLOC_ARENA_MAX=1
   # tells for good which version runs
-  jar=$(readlink -f "$jar")
+  if [ -f "$jar" ]; then jar=$(readlink -f "$jar"); fi
   options="
     -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4
     -XX:ReservedCodeCacheSize=32m
     -XX:+UseCompactObjectHeaders -Xss512k -Xms8m -Xmn3m -Xmx256m -XX:MinHeapFreeRatio=0
     -XX:MaxHeapFreeRatio=5 -XX:MarkSweepDeadRatio=0 -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000
-    -XX:+ExitOnOutOfMemoryError -Djavax.net.ssl.trustStore=NONE -XX:-CreateCoredumpOnCrash
+    -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
   ;;
 demo)
@@ -154,7 +158,10 @@ if [ -z "$archives" ]; then
   archives=${HOME:-}/.cache/skep
   if [ -w /var/cache ]; then archives=/var/cache/skep; fi
 fi
-key=$(stat -L --printf=%i-%s-%Z- "$jar" "$java" 2>/dev/null) || key=
+stamps=$(stat -L -c %i-%s-%Z "$jar" "$java" 2>/dev/null) ||
+  stamps=$(stat -L -f %i-%z-%c "$jar" "$java" 2>/dev/null) || stamps=
+key=
+for stamp in $stamps; do key=$key$stamp-; done
 archive=$archives/${key}skep$rehearsal.aot
 if [ -z "$key" ] || [ "${SKEP_AOT:-1}" = 0 ]; then
   exec "$java" "$@"

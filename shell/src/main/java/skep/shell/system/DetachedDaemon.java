@@ -1,6 +1,7 @@
 package skep.shell.system;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,36 +21,13 @@ import skep.shell.kit.Pacer;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
 
-/// Starts `skep daemon` from the same Java and jar, in a session of its own, so that neither the
-/// terminal's interrupt nor its end reaches it.
+/// Starts `skep daemon` through the launcher, with the same Java and jar. It gets a session of its
+/// own, so that neither the terminal's interrupt nor its end reaches it.
 public final class DetachedDaemon implements DaemonStarter {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final int LOG_LINES_SHOWN = 5;
-
-  /// A daemon leaves the node's memory to its containers: one compiler that waits longer before it
-  /// compiles (most of a daemon's code is run a few times), a heap that grows and shrinks with what
-  /// is in it, no trust in public authorities (it has no use for them). The launcher, `launch.sh`,
-  /// starts a daemon with the same.
-  static final List<String> JVM_OPTIONS =
-      List.of(
-          "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:CompileThresholdScaling=4",
-          "-XX:ReservedCodeCacheSize=32m",
-          "-XX:+UseCompactObjectHeaders",
-          "-Xss512k",
-          "-Xms8m",
-          "-Xmn3m",
-          "-Xmx256m",
-          "-XX:MinHeapFreeRatio=0",
-          "-XX:MaxHeapFreeRatio=5",
-          "-XX:MarkSweepDeadRatio=0",
-          "-XX:-ShrinkHeapInSteps",
-          "-XX:TrimNativeHeapInterval=10000",
-          "-XX:+ExitOnOutOfMemoryError",
-          "-Djavax.net.ssl.trustStore=NONE");
 
   private final Api api;
   private final Pacer pacer;
@@ -89,12 +67,15 @@ public final class DetachedDaemon implements DaemonStarter {
   private static Process start(Path log) throws IOException {
     Files.createDirectories(log.toAbsolutePath().getParent());
     var builder = new ProcessBuilder(command());
-    builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.redirectErrorStream(true);
-    // One arena of glibc's allocator instead of several per core.
-    builder.environment().put("MALLOC_ARENA_MAX", "1");
-    return builder.start();
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home", ""));
+    builder.environment().put("SKEP_JAR", System.getProperty("java.class.path", ""));
+    var shell = builder.start();
+    try (var script = shell.outputWriter(StandardCharsets.UTF_8)) {
+      script.write(InstallCommand.launcher());
+    }
+    return shell;
   }
 
   private static List<String> command() {
@@ -102,13 +83,7 @@ public final class DetachedDaemon implements DaemonStarter {
     if (Files.isExecutable(SETSID)) {
       words.add(SETSID.toString());
     }
-    words.add(Path.of(System.getProperty("java.home", ""), "bin", "java").toString());
-    words.addAll(JVM_OPTIONS);
-    words.add("--enable-native-access=ALL-UNNAMED");
-    words.add("-cp");
-    words.add(System.getProperty("java.class.path", ""));
-    words.add("skep.Main");
-    words.add("daemon");
+    words.addAll(List.of("/bin/sh", "-s", "daemon"));
     return words;
   }
 

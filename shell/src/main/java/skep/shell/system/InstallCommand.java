@@ -128,13 +128,18 @@ final class InstallCommand {
 
   /// The launcher, which finds the jar beside itself, wherever that is.
   private static String launcher(Path prefix) {
+    return launcher()
+        .replace(
+            "${SKEP_JAR:-/usr/local/lib/skep.jar}", "${SKEP_JAR:-" + prefix.resolve(JAR) + "}");
+  }
+
+  /// The text of `launch.sh`.
+  static String launcher() {
     try (InputStream in = InstallCommand.class.getResourceAsStream(LAUNCHER)) {
       if (in == null) {
         throw new IllegalStateException("no " + LAUNCHER + " in this program");
       }
-      var text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return text.replace(
-          "${SKEP_JAR:-/usr/local/lib/skep.jar}", "${SKEP_JAR:-" + prefix.resolve(JAR) + "}");
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
