@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /// Holds the floors and the purity of the core, by reading the compiled classes. A new package must
-/// be given its floor here. Rules pass on packages that hold nothing yet.
+/// be given its floor here. A rule that matches no class fails.
 class FloorsTest {
   private static final String NODE = "node";
   private static final String ADAPTERS = "adapters";
@@ -90,6 +90,8 @@ class FloorsTest {
     "skep.overlay.plan..",
     "skep.overlay.table..",
     "skep.template..",
+    "skep.compose..",
+    "skep.spec..",
     "skep.view.."
   };
   private static final String[] PURE_PACKAGES = {
@@ -155,8 +157,8 @@ class FloorsTest {
           "skep.model.ClusterObject",
           "skep.store.StoreAction",
           "skep.session.AgentMessage",
-          "skep.engine.EngineOperation",
-          "skep.api.ControlRequest");
+          "skep.agent.EngineOperation",
+          "skep.manager.ControlRequest");
 
   @Test
   void there_are_classes_to_check() {
@@ -425,7 +427,7 @@ class FloorsTest {
   }
 
   private static void check(ArchRule rule) {
-    rule.allowEmptyShould(true).check(CLASSES);
+    rule.check(CLASSES);
   }
 
   private static void onlyIn(String library, String... packages) {
