@@ -50,8 +50,8 @@
     <!-- JSON adapters generated at compile time are not ours to mend, hence the excluded path.
          The checks switched off argue with choices of the style guide. -->
     <skep.lint>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CustomGeneratedCodeAnnotations=io.avaje.jsonb.spi.Generated -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</skep.lint>
-    <!-- tests with one of these tags do not run; the profile `slow` empties it -->
-    <skep.excluded.tags>slow</skep.excluded.tags>
+    <!-- tests with one of these tags do not run; see the profiles `lab` and `slow` -->
+    <skep.excluded.tags>lab,slow</skep.excluded.tags>
   </properties>
 
   <dependencyManagement>
@@ -474,6 +474,10 @@
                Surefire hands on every property given there -->
           <argLine>-XX:+UseSerialGC -Xmx1g --enable-native-access=ALL-UNNAMED
             "-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties"</argLine>
+          <environmentVariables>
+            <!-- no test falls back to the real download of a Java runtime -->
+            <SKEP_RUNTIME_MIRROR>off</SKEP_RUNTIME_MIRROR>
+          </environmentVariables>
           <excludedGroups>${skep.excluded.tags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -507,6 +511,14 @@
   </build>
 
   <profiles>
+    <!-- adds the tests that need root or real hosts -->
+    <profile>
+      <id>lab</id>
+      <properties>
+        <skep.excluded.tags>slow</skep.excluded.tags>
+      </properties>
+    </profile>
+    <!-- adds those and the long runs -->
     <profile>
       <id>slow</id>
       <properties>

@@ -56,11 +56,14 @@ class StackSpecsTest {
     assertThat(specs).isEqualTo(Files.readString(expected));
   }
 
+  static List<String> samplesThatDockerAccepts() throws IOException {
+    return samples().stream().filter(name -> !SKEPS_OWN.contains(name)).toList();
+  }
+
   @ParameterizedTest
-  @MethodSource("samples")
+  @MethodSource("samplesThatDockerAccepts")
   void the_record_is_what_the_program_still_does(String name) throws Exception {
     assumeTrue(DockerStackClient.isInstalled(), "no docker program of version 27 or later");
-    assumeTrue(!SKEPS_OWN.contains(name), "Docker's program refuses the file");
 
     assertThat(recorded(name)).isEqualTo(Files.readString(SAMPLES.resolve(name + ".expected.yml")));
   }

@@ -2,10 +2,12 @@ package skep.lab;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Some hundred requests of Docker's API, sent to a Docker Engine in swarm mode and to skep. Every
 /// difference between the answers has to be listed in `lab/api-differences`.
+@Tag("lab")
 final class ApiComparisonTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

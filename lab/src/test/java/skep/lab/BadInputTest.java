@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What people mistype and what disks and neighbours do: skep names the cause and a way out, exits
 /// with the code that says so, and is none the worse for it. Host 1 manages, host 2 works, host 3
 /// stays outside.
+@Tag("lab")
 final class BadInputTest {
   private static Optional<Skep> hosts = Optional.empty();
 

@@ -14,9 +14,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The dashboard on a terminal of tmux's over three managers: everything is done at its keyboard.
+@Tag("lab")
 final class DashTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration MOVED = Duration.ofSeconds(60);
@@ -163,14 +165,11 @@ final class DashTest {
 
   /// Writes the terminal's settings down, then starts the dashboard.
   private void dash() {
-    var java = Path.of(System.getProperty("java.home"), "bin", "java");
-    var jar = System.getProperty("skep.jar", "../shell/target/skep.jar");
+    var dash = String.join(" ", Skep.launch(Skep.jar(), "dash"));
     tmux()
         .type(
-            "stty -a >%s; %s -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
-                    .formatted(settings("before"), java)
-                + " --enable-native-access=ALL-UNNAMED -cp %s skep.Main dash; stty -a >%s; echo end $?"
-                    .formatted(Path.of(jar).toAbsolutePath(), settings("after")));
+            "stty -a >%s; %s; stty -a >%s; echo end $?"
+                .formatted(settings("before"), dash, settings("after")));
     tmux().press("Enter");
     tmux().await(SOON, "quorum");
   }

@@ -20,7 +20,7 @@ record DemoSwarm(Process process, String socket) implements AutoCloseable {
     try {
       var log = directory.resolve("demo.log");
       var process =
-          new ProcessBuilder(java(), "-cp", Skep.jar().toString(), "skep.Main", "demo")
+          new ProcessBuilder(Skep.launch(Skep.jar(), "demo"))
               .redirectErrorStream(true)
               .redirectOutput(log.toFile())
               .start();

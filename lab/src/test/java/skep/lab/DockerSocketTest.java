@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Docker's client on skep's socket, for everything: the swarm, and the Docker Engine of the host.
+@Tag("lab")
 final class DockerSocketTest {
   private static final String DOCKER = "export DOCKER_HOST=unix:///run/skep/skep.sock; docker ";
   private static Optional<Skep> hosts = Optional.empty();

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The examples under docs/, typed as they stand there on a real host.
+@Tag("lab")
 final class DocsTest {
   /// Commands that need other hosts. `BootstrapTest`, `TutorialTest` and `EncryptedPortsTest` run
   /// them with the lab's addresses.

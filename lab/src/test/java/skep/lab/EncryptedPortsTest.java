@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Connections to published ports that go through the tunnels of three real hosts, whose kernels
 /// may lack WireGuard: then the program `wireguard-go` answers for the kernel.
+@Tag("lab")
 final class EncryptedPortsTest {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final String UPDATE = "swarm update --encrypt-ports";

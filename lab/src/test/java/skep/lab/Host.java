@@ -35,6 +35,11 @@ record Host(String name, String address) {
     lab(EXEC_LIMIT, "install", file.toString(), destination).ok();
   }
 
+  /// Its address outside the NAT of `lab up --rough`.
+  String publicAddress() {
+    return lab(EXEC_LIMIT, "public").ok();
+  }
+
   /// Where this machine sees its files and sockets, until its power is cut.
   Path root() {
     return Path.of(lab(EXEC_LIMIT, "root").ok());

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Published ports on three real hosts: the part of a swarm tutorial that exposes a service, and
 /// what a person would try next.
+@Tag("lab")
 final class IngressTest {
   private static final String WEB = "myweb";
   private static final List<Integer> HOSTS = List.of(1, 2, 3);

@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The lab keeps its word: its hosts are separate machines, and what is done to one of them is what
 /// would befall a real one. Each test leaves all hosts up and plugged in.
+@Tag("lab")
 final class LabTest {
   private static final Duration SOON = Duration.ofSeconds(10);
   private static Optional<Lab> lab = Optional.empty();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logging in to a real host as `skep bootstrap check` does: with a password that PAM asks for,
 /// with a key whose passphrase a person types, to a host that ssh has met before.
+@Tag("lab")
 final class LoginTest {
   private static final String PASSWORD = "right horse";
   private static final String LOG = "/var/log/lab-sshd.log";

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Services that find each other by name on three real hosts: web and api are in the network
 /// `front`, api and db in the network `back`.
+@Tag("lab")
 final class NamesTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static final Duration CONVERGED = Duration.ofSeconds(30);

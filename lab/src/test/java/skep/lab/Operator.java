@@ -37,6 +37,11 @@ record Operator(Path home, Path jar, Path sshConfig) {
     return new Operator(home, jar, file);
   }
 
+  /// The same operator with an earlier version of skep.
+  Operator with(Release release) {
+    return new Operator(home, release.jar(), sshConfig);
+  }
+
   /// With another skep: the same program in a jar that is not the same.
   Operator upgraded() {
     try {
@@ -72,11 +77,7 @@ record Operator(Path home, Path jar, Path sshConfig) {
   List<String> command(List<String> environment, String... words) {
     var command = new ArrayList<>(List.of("env", "HOME=" + home, "SKEP_SSH_CONFIG=" + sshConfig));
     command.addAll(environment);
-    command.add(Path.of(System.getProperty("java.home", ""), "bin", "java").toString());
-    command.add("-XX:+UseSerialGC");
-    command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp", jar.toString()));
-    command.add("skep.Main");
-    command.addAll(List.of(words));
+    command.addAll(Skep.launch(jar, words));
     return command;
   }
 

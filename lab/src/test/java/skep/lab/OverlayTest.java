@@ -10,12 +10,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// An application whose parts find each other through an overlay network, on three real hosts. Host
 /// 4 is in no swarm.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("lab")
 final class OverlayTest {
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
   private static final Duration MENDED = Duration.ofSeconds(30);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Three managers and a worker; two managers are killed, stopped or cut off. Nothing hangs and
 /// nothing is hidden: not that the quorum is lost, not how old an answer is, not what can be done.
 /// Each test leaves three managers.
+@Tag("lab")
 final class QuorumTest {
   private static final Duration NOTICED = Duration.ofSeconds(15);
   private static final Duration BACK = Duration.ofSeconds(60);

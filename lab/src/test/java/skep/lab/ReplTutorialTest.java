@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A swarm tutorial as its reader goes through it: logged in by ssh on three real hosts, everything
 /// typed into the interactive shell, with `docker` in front of each line.
+@Tag("lab")
 final class ReplTutorialTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static Optional<Skep> hosts = Optional.empty();

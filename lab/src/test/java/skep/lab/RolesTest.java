@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// workers again while their daemons and containers run on. One story in order, on a swarm of a
 /// manager, a worker and a manager.
 @TestMethodOrder(OrderAnnotation.class)
+@Tag("lab")
 final class RolesTest {
   private static final String ID = "[0-9a-z]{25}";
   private static final String REFUSED =

@@ -6,9 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Secrets and configs of a service on two real hosts.
+@Tag("lab")
 final class SecretsTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static final Duration CONVERGED = Duration.ofSeconds(30);

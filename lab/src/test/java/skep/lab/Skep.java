@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -206,11 +207,28 @@ record Skep(Lab lab) {
     return jar;
   }
 
-  /// The launcher that users install. The hosts see this machine's files below their own, so its
-  /// JDK is theirs too.
+  /// The packaged program: launcher and jar in one file.
+  static Path program() {
+    return jar().resolveSibling("skep");
+  }
+
+  /// A command line that runs a jar on this machine through its own launcher. It leaves no AOT
+  /// cache behind.
+  static List<String> launch(Path jar, String... words) {
+    var start = Stream.of("env", "SKEP_AOT=0", "SKEP_JAR=" + jar, "sh", launcherOf(jar).toString());
+    return Stream.concat(start, Stream.of(words)).toList();
+  }
+
+  /// The launcher that users install.
   static Path command() {
-    try {
-      var launcher = Files.readString(Path.of("..", "launch.sh"));
+    return launcherOf(jar());
+  }
+
+  /// The launcher that comes in a jar. The hosts see this machine's files below their own, so its
+  /// JDK is theirs too.
+  static Path launcherOf(Path jar) {
+    try (var files = FileSystems.newFileSystem(jar)) {
+      var launcher = Files.readString(files.getPath("skep/bootstrap/launch.sh"));
       var executable = PosixFilePermissions.fromString("rwxr-xr-x");
       var file = Files.createTempFile("skep", "", PosixFilePermissions.asFileAttribute(executable));
       file.toFile().deleteOnExit();

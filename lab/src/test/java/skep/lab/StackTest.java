@@ -12,12 +12,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// The voting application of Docker's tutorials on three real hosts, deployed twice from the same
 /// file: by skep as the stack `ours`, and by Docker's own client as `theirs`.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("lab")
 final class StackTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static final Duration CONVERGED = Duration.ofSeconds(60);

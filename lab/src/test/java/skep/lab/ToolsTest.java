@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// all of them in one, commands in a task elsewhere, usage, notices, draining, and what a killed
 /// host leaves.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("lab")
 final class ToolsTest {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final int WORKER = 2;

@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a tutorial of Docker's swarm mode has its reader type, typed with `skep` for `docker` on
 /// three hosts: one manager, one worker, one more manager. Each test leaves the swarm as it found
 /// it, with all nodes ready and no service.
+@Tag("lab")
 final class TutorialTest {
   private static final Duration FAILOVER = Duration.ofSeconds(12);
   private static final String ID = "[0-9a-z]{25}";

@@ -16,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import skep.text.Value;
 
 /// The contract on a real engine; skipped, with the reason, where there is none.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("lab")
 class DockerEngineTest implements TaskStreamsContract {
   private DockerHost host;
   private DockerEngine engine;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.command.HostCommand;
 import skep.ingress.DataPath.PortProblem;
@@ -88,6 +89,7 @@ class RulesTest {
 
   /// In a network namespace of their own, so that this machine's firewall is left alone.
   @Test
+  @Tag("lab")
   void the_kernel_takes_the_rules() {
     assumeTrue(
         HostCommand.run("unshare", "-n", "nft", "list", "tables").isDone(),

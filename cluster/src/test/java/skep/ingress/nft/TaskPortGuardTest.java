@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.command.HostCommand;
 import skep.ingress.table.IngressFacts.Stranger;
@@ -45,6 +46,7 @@ class TaskPortGuardTest {
   }
 
   @Test
+  @Tag("lab")
   void nft_takes_the_rules() {
     assumeTrue(HostCommand.run("nft", "list", "tables").isDone(), "needs root and nft");
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.command.HostCommand;
 import skep.overlay.linux.VirtualIpRules.VirtualIp;
@@ -78,6 +79,7 @@ class VirtualIpsTest {
   }
 
   @Test
+  @Tag("lab")
   void the_kernel_sends_clients_to_the_tasks_in_turn() throws Exception {
     try (var node = new Namespaces()) {
       var ips = node.virtualIps;
