@@ -115,40 +115,40 @@ _skep() {
     choices='init join join-token leave status ca unlock unlock-key update recover transfer-leader backup restore'
     ;;
   'bootstrap add')
-    flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --role --label --dry-run --help'
-    takes=' --cluster --ssh-config --host-keys --jar --format --role --label '
+    flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --dry-run --help'
+    takes=' --cluster --ssh-config --host-keys --jar --runtime --format --role --label '
     ;;
   'bootstrap adopt')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap apply')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap check')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap init')
     flags='--cluster --install-docker --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --cluster --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap plan')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --default-addr-pool --default-addr-pool-mask-length '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap replace')
-    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --format --dry-run --help'
-    takes=' --cluster --ssh-config --host-keys --jar --format '
+    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --help'
+    takes=' --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap reset')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --host --confirm --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --host --confirm '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --host --confirm --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --host --confirm '
     ;;
   'bootstrap resume')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --dry-run --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap rm')
     flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --node --force --dry-run --help'
@@ -158,8 +158,8 @@ _skep() {
     flags='--help'
     ;;
   'bootstrap status')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --format --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'certificate add')
     flags='--help'

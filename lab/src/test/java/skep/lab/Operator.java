@@ -76,6 +76,7 @@ record Operator(Path home, Path jar, Path sshConfig) {
   /// @param environment `NAME=value`
   List<String> command(List<String> environment, String... words) {
     var command = new ArrayList<>(List.of("env", "HOME=" + home, "SKEP_SSH_CONFIG=" + sshConfig));
+    command.add("SKEP_RUNTIME_MIRROR=off"); // unless the test has a TemurinServer
     command.addAll(environment);
     command.addAll(Skep.launch(jar, words));
     return command;

@@ -57,7 +57,7 @@ for f in /proc/net/tcp /proc/net/tcp6; do [ -r $f ] && awk 'NR > 1 && $4 == "0A"
   sort -u | while read -r hex; do say "listen.$(printf %d "0x$hex")" ""; done
 have ss && ss -ltnpH 2>/dev/null | awk '{ n = split($4, a, ":"); p = a[n]; q = $0; if (match(q, /\(\("[^"]*"/)) print "listen." p "=" substr(q, RSTART + 3, RLENGTH - 4) }' | sort -u
 
-for home in /usr/lib/jvm/* /usr/java/* /opt/jdk* /opt/java/*; do
+for home in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* /opt/jdk* /opt/java/*; do
   if [ -r "$home/release" ] && [ -x "$home/bin/java" ] && grep -q '^JAVA_VERSION="25' "$home/release"; then say java "$home"; break; fi
 done
 

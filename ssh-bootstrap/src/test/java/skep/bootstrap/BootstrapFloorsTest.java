@@ -72,7 +72,9 @@ class BootstrapFloorsTest {
         .should()
         .dependOnClassesThat(
             resideInAPackage("skep..")
-                .and(DescribedPredicate.not(resideInAnyPackage("skep.bootstrap..", "skep.text"))))
+                .and(
+                    DescribedPredicate.not(
+                        resideInAnyPackage("skep.bootstrap..", "skep.text", "skep.outgoing"))))
         .check(CLASSES);
   }
 

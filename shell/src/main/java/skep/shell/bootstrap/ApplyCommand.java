@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +45,8 @@ final class ApplyCommand {
 
   /// What comes before all changes, once the operator has agreed.
   private final Runnable first;
+
+  private boolean hasStarted;
 
   ApplyCommand(CommandContext session, Bootstrap bootstrap) {
     this(session, bootstrap, "", () -> {});
@@ -96,6 +97,7 @@ final class ApplyCommand {
       }
       plan = plan();
     }
+    plan = withRuntimes(plan);
     first.run();
     if (plan.isEmpty()) {
       var health = verified();
@@ -212,7 +214,12 @@ final class ApplyCommand {
     if (bootstrap.isJson()) {
       session.line(JsonText.write(bootstrap.json()));
     }
-    return new UserError(Exit.CONFLICT, "nothing was changed: fix the problems above first", "");
+    return hasStarted
+        ? new UserError(
+            Exit.PARTLY_FAILED,
+            "not finished; what was reached is safe",
+            "fix the problems above, then run it again")
+        : new UserError(Exit.CONFLICT, "nothing was changed: fix the problems above first", "");
   }
 
   private Exit carryOut(BootstrapPlan plan, java.time.Instant start) {
@@ -227,7 +234,7 @@ final class ApplyCommand {
               directory.resolve("journal.jsonl"),
               directory.getFileName().toString(),
               InstantSource.system());
-      var result = new Bootstrapper(context(plan, journal, lines)).run(plan, owner());
+      var result = execute(plan, journal, lines);
       if (!result.failures().isEmpty()) {
         return failed(result, directory);
       }
@@ -254,6 +261,40 @@ final class ApplyCommand {
     }
   }
 
+  /// Makes or downloads the plan's runtimes. The plan changes if jlink fails.
+  private BootstrapPlan withRuntimes(BootstrapPlan plan) {
+    var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
+    try {
+      return bootstrap.files().prepare(plan, lines::say) ? plan : withRuntimes(replanned());
+    } catch (HostException e) {
+      throw Bootstrap.failed(e);
+    }
+  }
+
+  private BootstrapPlan replanned() {
+    bootstrap.look();
+    if (bootstrap.isBlocked()) {
+      bootstrap.showFaults();
+      throw blocked();
+    }
+    return plan();
+  }
+
+  /// Runs the plan, and continues with the next runtime on hosts where one did not start.
+  private Bootstrapper.Result execute(BootstrapPlan plan, Journal journal, RunLines lines)
+      throws HostException {
+    hasStarted = true;
+    var result = new Bootstrapper(context(journal, lines)).run(plan, owner());
+    if (!bootstrap.files().rejectFailed(bootstrap.sights(), result.failures())) {
+      return result;
+    }
+    lines.say("trying another Java runtime for " + String.join(" ", result.failures().keySet()));
+    var rest = execute(withRuntimes(replanned()), journal, lines);
+    var changes = new TreeMap<>(result.changes());
+    rest.changes().forEach((host, count) -> changes.merge(host, count, Integer::sum));
+    return new Bootstrapper.Result(changes, rest.failures(), rest.left());
+  }
+
   private String owner() {
     return "%s, process %d, since %s"
         .formatted(
@@ -262,21 +303,7 @@ final class ApplyCommand {
             SavedSwarm.STAMP.format(session.pacer().now()));
   }
 
-  private RunContext context(BootstrapPlan plan, Journal journal, RunLines lines)
-      throws IOException {
-    var cargo = new EnumMap<Work.Cargo, Path>(Work.Cargo.class);
-    cargo.put(Work.Cargo.JAR, bootstrap.jar());
-    boolean needsRuntime =
-        plan.steps().stream()
-            .anyMatch(
-                step ->
-                    step.work() instanceof Work.Bring bring && bring.cargo() == Work.Cargo.RUNTIME);
-    if (needsRuntime) {
-      if (!bootstrap.image().isMade()) {
-        lines.say("making " + bootstrap.image().runtime().id() + " with jlink, once");
-      }
-      cargo.put(Work.Cargo.RUNTIME, bootstrap.image().make());
-    }
+  private RunContext context(Journal journal, RunLines lines) {
     var addresses = new TreeMap<String, String>();
     var network = bootstrap.inventory().network();
     for (var sight : bootstrap.sights()) {
@@ -291,7 +318,13 @@ final class ApplyCommand {
     var hosts = new TreeMap<>(bootstrap.looking().hosts());
     bootstrap.away().forEach(away -> hosts.remove(away.name()));
     return new RunContext(
-        hosts, bootstrap.away().size(), cargo, addresses, new SwarmOverSsh(), journal, lines);
+        hosts,
+        bootstrap.away().size(),
+        bootstrap.files().paths(),
+        addresses,
+        new SwarmOverSsh(),
+        journal,
+        lines);
   }
 
   private Exit failed(Bootstrapper.Result result, Path directory) {

@@ -1,6 +1,5 @@
 package skep.shell.bootstrap;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,14 +15,12 @@ import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.BootstrapPlan;
-import skep.bootstrap.plan.BootstrapPlan.Release;
 import skep.bootstrap.plan.FirewallPlan;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.Preflight;
 import skep.bootstrap.plan.Preflight.HostProblem;
 import skep.bootstrap.plan.Preflight.PortTry;
-import skep.bootstrap.run.RuntimeImage;
-import skep.bootstrap.run.Upload;
+import skep.bootstrap.run.ReleaseFiles;
 import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshConnector;
 import skep.shell.context.AskedSecrets;
@@ -32,7 +29,6 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.text.Value;
 
 /// One call of a bootstrap command: the hosts it is about, what was found there, and the operator
@@ -46,8 +42,7 @@ final class Bootstrap implements AutoCloseable {
   private final Set<String> chosen;
 
   private final HostProbe looking;
-  private final RuntimeImage image;
-  private final Release release;
+  private final ReleaseFiles files;
   private final ProgramJar jar;
   private List<HostReport> sights = List.of();
   private List<PortTry> tries = List.of();
@@ -68,11 +63,7 @@ final class Bootstrap implements AutoCloseable {
     this.chosen = chosen;
     this.looking = looking;
     this.jar = jar;
-    this.image =
-        new RuntimeImage(
-            Path.of(System.getProperty("java.home", "/")),
-            places(session).cache().resolve("runtimes"));
-    this.release = release(session, jar.path(), image);
+    this.files = releaseFiles(session, arguments, jar);
   }
 
   static Bootstrap of(CommandContext session, Arguments arguments, Inventory inventory) {
@@ -116,12 +107,18 @@ final class Bootstrap implements AutoCloseable {
     return UserDirectories.of(session.console().environment());
   }
 
-  private static Release release(CommandContext session, Path jar, RuntimeImage image) {
+  private static ReleaseFiles releaseFiles(
+      CommandContext session, Arguments arguments, ProgramJar jar) {
     try {
-      return new Release(session.version(), Upload.hash(jar), Files.size(jar), image.runtime());
-    } catch (IOException e) {
-      throw new UserError(Exit.FAILED, "cannot read " + jar + ": " + FileTrouble.reason(e), "");
+      var cache = places(session).cache().resolve("runtimes");
+      var files =
+          new ReleaseFiles(session.version(), jar.path(), cache, session.console().environment());
+      for (var file : arguments.texts("--runtime")) {
+        files.addRuntime(Path.of(file));
+      }
+      return files;
     } catch (HostException e) {
+      jar.close();
       throw failed(e);
     }
   }
@@ -149,12 +146,8 @@ final class Bootstrap implements AutoCloseable {
     return sights;
   }
 
-  RuntimeImage image() {
-    return image;
-  }
-
-  Path jar() {
-    return jar.path();
+  ReleaseFiles files() {
+    return files;
   }
 
   /// Looks at all hosts, and asks first if a login takes a password and the key is new.
@@ -236,6 +229,7 @@ final class Bootstrap implements AutoCloseable {
   }
 
   private void judge(Instant start) {
+    sights.stream().filter(sight -> chosen.contains(sight.name())).forEach(files::findDownload);
     boolean isEvenAllowed = !arguments.command().options().contains(HostsOptions.EVEN);
     var firewalls = firewalls();
     faults =
@@ -244,7 +238,7 @@ final class Bootstrap implements AutoCloseable {
                 inventory,
                 sights,
                 firewalls.relevant(tries),
-                release,
+                files.release(),
                 isEvenAllowed || arguments.isOn("--allow-even"),
                 chosen));
     faults.addAll(firewalls.notes());
@@ -351,7 +345,7 @@ final class Bootstrap implements AutoCloseable {
   }
 
   BootstrapPlan plan() {
-    return firewalls().addedTo(BootstrapPlan.of(inventory, sights, release).only(chosen));
+    return firewalls().addedTo(BootstrapPlan.of(inventory, sights, files.release()).only(chosen));
   }
 
   private FirewallPlan firewalls() {

@@ -44,6 +44,8 @@ final class HostsOptions {
   static final Option YES =
       flag("--yes", "-y", "Do not ask for confirmation, not even of new host keys");
   static final Option JAR = value("--jar", "path", "The skep to install (default: this one)");
+  static final Option RUNTIME =
+      Option.many("--runtime", "Java 25 runtime for the hosts (.tar.gz), one for each platform");
   static final Option POOL =
       Option.many(
           "--default-addr-pool", "Address pool for the networks of a new swarm, in CIDR format");
@@ -63,7 +65,8 @@ final class HostsOptions {
           INSTALL,
           OPEN_FIREWALL,
           YES,
-          JAR);
+          JAR,
+          RUNTIME);
 
   private HostsOptions() {}
 

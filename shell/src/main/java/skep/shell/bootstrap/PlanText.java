@@ -9,6 +9,8 @@ import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.BootstrapPlan.Stage;
 import skep.bootstrap.plan.FirewallPlan;
 import skep.bootstrap.plan.Preflight;
+import skep.bootstrap.plan.Runtimes;
+import skep.bootstrap.plan.Work;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Console;
 import skep.text.JsonText;
@@ -23,6 +25,17 @@ final class PlanText {
     var parts = new StringJoiner(" · ", "Plan: ", "");
     add(parts, plan, "docker.install", "install Docker on ");
     add(parts, plan, "programs.install", "install missing programs on ");
+    var downloading =
+        plan.steps().stream()
+            .filter(
+                step ->
+                    step.work() instanceof Work.Bring bring
+                        && bring.cargo().id().startsWith(Runtimes.Source.TEMURIN.id("")))
+            .map(BootstrapStep::host)
+            .toList();
+    if (!downloading.isEmpty()) {
+      parts.add("download Temurin for " + String.join(" ", downloading));
+    }
     var touched =
         plan.steps().stream()
             .filter(step -> step.id().equals("version.bring"))

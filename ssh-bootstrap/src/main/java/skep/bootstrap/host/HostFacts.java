@@ -54,6 +54,11 @@ public record HostFacts(
       missingPrograms = List.copyOf(missingPrograms);
     }
 
+    /// What a runtime must be built for: `amd64/glibc`.
+    public String archAndLibc() {
+      return arch + "/" + libc;
+    }
+
     public boolean isSystemd() {
       return init.equals("systemd");
     }

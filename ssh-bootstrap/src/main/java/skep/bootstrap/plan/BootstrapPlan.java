@@ -2,6 +2,7 @@ package skep.bootstrap.plan;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -17,7 +18,6 @@ import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 /// @param stages in order; never empty ones
 public record BootstrapPlan(List<Stage> stages) {
   private static final String VERSIONS = "/opt/skep/versions/";
-  private static final String RUNTIMES = "/opt/skep/runtimes/";
 
   /// Label by which commands for nodes know the names of the inventory.
   public static final String INVENTORY_NAME = "skep.inventory-name";
@@ -190,26 +190,30 @@ public record BootstrapPlan(List<Stage> stages) {
             HostPackages.installation(facts.platform(), missing));
       }
       docker();
-      var platform = facts.platform();
-      boolean isBrought = release.isRuntimeFor(platform.arch(), platform.libc());
-      var directory = release.directory(platform.arch(), platform.libc());
-      var runtime = RUNTIMES + release.runtime().id();
-      if (isBrought && !has("runtime", release.runtime().id())) {
+      // Preflight accepts a host without a runtime only if the run does not change it.
+      release.runtime(host, facts).ifPresent(this::install);
+    }
+
+    private void install(Release.JavaRuntime runtime) {
+      var directory = release.directory(runtime);
+      if (!Runtimes.isOn(facts, runtime)) {
         step(
             "runtime.bring",
-            "bring Java " + release.runtime().id(),
+            (Runtimes.Source.TEMURIN.provides(runtime) ? "download and bring Java " : "bring Java ")
+                + runtime.id(),
             "is not there",
-            HostScripts.bring(Work.Cargo.RUNTIME, runtime, ""));
+            UploadScripts.runtime(runtime.id()));
       }
       if (!has("version", directory)) {
+        var home = facts.platform().java();
+        boolean isHostJava = Runtimes.Source.HOST.provides(runtime);
         step(
             "version.bring",
-            "bring skep " + release.version(),
+            "bring skep " + release.version() + (isHostJava ? ", to run on " + home : ""),
             "is not there",
-            HostScripts.bring(
-                Work.Cargo.JAR,
-                VERSIONS + directory,
-                isBrought ? "../../runtimes/" + release.runtime().id() : platform.java()));
+            isHostJava
+                ? UploadScripts.jarOnHostJava(VERSIONS + directory, home)
+                : UploadScripts.jar(VERSIONS + directory, runtime.id()));
       }
       file("launcher.install", "install the skep command", "launcher", HostScripts.launcher());
       if (!facts.skep().file("context").equals("yes")) {
@@ -274,7 +278,10 @@ public record BootstrapPlan(List<Stage> stages) {
               ? facts.skep().file("unit").equals(HostScripts.hash(HostScripts.unit()))
                   && facts.skep().file("enabled").equals("yes")
               : facts.skep().file("supervisor").equals(HostScripts.hash(HostScripts.supervisor()))
-                  && facts.skep().file("initscript").equals(HostScripts.hash(HostScripts.init()));
+                  && facts
+                      .skep()
+                      .file("initscript")
+                      .equals(HostScripts.hash(HostScripts.init(facts.platform())));
       if (!isThere) {
         var title =
             facts.platform().isSystemd() ? "install the systemd unit" : "install the supervisor";
@@ -344,29 +351,46 @@ public record BootstrapPlan(List<Stage> stages) {
   /// The version of skep to install.
   ///
   /// @param jarHash SHA-256 of the jar, hexadecimal
-  /// @param runtime made from the operator's Java
-  public record Release(String version, String jarHash, long jarBytes, JavaRuntime runtime) {
+  public record Release(String version, String jarHash, long jarBytes, Runtimes runtimes) {
     private static final int SHORT = 12;
 
-    /// A Java runtime that can be copied to hosts.
+    /// With only the operator's own runtime.
+    Release(String version, String jarHash, long jarBytes, JavaRuntime own) {
+      this(
+          version,
+          jarHash,
+          jarBytes,
+          new Runtimes(List.of(), Optional.of(own), List.of(), Map.of(), Set.of()));
+    }
+
+    /// A Java runtime for hosts.
     ///
-    /// @param id identifies Java version, modules and platform; empty if there is none
+    /// @param id identifies source, version and platform
     /// @param arch in Java's names
     /// @param libc `glibc` or `musl`
+    /// @param bytes size of its archive
     public record JavaRuntime(String id, String arch, String libc, long bytes) {
-      public static final JavaRuntime NONE = new JavaRuntime("", "", "", 0);
+      public boolean fits(HostFacts.Platform host) {
+        return platform().equals(host.archAndLibc());
+      }
+
+      public String platform() {
+        return arch + "/" + libc;
+      }
     }
 
-    /// Whether the runtime works on such a host.
-    public boolean isRuntimeFor(String arch, String libc) {
-      return !runtime.id().isEmpty() && runtime.arch().equals(arch) && runtime.libc().equals(libc);
+    /// The runtime for a host; empty if there is none.
+    public Optional<JavaRuntime> runtime(String host, HostFacts facts) {
+      return runtimes.choose(host, facts, jarHash.substring(0, SHORT));
     }
 
-    /// Directory below `/opt/skep/versions` for such a host.
-    public String directory(String arch, String libc) {
-      return jarHash.substring(0, SHORT)
-          + "-"
-          + (isRuntimeFor(arch, libc) ? runtime.id() : "host-java");
+    public boolean wantsDownload(String host, HostFacts facts) {
+      return runtimes.withoutDownload(host, facts, jarHash.substring(0, SHORT)).isEmpty();
+    }
+
+    /// Directory below `/opt/skep/versions`.
+    String directory(JavaRuntime runtime) {
+      return jarHash.substring(0, SHORT) + "-" + runtime.id();
     }
   }
 }

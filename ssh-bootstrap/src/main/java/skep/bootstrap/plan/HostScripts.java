@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts;
-import skep.bootstrap.host.Script;
 
 /// Scripts of the steps. {@link #undo} contains everything that they create.
 final class HostScripts {
@@ -44,6 +43,9 @@ final class HostScripts {
       if [ -d /run/systemd/system ]; then
         systemctl daemon-reload
         systemctl enable --now skep.service
+      elif [ -e /run/openrc/softlevel ]; then
+        rc-service skep zap
+        rc-service skep start
       else
         setsid sh /opt/skep/supervise </dev/null >/dev/null 2>&1 &
       fi
@@ -127,8 +129,8 @@ final class HostScripts {
     return FactsScript.resource("skep-netns.service");
   }
 
-  static String init() {
-    return FactsScript.resource("skep.init");
+  static String init(HostFacts.Platform platform) {
+    return FactsScript.resource(platform.init().equals("openrc") ? "skep.openrc" : "skep.init");
   }
 
   /// Writes a file atomically.
@@ -176,11 +178,11 @@ final class HostScripts {
       return new Work.Shell(isEnabled, enable, isEnabled, SHORT_LIMIT);
     }
     var supervisor = file(SUPERVISOR, "0755", supervisor());
-    var init = file(INIT, "0755", init());
+    var init = file(INIT, "0755", init(platform));
     var atBoot =
         """
-        if command -v update-rc.d >/dev/null; then update-rc.d skep defaults >/dev/null 2>&1 || true
-        elif command -v rc-update >/dev/null; then rc-update add skep default || true
+        if command -v rc-update >/dev/null; then rc-update add skep default || true
+        elif command -v update-rc.d >/dev/null; then update-rc.d skep defaults >/dev/null 2>&1 || true
         elif command -v chkconfig >/dev/null; then chkconfig --add skep || true; fi
         """;
     return new Work.Shell(
@@ -222,21 +224,6 @@ final class HostScripts {
         + ANSWERS;
   }
 
-  static Work.Bring bring(Work.Cargo cargo, String target, String java) {
-    var isThere = "[ -e %s/.complete ]".formatted(target);
-    var unpack =
-        cargo == Work.Cargo.JAR
-            ? "install -m 0644 \"$file\" %s.new/skep.jar\nln -s %s %s.new/java\n"
-                .formatted(target, Script.quoted(java), target)
-            : "tar -xzf \"$file\" -C %s.new --no-same-owner\n%s.new/bin/java -version 2>/dev/null\n"
-                .formatted(target, target);
-    return new Work.Bring(
-        cargo,
-        isThere,
-        "umask 022\nrm -rf %1$s.new\nmkdir -p %1$s.new\nchmod 0755 /opt/skep\n%2$stouch %1$s.new/.complete\nmv -T %1$s.new %1$s\nrm -f \"$file\"\n"
-            .formatted(target, unpack));
-  }
-
   static Work.Shell dockerStart() {
     var answers = "docker info >/dev/null 2>&1";
     var start =
@@ -269,6 +256,7 @@ final class HostScripts {
               + "rm -rf /run/skep";
       case "service.install" ->
           "if [ -d /run/systemd/system ]; then systemctl disable skep.service; fi\n"
+              + "if command -v rc-update >/dev/null; then rc-update del skep default; fi\n"
               + "if command -v update-rc.d >/dev/null; then update-rc.d -f skep remove >/dev/null"
               + " 2>&1; fi\n"
               + "if [ -d /run/systemd/system ]; then systemctl stop skep-netns.service; fi\n"

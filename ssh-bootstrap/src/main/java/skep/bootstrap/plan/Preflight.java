@@ -26,6 +26,9 @@ public final class Preflight {
   private static final long MIN_STATE = 100 * MIB;
   private static final long MIN_PROGRAMS = 250 * MIB;
 
+  /// Disk space for a runtime's archive and its contents, relative to the archive.
+  private static final int UNPACK_FACTOR = 5;
+
   private final Inventory inventory;
   private final Release release;
   private final boolean isEvenAllowed;
@@ -68,6 +71,7 @@ public final class Preflight {
     var preflight = new Preflight(inventory, release, isEvenAllowed, chosen);
     preflight.together(sights);
     sights.forEach(sight -> preflight.host(sight, sights));
+    preflight.unusedRuntimes(sights);
     preflight.clocks(sights);
     preflight.faults.addAll(AddressChecks.problems(inventory, sights));
     preflight.ports(
@@ -206,17 +210,15 @@ public final class Preflight {
       problem(name, "runs " + platform.os() + ": nodes run Linux", "take it out of the inventory");
       return;
     }
-    boolean hasJava = !platform.java().isEmpty();
-    if (!hasJava && !release.isRuntimeFor(platform.arch(), platform.libc())) {
-      var brought = release.runtime();
+    if (release.runtime(name, facts).isEmpty()) {
+      var target = platform.archAndLibc();
       problem(
           name,
-          "is %s/%s, and the Java that could be brought is %s"
+          "needs a Java 25 runtime for %s, and Temurin cannot be downloaded: %s"
               .formatted(
-                  platform.arch(),
-                  platform.libc(),
-                  brought.id().isEmpty() ? "missing" : brought.arch() + "/" + brought.libc()),
-          "fix on %s: install a Java 25 runtime".formatted(name));
+                  target,
+                  release.runtimes().downloadErrors().getOrDefault(target, "none is offered")),
+          "give the .tar.gz of one with --runtime FILE, or install Java 25 on " + name);
     }
     facts
         .features()
@@ -226,6 +228,18 @@ public final class Preflight {
                 lacking(name, feature);
               }
             });
+  }
+
+  private void unusedRuntimes(List<HostReport> reports) {
+    for (var file : release.runtimes().files()) {
+      if (reports.stream()
+          .flatMap(report -> report.facts().stream())
+          .noneMatch(facts -> file.fits(facts.platform()))) {
+        faults.add(
+            HostProblem.note(
+                "", "the --runtime file for %s fits no host".formatted(file.platform())));
+      }
+    }
   }
 
   private void lacking(String name, String feature) {
@@ -249,8 +263,15 @@ public final class Preflight {
     }
     disk(name, "/var/lib/skep", resources.state(), MIN_STATE);
     boolean isInstalled = !facts.skep().file("current").isEmpty();
-    disk(name, "/opt/skep", resources.programs(), isInstalled ? MIN_PROGRAMS / 2 : MIN_PROGRAMS);
-    disk(name, "/tmp", resources.temporary(), release.jarBytes() + release.runtime().bytes());
+    long runtime =
+        release
+            .runtime(name, facts)
+            .filter(one -> !Runtimes.isOn(facts, one))
+            .map(Release.JavaRuntime::bytes)
+            .orElse(0L);
+    long programs = isInstalled ? MIN_PROGRAMS / 2 : MIN_PROGRAMS;
+    disk(name, "/opt/skep", resources.programs(), Math.max(programs, runtime * UNPACK_FACTOR));
+    disk(name, "/tmp", resources.temporary(), release.jarBytes() + runtime);
   }
 
   private void disk(String name, String place, long free, long needed) {

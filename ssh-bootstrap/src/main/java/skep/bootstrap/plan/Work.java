@@ -19,7 +19,10 @@ public sealed interface Work {
   ///
   /// @param probe exits with 0 if the file is already there
   /// @param install moves the uploaded file, `$file`, to its place
-  record Bring(Cargo cargo, String probe, String install) implements Work {}
+  record Bring(Cargo cargo, String probe, String install) implements Work {
+    /// Exit code of `install`.
+    public static final int JAVA_DOES_NOT_START = 78;
+  }
 
   /// Creates a swarm with this host as its first manager.
   ///
@@ -46,9 +49,15 @@ public sealed interface Work {
   /// @param restart restarts the daemon
   record Roll(String activate, String restart) implements Work {}
 
-  /// Kinds of uploaded files.
-  enum Cargo {
-    JAR,
-    RUNTIME
+  /// A file to upload.
+  ///
+  /// @param name `JAR` or `RUNTIME`
+  /// @param id of the runtime
+  record Cargo(String name, String id) {
+    public static final Cargo JAR = new Cargo("JAR", "");
+
+    public static Cargo runtime(String id) {
+      return new Cargo("RUNTIME", id);
+    }
   }
 }

@@ -24,7 +24,7 @@ public record RunContext(
 
   public RunContext {
     hosts = new TreeMap<>(hosts);
-    cargo = new TreeMap<>(cargo);
+    cargo = Map.copyOf(cargo);
     addresses = new TreeMap<>(addresses);
   }
 

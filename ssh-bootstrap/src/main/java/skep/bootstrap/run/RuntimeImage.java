@@ -7,18 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import skep.bootstrap.plan.BootstrapPlan.Release;
+import skep.bootstrap.plan.Runtimes;
 
 /// The Java runtime for hosts: this machine's own Java, reduced by `jlink` to the modules that skep
 /// needs. Created once for each Java version, then cached.
-public final class RuntimeImage {
-  /// Modules that daemon and command line need. Change {@link #EDITION} with them.
-  private static final String MODULES =
-      "java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,"
-          + "java.sql,java.xml,jdk.crypto.ec,jdk.management,jdk.net,jdk.unsupported";
-
-  private static final String EDITION = "1";
+final class RuntimeImage {
   private static final long USUAL_BYTES = 32L * 1024 * 1024;
   private static final int LIMIT_SECONDS = 180;
 
@@ -26,43 +22,49 @@ public final class RuntimeImage {
   private final Path cache;
 
   /// @param cache directory for created runtimes
-  public RuntimeImage(Path javaHome, Path cache) {
+  RuntimeImage(Path javaHome, Path cache) {
     this.javaHome = javaHome;
     this.cache = cache;
   }
 
   /// The runtime that would be created; none if this Java cannot create one.
-  public Release.JavaRuntime runtime() {
+  Optional<Release.JavaRuntime> runtime() {
     boolean isLinux = System.getProperty("os.name", "").equals("Linux");
     if (!isLinux || !Files.isExecutable(javaHome.resolve("bin/jlink"))) {
-      return Release.JavaRuntime.NONE;
+      return Optional.empty();
     }
     var arch = System.getProperty("os.arch", "");
     var libc = isMusl() ? "musl" : "glibc";
     var version = Runtime.version();
     var number = version.feature() + "." + version.interim() + "." + version.update();
     var build = version.build().map(each -> "-" + each).orElse("");
-    var id = "java-%s%s-%s-%s-%s".formatted(number, build, arch, libc, EDITION);
-    return new Release.JavaRuntime(id, arch, libc, USUAL_BYTES);
+    var id =
+        Runtimes.Source.OWN.id(
+            "%s%s-%s-%s-%s".formatted(number, build, arch, libc, Runtimes.EDITION));
+    return Optional.of(new Release.JavaRuntime(id, arch, libc, USUAL_BYTES));
   }
 
   private static boolean isMusl() {
-    return Files.exists(Path.of("/lib/ld-musl-x86_64.so.1"))
-        || Files.exists(Path.of("/lib/ld-musl-aarch64.so.1"));
+    try {
+      return new String(Files.readAllBytes(Path.of("/proc/self/maps")), UTF_8)
+          .contains("/ld-musl-");
+    } catch (IOException _) {
+      return false;
+    }
   }
 
-  public boolean isMade() {
+  boolean isMade() {
     return Files.exists(file());
   }
 
   private Path file() {
-    return cache.resolve(runtime().id() + ".tar.gz");
+    return cache.resolve(runtime().orElseThrow().id() + ".tar.gz");
   }
 
   /// Returns the packed runtime; creates it if necessary, which takes some seconds.
   ///
   /// @throws IOException with the output of jlink or tar, if they fail
-  public synchronized Path make() throws IOException {
+  synchronized Path make() throws IOException {
     if (isMade()) {
       return file();
     }
@@ -74,25 +76,16 @@ public final class RuntimeImage {
           List.of(
               javaHome.resolve("bin/jlink").toString(),
               "--add-modules",
-              MODULES,
+              Runtimes.MODULES,
               "--strip-java-debug-attributes",
               "--no-header-files",
               "--no-man-pages",
               "--output",
               image.toString()));
       var packed = directory.resolve("java.tar.gz");
-      run(
-          List.of(
-              "tar",
-              "-C",
-              image.toString(),
-              "--owner=0",
-              "--group=0",
-              "--numeric-owner",
-              "--use-compress-program=gzip -1 -n",
-              "-cf",
-              packed.toString(),
-              "."));
+      var archive = directory.resolve("java.tar").toString();
+      run(List.of("tar", "-C", image.toString(), "-cf", archive, "."));
+      run(List.of("gzip", "-1", "-n", archive));
       Files.move(packed, file(), StandardCopyOption.ATOMIC_MOVE);
       return file();
     } finally {

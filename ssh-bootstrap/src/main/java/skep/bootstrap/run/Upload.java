@@ -20,7 +20,13 @@ public final class Upload {
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(2);
   private static final int BUFFER = 1 << 16;
 
+  private static final String NO_START = "Java does not start there: ";
+
   private Upload() {}
+
+  static boolean isJavaStartFailure(HostException failure) {
+    return failure.text().startsWith(NO_START);
+  }
 
   /// @param progress receives the number of bytes sent so far
   static void bring(RemoteHost host, Path file, Work.Bring work, LongConsumer progress)
@@ -39,14 +45,22 @@ public final class Upload {
         file=/opt/skep/incoming/%2$s
         cp %1$s "$file"
         if [ "$(sha256sum "$file" | cut -d' ' -f1)" != %2$s ]; then rm -f "$file" %1$s; echo 'it was changed on its way' >&2; exit 1; fi
-        %3$s
         rm -f %1$s
+        %3$s
         """
             .formatted(Script.quoted(path.path()), hash, work.install(), work.probe());
     var outcome = host.run(Script.asRoot(script).within(INSTALL_LIMIT).alone());
+    if (outcome.exit() == Work.Bring.JAVA_DOES_NOT_START) {
+      throw new HostException(
+          Reason.FAILED,
+          NO_START + outcome.complaint(),
+          "install what it lacks, or give another runtime with --runtime FILE");
+    }
     if (!outcome.isOk()) {
       throw new HostException(
-          Reason.FAILED, "it could not be installed: " + outcome.complaint(), "see `df -h /opt`");
+          Reason.FAILED,
+          "it could not be installed: " + outcome.complaint(),
+          outcome.err().contains("No space") ? "see `df -h /opt`" : "");
     }
   }
 

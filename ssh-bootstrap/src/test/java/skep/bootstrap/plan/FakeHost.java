@@ -82,13 +82,18 @@ final class FakeHost implements RemoteHost {
   }
 
   HostFacts facts(Release release) {
-    var directory = release.directory("amd64", "glibc");
+    var runtime = release.runtimes().own().orElseThrow();
+    var directory = release.directory(runtime);
     var files = new TreeMap<String, String>();
-    put(files, "runtime.bring", "runtime", release.runtime().id());
+    put(files, "runtime.bring", "runtime", runtime.id());
     put(files, "version.bring " + release.jarHash().substring(0, 12), "version", directory);
     put(files, "launcher.install", "launcher", HostScripts.hash(HostScripts.launcher()));
     put(files, "service.install", "supervisor", HostScripts.hash(HostScripts.supervisor()));
-    put(files, "service.install", "initscript", HostScripts.hash(HostScripts.init()));
+    put(
+        files,
+        "service.install",
+        "initscript",
+        HostScripts.hash(HostScripts.init(Facts.platform(name, "amd64", ""))));
     put(files, "docker.context", "context", "yes");
     files.put("current", version.isEmpty() ? "" : "versions/" + version);
     if (isRunning()) {
@@ -157,7 +162,7 @@ final class FakeHost implements RemoteHost {
 
   private static String key(BootstrapStep step) {
     var bring = (Work.Bring) step.work();
-    return bring.cargo() == Work.Cargo.JAR
+    return bring.cargo().equals(Work.Cargo.JAR)
         ? step.id() + " " + bring.probe().replaceAll("(?s).*/versions/(\\w+)-.*", "$1")
         : step.id();
   }

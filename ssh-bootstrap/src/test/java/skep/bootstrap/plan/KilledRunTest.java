@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -179,9 +178,7 @@ class KilledRunTest {
       hosts.values().forEach(host -> host.expect(plan));
       fate.now = new Chosen(fatal, end, name);
       int managers = swarm.managers.size();
-      var files = new EnumMap<Work.Cargo, Path>(Work.Cargo.class);
-      files.put(Work.Cargo.JAR, cargo);
-      files.put(Work.Cargo.RUNTIME, cargo);
+      var files = Map.of(Work.Cargo.JAR, cargo, Work.Cargo.runtime(JAVA.id()), cargo);
       var addresses = new TreeMap<String, String>();
       hosts.keySet().forEach(host -> addresses.put(host, Facts.address(host) + ":2377"));
       var context =

@@ -195,8 +195,7 @@ class PreflightTest {
 
     assertThat(faults(arm))
         .containsExactly(
-            "X h2: is aarch64/glibc, and the Java that could be brought is amd64/glibc"
-                + " | fix on h2: install a Java 25 runtime");
+            "X h2: needs a Java 25 runtime for aarch64/glibc, and Temurin cannot be downloaded: none is offered | give the .tar.gz of one with --runtime FILE, or install Java 25 on h2");
   }
 
   @Test
