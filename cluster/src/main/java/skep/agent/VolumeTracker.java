@@ -49,6 +49,7 @@ final class VolumeTracker {
   private Optional<AutoCloseable> watch = Optional.empty();
   private boolean isReporting;
   private boolean isScanning;
+  private boolean isFailing;
   private boolean isStopped;
 
   VolumeTracker(EventLoop loop, EngineVolumes engine, Consumer<AgentMessage.FromAgent> sender) {
@@ -161,32 +162,28 @@ final class VolumeTracker {
         engine
             .list()
             .thenComposeAsync(this::marked, loop)
-            .whenComplete(
-                (copies, error) ->
-                    loop.execute(
-                        () -> {
-                          isScanning = false;
-                          if (isStopped) {
-                            return;
-                          }
-                          timer =
-                              Optional.of(
-                                  loop.schedule(
-                                      error == null ? SCAN_PERIOD : SCAN_RETRY, this::scanSoon));
-                          if (error == null) {
-                            scanned(copies);
-                            callers.forEach(caller -> caller.complete(copies));
-                          } else {
-                            var failure =
-                                new EngineException(
-                                    EngineException.Kind.UNREACHABLE,
-                                    "cannot list volumes: "
-                                        + EngineCalls.cause(error).getMessage());
-                            LOG.log(Level.DEBUG, failure::getMessage);
-                            callers.forEach(caller -> caller.completeExceptionally(failure));
-                          }
-                          beginScan();
-                        }));
+            .whenCompleteAsync(
+                (copies, error) -> {
+                  isScanning = false;
+                  if (!isStopped) {
+                    if (error == null) {
+                      scanned(copies, callers);
+                    } else {
+                      failed(EngineCalls.cause(error), callers);
+                    }
+                    beginScan();
+                  }
+                },
+                loop);
+  }
+
+  private void failed(EngineException error, List<? extends CompletableFuture<?>> callers) {
+    timer = Optional.of(loop.schedule(SCAN_RETRY, this::scanSoon));
+    var message = "cannot list volumes: " + error.getMessage();
+    LOG.log(isFailing ? Level.DEBUG : Level.WARNING, message);
+    isFailing = true;
+    var failure = new EngineException(EngineException.Kind.UNREACHABLE, message);
+    callers.forEach(caller -> caller.completeExceptionally(failure));
   }
 
   /// Writes the markers that are due, and lists again if there were any.
@@ -218,7 +215,11 @@ final class VolumeTracker {
             });
   }
 
-  private void scanned(SortedMap<String, VolumeCopy> copies) {
+  private void scanned(
+      SortedMap<String, VolumeCopy> copies,
+      List<CompletableFuture<SortedMap<String, VolumeCopy>>> callers) {
+    timer = Optional.of(loop.schedule(SCAN_PERIOD, this::scanSoon));
+    isFailing = false;
     for (var check : checks(copies)) {
       if (check.isMarked()) {
         claims.put(check.claim().name(), asMarked(check.claim()));
@@ -228,5 +229,6 @@ final class VolumeTracker {
       reported = Optional.of(copies);
       sender.accept(new AgentMessage.Volumes(copies));
     }
+    callers.forEach(caller -> caller.complete(copies));
   }
 }

@@ -2,8 +2,8 @@ package skep.engine.docker;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.regex.Pattern;
 import skep.model.Fields;
 import skep.model.Volume.Storage;
@@ -18,8 +18,8 @@ record DockerVolume(
     @Json.Property("Scope") String scope,
     @Json.Property("Mountpoint") String mountpoint,
     @Json.Property("CreatedAt") String createdAt,
-    @Json.Property("Labels") SortedMap<String, String> labels,
-    @Json.Property("Options") SortedMap<String, String> options,
+    @Json.Property("Labels") Map<String, String> labels,
+    @Json.Property("Options") Map<String, String> options,
     @Json.Property("UsageData") Optional<DiskUsage> usage) {
   private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
 
@@ -29,8 +29,8 @@ record DockerVolume(
     scope = Fields.text(scope);
     mountpoint = Fields.text(mountpoint);
     createdAt = Fields.text(createdAt);
-    labels = Fields.map(labels);
-    options = Fields.map(options);
+    labels = Map.copyOf(Fields.or(labels, Map.of()));
+    options = Map.copyOf(Fields.or(options, Map.of()));
     usage = Fields.option(usage);
   }
 

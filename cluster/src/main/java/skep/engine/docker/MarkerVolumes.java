@@ -20,9 +20,8 @@ final class MarkerVolumes {
   private static final String CREATED_BY = "skep.marker.created-by";
   private static final String CREATED_AT = "skep.marker.created-at";
 
-  /// Before 20.10.23, a volume's creation time changed with its content.
-  private static final Pattern UNSTABLE_TIME =
-      Pattern.compile("1\\d\\..*|20\\.10\\.(1?\\d|2[012])(\\D.*)?");
+  /// Before Engine 23, a volume's creation time changed with its content.
+  private static final Pattern UNSTABLE_TIME = Pattern.compile("(1\\d|20)\\..*");
 
   /// `docker volume prune` skips volumes with options.
   private static final Map<String, String> OPTIONS = Map.of("type", "tmpfs", "device", "tmpfs");

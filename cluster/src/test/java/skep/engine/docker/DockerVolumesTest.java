@@ -42,7 +42,7 @@ import skep.model.Volume.Storage;
 import skep.text.JsonText;
 
 /// Volumes of a real Engine with a custom data root, which the daemon sees or does not see.
-@Tag("lab")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerVolumesTest {
   private static final String SWARM = "volumes-test";
@@ -109,10 +109,12 @@ class DockerVolumesTest {
     assertThat(failure(volumes.remove(name)))
         .hasMessageContaining("in use by container " + name + " (exited)");
 
-    host.docker("rm " + name);
-    host.docker("volume rm " + name);
-    host.docker("volume create " + name);
-    assertThat(marker(volumes, name)).isEmpty();
+    try (var _ = volumes.watch(() -> {})) {
+      host.docker("rm " + name);
+      host.docker("volume rm " + name);
+      host.docker("volume create " + name);
+      Await.await("the marker is gone", () -> marker(volumes, name).isEmpty());
+    }
   }
 
   @Test
@@ -234,9 +236,11 @@ class DockerVolumesTest {
     @Override
     public void close() throws IOException {
       Files.delete(spec);
-      List.copyOf(names).forEach(volume -> get(engine.volumes().remove(volume)));
-      server.stop(0);
       try {
+        for (var volume : List.copyOf(names)) {
+          host.docker("volume rm " + volume);
+        }
+        server.stop(0);
         host.stopDaemon();
         host.startDaemon();
       } catch (InterruptedException e) {
