@@ -123,7 +123,7 @@ final class ComposeKeys {
                           choice("rprivate", "private", "rshared", "shared", "rslave", "slave")),
                       key("create_host_path", FLAG),
                       key("recursive", choice("enabled", "disabled", "writable", "readonly")),
-                      key("selinux", TEXT).ignored("set the label on the nodes"))),
+                      key("selinux", choice("z", "Z")))),
               key(
                   "volume",
                   struct(key("nocopy", FLAG), key("subpath", TEXT), key("labels", PAIRS))),

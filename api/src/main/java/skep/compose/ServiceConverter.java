@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import skep.compose.StackSpecs.Document;
 import skep.model.ContainerOption;
 import skep.spec.PortSpec;
+import skep.spec.SelinuxRelabel;
 import skep.spec.ServiceParts;
 import skep.text.ImageName;
 import skep.text.Value;
@@ -162,7 +163,7 @@ final class ServiceConverter {
     var container =
         new Document()
             .with("Image", ImageName.complete(image))
-            .always("Labels", labels(stack, service, "labels"))
+            .always("Labels", containerLabels())
             .with("Command", texts(service, "entrypoint"))
             .with("Args", texts(service, "command"))
             .with("Hostname", service.text("hostname"))
@@ -401,6 +402,18 @@ final class ServiceConverter {
 
   // mounts and files
 
+  /// With `z` and `Z` of bind mounts. Docker relabels volumes without being asked.
+  private Value containerLabels() {
+    var all = new TreeMap<>(labels(stack, service, "labels").fields());
+    for (var volume : service.items("volumes")) {
+      var option = volume.fields("bind").get("selinux");
+      if (option != null && volume.text("type").equals("bind")) {
+        all.put(SelinuxRelabel.label(volume.text("target")), option.toValue());
+      }
+    }
+    return new Value.Fields(all);
+  }
+
   private Value mounts() {
     var mounts = new ArrayList<Value>();
     for (var volume : service.items("volumes")) {
@@ -418,13 +431,7 @@ final class ServiceConverter {
     boolean isNamed = type.equals("volume") && !source.isEmpty();
     var bind = volume.fields("bind");
     var label = bind.get("selinux");
-    if (label != null) {
-      faults.warn(
-          volume.place(),
-          path("volumes"),
-          "the option %s has no effect: set the label on the nodes"
-              .formatted(label.toValue().text()));
-    }
+
     for (var options : List.of("bind", "volume", "tmpfs", "image")) {
       // The z of `data:/x:z` stands under bind, also for a volume.
       boolean isOnlyLabel = options.equals("bind") && label != null && bind.size() == 1;

@@ -126,7 +126,6 @@ class ComposeProjectTest {
             stack.yml:4: services.web.build: has no effect: the image is pulled, not built
             stack.yml:5: services.web.mac_address: has no effect: a swarm has no such setting
             stack.yml:7: services.web.restart: has no effect: a swarm replaces tasks that end; write deploy.restart_policy.condition: none
-            stack.yml:8: services.web.volumes: the option z has no effect: set the label on the nodes
             stack.yml:9: services.web.environment.0: the variable NOWHERE is not set and counts as empty
             stack.yml:10: networks.default.driver: has no effect: tasks are on several nodes, so the network is an overlay\
             """);
@@ -425,14 +424,17 @@ class ComposeProjectTest {
   }
 
   @Test
-  void the_option_z_is_warned_of_and_leaves_the_rest_of_the_mount() throws Exception {
+  void the_option_z_becomes_a_label_and_leaves_the_rest_of_the_mount() throws Exception {
     assertThat(
             faults(
                 """
                 services: {a: {image: x, volumes: ["data:/x:Z", "/a:/b:rshared,z"]}}
                 volumes: {data: }
                 """))
-        .contains("the option Z has no effect", "the option z has no effect");
+        .isEmpty();
+    assertThat(converted("services.demo_a.TaskTemplate.ContainerSpec.Labels"))
+        .contains("\"skep.selinux./b\":\"z\"")
+        .doesNotContain("/x");
     assertThat(converted("services.demo_a.TaskTemplate.ContainerSpec.Mounts"))
         .contains("demo_data", "\"Propagation\":\"rshared\"");
   }

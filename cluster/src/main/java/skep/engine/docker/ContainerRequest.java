@@ -18,6 +18,8 @@ import com.github.dockerjava.api.model.PropagationMode;
 import com.github.dockerjava.api.model.SELContext;
 import com.github.dockerjava.api.model.Ulimit;
 import com.github.dockerjava.api.model.Volume;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -38,6 +40,7 @@ import skep.model.GenericResource;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
 import skep.model.Task;
+import skep.spec.SelinuxRelabel;
 import skep.template.TaskTemplate;
 import skep.text.Value;
 
@@ -45,8 +48,14 @@ import skep.text.Value;
 ///
 /// Ports published through the ingress get a free host port, where the ingress of every node
 /// reaches the task. Host-mode ports get the requested port.
-record ContainerRequest(Task task, String clusterId, NodeDescription node) {
+///
+/// @param hasSelinux whether the Engine confines containers with SELinux
+record ContainerRequest(Task task, String clusterId, NodeDescription node, boolean hasSelinux) {
   private static final String SECURITY = "SecurityOpt";
+
+  /// Host directories that the daemon does not see under systemd.
+  private static final List<String> HIDDEN_BY_UNIT =
+      List.of("/home", "/root", "/run/user", "/tmp", "/var/tmp");
 
   /// `web.1.<task id>`, as in Swarm.
   String name() {
@@ -122,12 +131,12 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node) {
         new OpenHostConfig(options(spec, templates))
             .withMounts(
                 spec.mounts().stream()
-                    .filter(mount -> !makesSource(mount))
+                    .filter(mount -> !needsBindSyntax(mount))
                     .map(mount -> mount(mount, templates))
                     .toList())
             .withBinds(
                 spec.mounts().stream()
-                    .filter(ContainerRequest::makesSource)
+                    .filter(this::needsBindSyntax)
                     .map(mount -> bind(mount, templates))
                     .toArray(Bind[]::new))
             .withReadonlyRootfs(spec.readOnly())
@@ -341,13 +350,45 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node) {
     return mount.bindOptions().get("CreateMountpoint").isTrue();
   }
 
-  private static Bind bind(skep.model.ContainerSpec.Mount mount, TaskTemplate templates) {
+  /// Only `Binds` can relabel; `Mounts` cannot.
+  private boolean needsBindSyntax(ContainerSpec.Mount mount) {
+    return makesSource(mount) || relabel(mount) != SELContext.none;
+  }
+
+  private SELContext relabel(ContainerSpec.Mount mount) {
+    var spec = task.spec().containerSpec();
+    if (!hasSelinux || !mount.type().equals("bind")) {
+      return SELContext.none;
+    }
+    if (spec.files().stream().anyMatch(file -> file.path().equals(mount.target()))) {
+      return SELContext.single;
+    }
+    var label = SelinuxRelabel.label(mount.target());
+    return switch (spec.labels().getOrDefault(label, "")) {
+      case "" -> SELContext.none;
+      case "z" -> SELContext.shared;
+      case "Z" -> SELContext.single;
+      default -> throw new IllegalArgumentException("container label " + label + " must be z or Z");
+    };
+  }
+
+  /// `Binds` would create a missing source, and the task would start on an empty directory.
+  private static void requireSource(Path source) {
+    if (HIDDEN_BY_UNIT.stream().noneMatch(source::startsWith) && Files.notExists(source)) {
+      throw new IllegalArgumentException("bind source path does not exist: " + source);
+    }
+  }
+
+  private Bind bind(skep.model.ContainerSpec.Mount mount, TaskTemplate templates) {
+    if (!makesSource(mount)) {
+      requireSource(Path.of(templates.apply(mount.source())));
+    }
     var propagation = mount.bindOptions().get("Propagation").text();
     return new Bind(
         templates.apply(mount.source()),
         new Volume(templates.apply(mount.target())),
         mount.readOnly() ? AccessMode.ro : AccessMode.rw,
-        SELContext.none,
+        relabel(mount),
         null, // only for volumes
         propagation.isEmpty()
             ? PropagationMode.DEFAULT_MODE

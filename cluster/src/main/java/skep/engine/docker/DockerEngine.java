@@ -40,6 +40,7 @@ import skep.engine.TaskContainer;
 import skep.engine.TaskNetworks;
 import skep.engine.TaskStreams;
 import skep.model.ContainerOption;
+import skep.model.Fields;
 import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
@@ -84,6 +85,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   /// Host id of a container's root; more than 0 with `userns-remap`.
   private volatile int firstUserId;
+
+  private volatile boolean hasSelinux;
 
   private DockerEngine(String clusterId, DockerClientConfig given) {
     var config = new EngineConfig(given);
@@ -152,6 +155,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
           var info = client.infoCmd().exec();
           node = DockerAnswers.description(info);
           firstUserId = DockerAnswers.firstUserId(info);
+          hasSelinux = Fields.list(info.getSecurityOptions()).contains("name=selinux");
           return node;
         });
   }
@@ -313,7 +317,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private TaskContainer create(Task task, TaskNetworks given, boolean isPublished) {
     var socket = SwarmSocketMount.of(task, RUNTIME);
     var mounted = socket.map(mount -> mount.in(task)).orElse(task);
-    var request = new ContainerRequest(mounted, clusterId, node);
+    var request = new ContainerRequest(mounted, clusterId, node, hasSelinux);
     var command = request.fill(client.createContainerCmd(task.spec().containerSpec().image()));
     DockerNetworks.fill(command, task.spec(), given, isPublished);
     try {
