@@ -43,6 +43,12 @@ public record RouteInfo(
   /// A label that protects is not supported, so clients are refused.
   public static final String CLOSED = "closed";
 
+  /// The firewall of every node keeps clients out. The nodes' texts say how to open it.
+  public static final String BLOCKED = "blocked";
+
+  /// Firewalls keep clients from some nodes, or from port 80 of an HTTPS route.
+  public static final String PARTLY_BLOCKED = "partly blocked";
+
   /// A service publishes port 80 or 443 and is asked instead.
   public static final String SLEEPING = "sleeping";
 
@@ -58,7 +64,7 @@ public record RouteInfo(
 
   /// Whether clients are refused until somebody helps.
   public boolean refusesClients() {
-    return state.equals(CLOSED) || state.equals(NO_CERTIFICATE);
+    return state.equals(CLOSED) || state.equals(NO_CERTIFICATE) || state.equals(BLOCKED);
   }
 
   /// A task that answers the route.

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import skep.certificates.RouteCertificates;
 import skep.client.RouteInfo;
@@ -90,6 +91,10 @@ record RouteView(ClusterState state, IngressFacts facts) {
             case ORDERING -> RouteInfo.ORDERING;
             case MISSING -> RouteInfo.NO_CERTIFICATE;
           };
+      var blocked = new BlockedPorts(state(), facts).stateOf(spec);
+      if (state.equals(RouteInfo.SERVING) || blocked.equals(Optional.of(RouteInfo.BLOCKED))) {
+        state = blocked.orElse(state);
+      }
     }
     var recent = isServed ? recent(spec.match()) : List.<Recent>of();
     return new RouteInfo(
@@ -106,7 +111,7 @@ record RouteView(ClusterState state, IngressFacts facts) {
         p95(recent),
         recent.stream().mapToLong(one -> one.counters().active()).sum(),
         isServed && owner != null ? tasks(owner) : List.of(),
-        isServed ? nodes(spec.match()) : List.of());
+        isServed ? nodes(spec) : List.of());
   }
 
   /// Whether an open route closes when the proxy's service is removed.
@@ -162,7 +167,8 @@ record RouteView(ClusterState state, IngressFacts facts) {
         .toList();
   }
 
-  private List<RequestsOfNode> nodes(Match match) {
+  private List<RequestsOfNode> nodes(RouteSpec spec) {
+    var match = spec.match();
     return state.nodes().values().stream()
         .map(
             node -> {
@@ -175,7 +181,7 @@ record RouteView(ClusterState state, IngressFacts facts) {
               return new RequestsOfNode(
                   node.id(),
                   node.name(),
-                  said.map(RouteView::fault).orElse("the node has no session"),
+                  said.map(heard -> fault(heard, spec)).orElse("the node has no session"),
                   counters.map(RouteCounters::answers).orElse(List.of()),
                   counters.map(RouteCounters::unanswered).orElse(0L),
                   counters.map(RouteCounters::active).orElse(0L),
@@ -185,12 +191,12 @@ record RouteView(ClusterState state, IngressFacts facts) {
         .toList();
   }
 
-  private static String fault(NodeFacts node) {
+  private static String fault(NodeFacts node, RouteSpec spec) {
     return node.faults().stream()
-        .filter(fault -> HttpPorts.DEFAULT.has(fault.port().port()))
+        .filter(fault -> HttpPorts.DEFAULT.of(spec).contains(fault.port()))
         .map(PortFault::text)
-        .findFirst()
-        .orElse("");
+        .distinct()
+        .collect(Collectors.joining("; "));
   }
 
   /// Counters of one node for the seconds between its last reports.

@@ -231,6 +231,16 @@ public final class SwarmApi {
         Route.of("GET", "/skep/logs", WorkerAccess.READ, new Answerer.Leader(tasks::logs)),
         Route.of(
             "GET", "/skep/routes/logs", WorkerAccess.READ, new Answerer.Leader(tasks::routeLogs)),
+        Route.of(
+            "GET",
+            "/skep/probes",
+            WorkerAccess.READ,
+            new Answerer.Leader((m, _) -> ProbeStream.get(m))),
+        Route.of(
+            "GET",
+            "/skep/blocked-ports",
+            WorkerAccess.READ,
+            new Answerer.Leader((m, _) -> BlockedPorts.get(m))),
         Route.of("GET", "/skep/stats", WorkerAccess.READ, new Answerer.Leader(usage::usage)),
         Route.of(
             "GET",

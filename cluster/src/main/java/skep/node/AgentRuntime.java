@@ -15,6 +15,8 @@ import skep.agent.Agent;
 import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentListener;
 import skep.agent.Ingress;
+import skep.api.ApiResponse;
+import skep.api.ProbeStream;
 import skep.api.http.ReverseCallClient;
 import skep.ca.SwarmTls;
 import skep.containers.ContainerCalls;
@@ -126,7 +128,13 @@ final class AgentRuntime implements AutoCloseable {
   private void answer(String address, AgentMessage.Call call) {
     Thread.ofVirtual()
         .name("skep-answer")
-        .start(() -> answers.answer(address, call.id(), desk.answer(call)));
+        .start(() -> answers.answer(address, call.id(), response(call)));
+  }
+
+  private ApiResponse response(AgentMessage.Call call) {
+    return call.path().equals(ProbeStream.PATH)
+        ? NodeProbes.run(call.body(), means)
+        : desk.answer(call);
   }
 
   Overlay overlay() {

@@ -102,6 +102,8 @@ class WorkerAccessTest {
           "GET /skep/networks",
           "GET /skep/networks/problems",
           "GET /skep/stats",
+          "GET /skep/probes",
+          "GET /skep/blocked-ports",
           "GET /skep/engine-sockets",
           "GET /skep/outgoing",
           "GET /services/web/logs",

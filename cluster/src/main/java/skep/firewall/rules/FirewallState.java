@@ -37,12 +37,7 @@ public record FirewallState(
   /// program holds it.
   public static List<PublishedPort> listening(IngressTable table, List<PortFault> faults) {
     var ports = new TreeSet<>(table.byPort().keySet());
-    for (var route : table.httpRoutes()) {
-      ports.add(PublishedPort.tcp(table.httpPorts().plain()));
-      if (route.spec().wantsTls()) {
-        ports.add(PublishedPort.tcp(table.httpPorts().tls()));
-      }
-    }
+    table.httpRoutes().forEach(route -> ports.addAll(table.httpPorts().of(route.spec())));
     faults.stream()
         .filter(fault -> !fault.isServed() && !fault.kind().equals("TOO_MANY_FILES"))
         .forEach(fault -> ports.remove(fault.port()));
@@ -53,7 +48,7 @@ public record FirewallState(
   /// forwarded packets do not pass the firewall's rules for incoming ones.
   public boolean isOpenToAll(PublishedPort port) {
     return rules
-        .map(active -> active.access(port).kind() == Access.Kind.OPEN)
+        .map(active -> active.access(port).kind() == PortAccess.Kind.OPEN)
         .orElse(isRead && error.isEmpty());
   }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import skep.firewall.rules.Rule.Action;
+import skep.firewall.rules.Rule.RuleAction;
 import skep.ingress.table.IngressTable.PublishedPort;
 
 /// The runtime rules of firewalld. skep changes the runtime and the permanent configuration alike
@@ -62,7 +62,7 @@ public record Firewalld(List<Zone> zones, String defaultZone, Zone outer) implem
           .forEach(
               rule -> rules.add(new Rule(rule.action(), rule.ports(), condition, rule.isOwn())));
       if (isBanList(zone)) {
-        rules.add(new Rule(Action.DENY, PortRange.parse("any", "any"), condition, false));
+        rules.add(new Rule(RuleAction.DENY, PortRange.parse("any", "any"), condition, false));
       }
     }
     outer.entries().forEach(entry -> rules.add(entry.rule()));

@@ -6,7 +6,7 @@ import java.util.List;
 ///
 /// @param condition restricts it to some clients, in words: `from 10.0.0.0/8`; empty: all clients
 /// @param isOwn whether skep has added it
-public record Rule(Action action, List<PortRange> ports, String condition, boolean isOwn) {
+public record Rule(RuleAction action, List<PortRange> ports, String condition, boolean isOwn) {
   /// A rule for more ports than this is about a client, not about a service.
   private static final int SERVICE_PORTS_MAX = 1000;
 
@@ -15,7 +15,7 @@ public record Rule(Action action, List<PortRange> ports, String condition, boole
   }
 
   /// What happens to a connection that matches.
-  public enum Action {
+  public enum RuleAction {
     ALLOW,
     /// Allowed up to a rate.
     LIMIT,

@@ -31,14 +31,15 @@ public sealed interface Ruleset permits Ufw, Firewalld {
   /// The command line that lists the rules.
   String listCommand();
 
-  default Access access(PublishedPort port) {
-    return Access.of(PortRange.of(port), rules(), isOpenByDefault());
+  default PortAccess access(PublishedPort port) {
+    return PortAccess.of(PortRange.of(port), rules(), isOpenByDefault());
   }
 
   /// Whether the host's owner has neither opened, restricted nor denied the port.
   default boolean isLeftToSkep(PublishedPort port) {
     var owners = rules().stream().filter(rule -> !rule.isOwn()).toList();
-    return Access.of(PortRange.of(port), owners, isOpenByDefault()).kind() == Access.Kind.CLOSED;
+    return PortAccess.of(PortRange.of(port), owners, isOpenByDefault()).kind()
+        == PortAccess.Kind.CLOSED;
   }
 
   /// What users must know about a port that a node listens on; empty if it is open.
@@ -53,7 +54,7 @@ public sealed interface Ruleset permits Ufw, Firewalld {
               "has a rule that denies %s: delete it (see `%s`), then %s"
                   .formatted(port, listCommand(), openCommand(port));
         };
-    var kind = access.kind() == Access.Kind.RESTRICTED ? PortFault.DEGRADED : PortFault.BLOCKED;
+    var kind = access.kind() == PortAccess.Kind.RESTRICTED ? PortFault.DEGRADED : PortFault.BLOCKED;
     return text.isEmpty()
         ? Optional.empty()
         : Optional.of(new PortFault(port, kind, name() + " " + text));

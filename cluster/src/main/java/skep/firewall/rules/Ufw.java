@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import skep.firewall.rules.Rule.Action;
+import skep.firewall.rules.Rule.RuleAction;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.IpRange;
 
@@ -88,9 +88,9 @@ public record Ufw(List<Entry> entries, boolean isOpenByDefault, boolean hasIpv6)
     }
     var action =
         switch (tuple.group("action")) {
-          case "allow" -> Action.ALLOW;
-          case "limit" -> Action.LIMIT;
-          default -> Action.DENY;
+          case "allow" -> RuleAction.ALLOW;
+          case "limit" -> RuleAction.LIMIT;
+          default -> RuleAction.DENY;
         };
     var ports = PortRange.parse(tuple.group("protocol"), tuple.group("ports"));
     boolean isOwn =

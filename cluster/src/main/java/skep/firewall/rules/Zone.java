@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.firewall.rules.Rule.Action;
+import skep.firewall.rules.Rule.RuleAction;
 
 /// A zone of firewalld.
 ///
@@ -32,7 +32,7 @@ public record Zone(
   /// @param services gives the output of `firewall-cmd --info-service` for a name
   static Zone parse(String listing, UnaryOperator<String> services) {
     var entries = new ArrayList<Entry>();
-    entries.add(new Entry(0, new Rule(Action.ALLOW, ports(listing, services), "", false), ""));
+    entries.add(new Entry(0, new Rule(RuleAction.ALLOW, ports(listing, services), "", false), ""));
     listing
         .lines()
         .map(String::strip)
@@ -40,7 +40,7 @@ public record Zone(
         .forEach(line -> richRule(line, services).ifPresent(entries::add));
     entries.sort(
         Comparator.comparingInt(Entry::priority)
-            .thenComparing(entry -> entry.rule().action() != Action.DENY));
+            .thenComparing(entry -> entry.rule().action() != RuleAction.DENY));
     return new Zone(
         name(listing),
         String.join("", field(listing, "target")),
@@ -79,9 +79,9 @@ public record Zone(
     }
     var action =
         switch (verdict.get()) {
-          case "accept" -> Action.ALLOW;
-          case "accept limit" -> Action.LIMIT;
-          default -> Action.DENY;
+          case "accept" -> RuleAction.ALLOW;
+          case "accept limit" -> RuleAction.LIMIT;
+          default -> RuleAction.DENY;
         };
     var protocol = value(text, "protocol(?: value)?").orElse("any");
     var ports =

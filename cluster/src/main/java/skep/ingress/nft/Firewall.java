@@ -38,6 +38,10 @@ final class Firewall {
   /// own rules drop unsolicited packets to a container's network, and an accept in another table
   /// does not override that.
   Optional<String> letThrough() {
+    // Engine 29 with `"firewall-backend": "nftables"` ignores DOCKER-USER, even if one is left.
+    if (HostCommand.run("nft", "list", "table", "ip", "docker-bridges").isDone()) {
+      return Optional.of("the nftables backend of the Docker Engine is not supported");
+    }
     try {
       if (!Files.readString(IP_FORWARD).strip().equals("1")) {
         return Optional.of("the node does not forward packets (sysctl net.ipv4.ip_forward=1)");

@@ -114,6 +114,13 @@ public record IngressTable(
   public record HttpPorts(@Json.Property("Plain") int plain, @Json.Property("Tls") int tls) {
     public static final HttpPorts DEFAULT = new HttpPorts(80, 443);
 
+    /// The ports that a route needs; the last is the one for its requests.
+    public List<PublishedPort> of(RouteSpec route) {
+      return route.wantsTls()
+          ? List.of(PublishedPort.tcp(plain), PublishedPort.tcp(tls))
+          : List.of(PublishedPort.tcp(plain));
+    }
+
     public boolean has(int port) {
       return port == plain || port == tls;
     }

@@ -72,7 +72,7 @@ class FirewalldTest {
     "5432,RESTRICTED",
     "85,RESTRICTED"
   })
-  void the_zone_of_the_default_route_decides(int port, Access.Kind expected) {
+  void the_zone_of_the_default_route_decides(int port, PortAccess.Kind expected) {
     assertThat(firewalld(ZONES).access(PublishedPort.tcp(port)).kind()).isEqualTo(expected);
   }
 
@@ -99,6 +99,6 @@ class FirewalldTest {
             "firewall-cmd --zone=public" + add,
             "firewall-cmd --permanent --zone=external" + remove,
             "firewall-cmd --zone=external" + remove);
-    assertThat(firewalld.access(PublishedPort.tcp(80)).kind()).isEqualTo(Access.Kind.FILTERED);
+    assertThat(firewalld.access(PublishedPort.tcp(80)).kind()).isEqualTo(PortAccess.Kind.FILTERED);
   }
 }

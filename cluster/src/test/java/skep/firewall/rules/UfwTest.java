@@ -58,7 +58,7 @@ class UfwTest {
           RESTRICTED | allow tcp 80 ::/0 any ::/0 in
           DENIED     | deny any 80 * any * in; allow tcp 80 * any * in
           """)
-  void the_first_rule_that_matches_decides(Access.Kind expected, String tuples) {
+  void the_first_rule_that_matches_decides(PortAccess.Kind expected, String tuples) {
     assertThat(ufw(tuples).access(HTTP).kind()).isEqualTo(expected);
   }
 

@@ -356,13 +356,16 @@ public final class IngressCommands {
     }
 
     private static List<String> lines(IngressPort port) {
+      long notServing =
+          port.nodes().stream().filter(node -> !node.state().equals("serving")).count();
+      var others = notServing < port.nodes().size() ? " (the other nodes serve it)" : "";
       return port.nodes().stream()
           .filter(node -> node.state().equals("failed") || node.state().equals("degraded"))
           .map(
               node ->
                   SafeText.line(
-                      "port %s on %s: %s (the other nodes serve it)"
-                          .formatted(IngressCommands.name(port), node.node(), node.text())))
+                      "port %s on %s: %s%s"
+                          .formatted(IngressCommands.name(port), node.node(), node.text(), others)))
           .toList();
     }
   }

@@ -20,6 +20,7 @@ import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
 import skep.shell.format.Listing;
+import skep.shell.ingress.FirewallWarnings;
 import skep.shell.ingress.IngressCommands.IngressNotes;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -240,7 +241,12 @@ public final class ServiceCommands {
   }
 
   static Exit await(CommandContext session, Arguments arguments, String id, String name) {
-    return arguments.isOn("--detach") ? Exit.OK : ConvergenceWait.run(session, arguments, id, name);
+    var exit =
+        arguments.isOn("--detach") ? Exit.OK : ConvergenceWait.run(session, arguments, id, name);
+    if (exit == Exit.OK) {
+      FirewallWarnings.print(session, List.of(id));
+    }
+    return exit;
   }
 
   private static Exit runLs(CommandContext session, Arguments arguments) {

@@ -21,6 +21,7 @@ import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Service.ServiceStatus;
 import skep.shell.format.TextTable;
+import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
@@ -66,6 +67,7 @@ final class StackDeploy {
     if (changes.changes().isEmpty()) {
       session.line("%s is as its files say".formatted(stack));
     }
+    FirewallWarnings.print(session, specs.services().keySet());
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }

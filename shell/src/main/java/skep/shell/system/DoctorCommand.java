@@ -1,10 +1,8 @@
 package skep.shell.system;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +16,7 @@ import java.util.function.Supplier;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.BlockedPort;
 import skep.client.DaemonDialer;
 import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.DaemonVersion;
@@ -26,30 +25,42 @@ import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
 import skep.client.OutgoingCheck;
+import skep.client.ProbeReport;
 import skep.client.SwarmStatus;
+import skep.client.TcpProbe;
 import skep.client.UnreachableException;
+import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
+import skep.shell.context.DirectHosts;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
+import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.UserError;
 import skep.shell.system.Finding.Grade;
 import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
 import skep.text.JsonText;
+import skep.view.NetworkWarnings;
 
 /// `skep doctor`: looks at the daemon that is asked, at its swarm, and at this machine where that
 /// daemon is this machine's. Changes nothing; goes on when a check fails.
 final class DoctorCommand {
 
+  private static final ApiPath INGRESS = ApiPath.of("skep", "ingress");
+
   private final CommandContext session;
   private final List<Finding> findings = new ArrayList<>();
   private Exit exit = Exit.OK;
   private boolean isSimulated;
+
+  /// Of the daemon's node.
+  private String name = "";
 
   private DoctorCommand(CommandContext session) {
     this.session = session;
@@ -67,6 +78,8 @@ final class DoctorCommand {
     var isMember = answers && membership();
     if (session.api().isLocal()) {
       machine(isMember);
+    } else if (answers) {
+      findings.add(Finding.unknown("host", "engine, disk and boot: run skep doctor on the host"));
     }
     if (isMember) {
       swarm();
@@ -99,6 +112,7 @@ final class DoctorCommand {
 
   private boolean membership() {
     var info = session.get(DaemonInfo.class, ApiPath.of("info"));
+    name = info.name();
     isSimulated = info.serverVersion().startsWith("embedded");
     findings.add(SwarmFindings.membership(info));
     return info.swarm().filter(SwarmInfo::isActive).isPresent();
@@ -120,10 +134,6 @@ final class DoctorCommand {
       if (DaemonService.isHosts(socket, session.console().environment())) {
         var unit = BootUnit.ofThisHost();
         findings.add(HostFindings.boot(unit.isEnabled(), unit.isSystemd()));
-      }
-      asked("ports", () -> HostFindings.dialled(host.dial(status())));
-      if (!isSimulated && OverlayProbe.isPossible()) {
-        asked("paths", this::paths);
       }
     } else if (exit == Exit.OK) {
       findings.add(HostFindings.ports(host.ports()));
@@ -157,13 +167,18 @@ final class DoctorCommand {
                 list(Node.class, ApiPath.of("nodes"))));
     var problems = ApiPath.of("skep", "networks", "problems");
     asked("networks", () -> SwarmFindings.networks(list(NetworkProblem.class, problems)));
+    asked("networks", this::networkWarnings);
     var sockets = ApiPath.of("skep", "engine-sockets");
     asked("sockets", () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
     var outgoing = ApiPath.of("skep", "outgoing");
     asked("outgoing", () -> OutgoingFindings.of(list(OutgoingCheck.class, outgoing)));
-    asked(
-        "ingress",
-        () -> SwarmFindings.ingress(list(IngressPort.class, ApiPath.of("skep", "ingress"))));
+    asked("ingress", this::ingress);
+    asked("probes", this::probes);
+    if (session.api().isLocal()
+        && findings.stream().noneMatch(each -> each.check().equals("ports"))) {
+      // Without a leader, and on a worker without access, this host can still test its own way.
+      asked("ports", () -> HostFindings.dialled(LocalHost.dial(status(), name)));
+    }
   }
 
   private <T> List<T> list(Class<T> type, ApiPath path) {
@@ -175,22 +190,79 @@ final class DoctorCommand {
     try {
       findings.addAll(question.get());
     } catch (ApiException e) {
-      findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));
+      var why =
+          "page not found".equals(e.getMessage())
+              ? "the managers' skep is too old for this check"
+              : String.valueOf(e.getMessage());
+      findings.add(Finding.unknown(check, why));
     } catch (UnreachableException e) {
       findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));
     }
   }
 
-  private List<Finding> paths() {
-    var self = session.get(DaemonInfo.class, ApiPath.of("info")).swarm().map(SwarmInfo::nodeId);
-    try {
-      return HostFindings.paths(
-          OverlayProbe.run(
-              self.orElse(""),
-              list(Node.class, ApiPath.of("nodes")),
-              list(Network.class, ApiPath.of("skep", "networks"))));
-    } catch (IOException e) {
-      return List.of(Finding.unknown("paths", String.valueOf(e.getMessage())));
+  private List<Finding> networkWarnings() {
+    var networks = list(Network.class, ApiPath.of("skep", "networks"));
+    return NetworkWarnings.of(list(Node.class, ApiPath.of("nodes")), networks).stream()
+        .map(warning -> Finding.note("networks", warning.text(), warning.hint()))
+        .toList();
+  }
+
+  /// A port that a firewall blocks is listed once, with the command that opens it.
+  private List<Finding> ingress() {
+    var found = new ArrayList<>(SwarmFindings.ingress(list(IngressPort.class, INGRESS)));
+    asked(
+        "firewall",
+        () -> {
+          var blocked = list(BlockedPort.class, FirewallWarnings.PATH);
+          blocked.stream()
+              .filter(port -> !port.problem().isEmpty())
+              .forEach(
+                  port ->
+                      found.removeIf(
+                          same ->
+                              same.grade() == Grade.OK || same.found().contains(port.problem())));
+          return FirewallWarnings.of(blocked).stream()
+              .map(warning -> Finding.fail("ingress", warning.text(), warning.fix()))
+              .toList();
+        });
+    return found;
+  }
+
+  /// Has every node test its network.
+  private List<Finding> probes() {
+    var probes = new ProbeFindings(list(Node.class, ApiPath.of("nodes")), reports());
+    var published =
+        list(IngressPort.class, INGRESS).stream()
+            .map(port -> port.publishedPort() + "/" + port.protocol());
+    var found = new ArrayList<>(probes.all(published.toList()));
+    if (!probes.workingPorts().isEmpty()) {
+      try {
+        var hosts =
+            session.api().isLocal()
+                ? List.<String>of()
+                : DirectHosts.of(session.api().place(), session.console().environment());
+        found.addAll(OutsideProbe.run(hosts, probes.workingPorts()));
+      } catch (IOException e) {
+        found.add(Finding.unknown("outside", "not tested: " + e.getMessage()));
+      }
+    }
+    return found;
+  }
+
+  /// The leader ends the stream when each node has reported or timed out.
+  private List<ProbeReport> reports() {
+    var reports = new ArrayList<ProbeReport>();
+    try (var lines = session.api().stream(ApiPath.of("skep", "probes"))) {
+      while (true) {
+        var line = lines.next(Duration.ofSeconds(1));
+        if (line.isEmpty() && lines.ended().isPresent()) {
+          return reports;
+        }
+        line.filter(text -> !text.isBlank())
+            .ifPresent(text -> reports.add(ModelJson.read(ProbeReport.class, text)));
+      }
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", "");
     }
   }
 
@@ -226,8 +298,10 @@ final class DoctorCommand {
   private String summary() {
     long problems = count(Grade.FAIL);
     long notes = count(Grade.NOTE);
+    long unknown = count(Grade.UNKNOWN);
     return "%d problem%s, %d note%s"
-        .formatted(problems, problems == 1 ? "" : "s", notes, notes == 1 ? "" : "s");
+            .formatted(problems, problems == 1 ? "" : "s", notes, notes == 1 ? "" : "s")
+        + (unknown == 0 ? "" : ", " + unknown + " not checked");
   }
 
   private long count(Grade grade) {
@@ -304,13 +378,14 @@ final class DoctorCommand {
       }
     }
 
-    /// Tries both ports of every manager, all at once.
-    List<Dialled> dial(SwarmStatus status) {
+    /// Tries both ports of every other manager, all at once. Behind NAT, a node may not reach
+    /// itself.
+    static List<Dialled> dial(SwarmStatus status, String self) {
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         var tries = new ArrayList<Future<Dialled>>();
         for (var manager : status.managers()) {
           int colon = manager.addr().lastIndexOf(':');
-          if (colon > 0) {
+          if (colon > 0 && !manager.name().equals(self)) {
             var host = manager.addr().substring(0, colon).replace("[", "").replace("]", "");
             int port = Integer.parseInt(manager.addr().substring(colon + 1));
             tries.add(threads.submit(() -> dial(manager.name(), host, port)));
@@ -332,13 +407,7 @@ final class DoctorCommand {
 
     private static Dialled dial(String manager, String host, int port) {
       var address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-      try (var socket = new Socket()) {
-        socket.connect(
-            new InetSocketAddress(InetAddress.getByName(host), port), (int) PATIENCE.toMillis());
-        return new Dialled(manager, address, "");
-      } catch (IOException e) {
-        return new Dialled(manager, address, String.valueOf(e.getMessage()));
-      }
+      return new Dialled(manager, address, TcpProbe.failure(host, port).orElse(""));
     }
   }
 }

@@ -3,7 +3,6 @@ package skep.shell.system;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import skep.shell.system.OverlayProbe.PeerPath;
 
 /// Problems of the machine that a daemon runs on. Pure.
 public final class HostFindings {
@@ -16,6 +15,10 @@ public final class HostFindings {
 
   /// Starts the daemon, now and at boot.
   public static final String INSTALL_SERVICE = "sudo skep install --service";
+
+  /// Ends the fix for a manager that cannot be reached.
+  static final String READDRESS =
+      "; if its address has changed, there: skep swarm readdress --advertise-addr ADDRESS";
 
   private HostFindings() {}
 
@@ -92,43 +95,6 @@ public final class HostFindings {
   /// @param trouble why it cannot be reached; empty: it can
   public record Dialled(String manager, String address, String trouble) {}
 
-  /// Paths to other nodes inside the overlay networks.
-  static List<Finding> paths(List<PeerPath> paths) {
-    var findings = new ArrayList<Finding>();
-    for (var path : paths) {
-      var place = "%s in network %s".formatted(path.node(), path.network());
-      switch (path.answer()) {
-        case ALL -> {}
-        case NO_TCP ->
-            findings.add(
-                Finding.fail(
-                    "paths",
-                    place + " answers ping but not TCP: a network card may damage checksums",
-                    "on both hosts: ethtool -K DEVICE tx-checksum-ip-generic off"));
-        case SMALL_ONLY ->
-            findings.add(
-                Finding.fail(
-                    "paths",
-                    "packets of %d bytes do not reach %s, smaller ones do"
-                        .formatted(path.mtu(), place),
-                    "create the network again with a smaller MTU:"
-                        + " --opt com.docker.network.driver.mtu=1300"));
-        case NOTHING ->
-            findings.add(
-                Finding.fail(
-                    "paths",
-                    place + " does not answer",
-                    "on both hosts: let the other one in to %s/udp"
-                        .formatted(path.isEncrypted() ? "51871" : "4789")));
-      }
-    }
-    if (findings.isEmpty() && !paths.isEmpty()) {
-      var nodes = paths.size() == 1 ? "1 node answers" : paths.size() + " nodes answer";
-      findings.add(Finding.ok("paths", nodes + " in overlay networks, to full-sized packets too"));
-    }
-    return findings;
-  }
-
   /// On a host that is in a swarm.
   public static List<Finding> dialled(List<Dialled> tries) {
     var findings = new ArrayList<Finding>();
@@ -139,9 +105,10 @@ public final class HostFindings {
                 "ports",
                 one.manager() + " cannot be reached at " + one.address() + ": " + one.trouble(),
                 "on %s: let this host in to %s/tcp"
-                    .formatted(
-                        one.manager(),
-                        one.address().substring(one.address().lastIndexOf(':') + 1))));
+                        .formatted(
+                            one.manager(),
+                            one.address().substring(one.address().lastIndexOf(':') + 1))
+                    + READDRESS));
       }
     }
     if (findings.isEmpty() && !tries.isEmpty()) {

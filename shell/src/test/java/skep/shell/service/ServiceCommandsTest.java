@@ -357,7 +357,7 @@ public class ServiceCommandsTest {
         .exits(0)
         .prints("web\n");
 
-    assertThat(api.calls.getLast())
+    assertThat(api.calls.get(api.calls.size() - 2))
         .isEqualTo(
             "POST /services/mbiap412jyugfpi4a38mb5i1k/update?registryAuthFrom=spec&version=7"
                 + " {\"Name\":\"web\",\"Labels\":{\"b\":\"2\"},\"Future\":{\"x\":1},"

@@ -43,7 +43,8 @@ final class ServiceEditTest {
         .containsExactly(
             "GET /services/web",
             "POST /services/s1/update?dryRun=1&version=5",
-            "POST /services/s1/update?registryAuthFrom=spec&version=5");
+            "POST /services/s1/update?registryAuthFrom=spec&version=5",
+            "GET /skep/blocked-ports");
     assertThat(api.calls.getLast()).contains("nginx:2");
   }
 

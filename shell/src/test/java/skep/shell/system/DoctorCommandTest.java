@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.IngressPort;
@@ -20,8 +18,6 @@ import skep.shell.context.DaemonApi;
 import skep.shell.system.Finding.Grade;
 import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
-import skep.shell.system.OverlayProbe.Answer;
-import skep.shell.system.OverlayProbe.PeerPath;
 import skep.text.JsonText;
 
 class DoctorCommandTest {
@@ -31,6 +27,9 @@ class DoctorCommandTest {
         .on("GET /info", "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\"}}")
         .on("GET /skep/status", ModelJson.write(Views.status(reachable)))
         .on("GET /skep/ingress", "[]")
+        .on("GET /skep/blocked-ports", "[]")
+        .on("GET /skep/networks", "[]")
+        .on("GET /skep/probes", "{\"NodeID\":\"%s\"}".formatted(Views.node("m1", "ready").id()))
         .on("GET /skep/networks/problems", "[]")
         .on("GET /skep/engine-sockets", "[]")
         .on("GET /skep/outgoing", "[]")
@@ -48,13 +47,16 @@ class DoctorCommandTest {
             daemon         ok        skep 1.2.3 at its socket
             program        ok        of the same version
             swarm          ok        m1 is a part of it
+            host           unknown   engine, disk and boot: run skep doctor on the host
             quorum         ok        HEALTHY  3/3 managers, can lose 1
             clocks         ok        within a second of each other
             certificates   unknown   no manager has told when its expires
             nodes          ok        all 1 are ready
             ingress        ok        0 published, served by every node
+            firewall       ok        no active ufw or firewalld was found
+            names          unknown   not tested: no task runs in an overlay network
 
-            0 problems, 0 notes
+            0 problems, 0 notes, 3 not checked
             """);
   }
 
@@ -80,6 +82,8 @@ class DoctorCommandTest {
                 [{"TaskID":"t2","Service":"proxy","Node":"n2"},
                  {"TaskID":"t1","Service":"proxy","Node":"m1"}]\
                 """)
+            .on("GET /skep/networks", "[]")
+            .refuse("GET /skep/probes", 404, "page not found")
             .refuse("GET /skep/ingress", 503, "an election is under way");
 
     Run.of(api, "doctor")
@@ -90,6 +94,7 @@ class DoctorCommandTest {
             daemon         ok        skep 1.2.2 at its socket
             program        note      this is skep 1.2.3, the daemon 1.2.2
             swarm          ok        m1 is a part of it
+            host           unknown   engine, disk and boot: run skep doctor on the host
             quorum         note      DEGRADED  2/3 managers, can lose 0
             manager        FAIL      m3 does not take part
             clocks         ok        within a second of each other
@@ -99,8 +104,9 @@ class DoctorCommandTest {
             networks       FAIL      app on m1: ip link add: exit 2
             sockets        note      proxy has the Docker Engine's socket on m1, n2: it controls the host and sees no swarm
             ingress        unknown   an election is under way
+            probes         unknown   the managers' skep is too old for this check
 
-            3 problems, 4 notes
+            3 problems, 4 notes, 4 not checked
              X manager: m3 does not take part
                  on m3: skep info
              X nodes: n4 is down: heartbeat failure
@@ -192,9 +198,9 @@ class DoctorCommandTest {
     var json = Run.of(swarm(2), "doctor --format json").exits(1).out();
 
     var rows = json.lines().map(JsonText::read).toList();
-    assertThat(rows).hasSize(9);
-    assertThat(rows.get(4).get("Result").text()).isEqualTo("FAIL");
-    assertThat(rows.get(4).get("Fix").text()).isEqualTo("on m3: skep info");
+    assertThat(rows).hasSize(12);
+    assertThat(rows.get(5).get("Result").text()).isEqualTo("FAIL");
+    assertThat(rows.get(5).get("Fix").text()).isEqualTo("on m3: skep info");
     Run.of(swarm(2), "doctor --format '{{.Name}}={{.Result}}'").exits(1);
     assertThat(Run.of(swarm(3), "doctor --format wide").out()).contains("FOUND", "FIX");
   }
@@ -240,22 +246,7 @@ class DoctorCommandTest {
             Finding.fail(
                 "ports",
                 "m2 cannot be reached at 10.0.0.2:7800: timed out",
-                "on m2: let this host in to 7800/tcp"));
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "ALL | 1 node answers in overlay networks, to full-sized packets too",
-        "NO_TCP | n4 in network app answers ping but not TCP: a network card may damage checksums",
-        "SMALL_ONLY | packets of 1450 bytes do not reach n4 in network app, smaller ones do",
-        "NOTHING | n4 in network app does not answer"
-      })
-  void paths_in_overlay_networks_are_judged_by_what_comes_back(Answer answer, String found) {
-    assertThat(HostFindings.paths(List.of(new PeerPath("n4", "app", false, 1450, answer))))
-        .extracting(Finding::found)
-        .containsExactly(found);
+                "on m2: let this host in to 7800/tcp" + HostFindings.READDRESS));
   }
 
   @Test

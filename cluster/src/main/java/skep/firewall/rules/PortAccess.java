@@ -2,13 +2,13 @@ package skep.firewall.rules;
 
 import java.util.LinkedHashSet;
 import java.util.List;
-import skep.firewall.rules.Rule.Action;
+import skep.firewall.rules.Rule.RuleAction;
 
 /// Which clients a firewall lets reach a port.
 ///
 /// @param clients conditions of the rules that allow a restricted port
-public record Access(Kind kind, List<String> clients) {
-  public Access {
+public record PortAccess(Kind kind, List<String> clients) {
+  public PortAccess {
     clients = List.copyOf(clients);
   }
 
@@ -26,28 +26,28 @@ public record Access(Kind kind, List<String> clients) {
   }
 
   /// @param rules the first that matches decides
-  static Access of(PortRange port, List<Rule> rules, boolean isOpenByDefault) {
+  static PortAccess of(PortRange port, List<Rule> rules, boolean isOpenByDefault) {
     var clients = new LinkedHashSet<String>();
     var open = Kind.OPEN;
     for (var rule : rules.stream().filter(each -> each.covers(port)).toList()) {
-      if (rule.action() != Action.ALLOW) {
+      if (rule.action() != RuleAction.ALLOW) {
         open = Kind.FILTERED;
       }
       if (rule.condition().isEmpty()) {
-        return rule.action() == Action.DENY
+        return rule.action() == RuleAction.DENY
             ? blocked(Kind.DENIED, List.copyOf(clients))
-            : new Access(open, List.of());
+            : new PortAccess(open, List.of());
       }
-      if (rule.action() != Action.DENY && !rule.isOwn() && rule.names(port)) {
+      if (rule.action() != RuleAction.DENY && !rule.isOwn() && rule.names(port)) {
         clients.add(rule.condition());
       }
     }
     return isOpenByDefault
-        ? new Access(open, List.of())
+        ? new PortAccess(open, List.of())
         : blocked(Kind.CLOSED, List.copyOf(clients));
   }
 
-  private static Access blocked(Kind kind, List<String> clients) {
-    return new Access(clients.isEmpty() ? kind : Kind.RESTRICTED, clients);
+  private static PortAccess blocked(Kind kind, List<String> clients) {
+    return new PortAccess(clients.isEmpty() ? kind : Kind.RESTRICTED, clients);
   }
 }

@@ -1,0 +1,69 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import skep.model.Fields;
+
+/// A test that one node runs for `skep doctor`.
+///
+/// @param kind one of the constants of this class
+/// @param peer name of the node at the other end; the node's own if there is none
+/// @param subject what is tested: a network, a name, or a port such as `80/tcp`
+/// @param address that is contacted; of {@link #EGRESS}, the network's bridge
+/// @param port that is contacted; of a {@link #PATH}, the UDP port that carries it between hosts
+/// @param mtu of a {@link #PATH}: the size of a full packet
+@Json
+public record Probe(
+    @Json.Property("Kind") String kind,
+    @Json.Property("Peer") String peer,
+    @Json.Property("Subject") String subject,
+    @Json.Property("Address") String address,
+    @Json.Property("Port") int port,
+    @Json.Property("MTU") int mtu) {
+
+  /// A connection to a port of a manager.
+  public static final String MANAGER = "manager";
+
+  /// Small packets, full-size packets and TCP to another node, inside an overlay network.
+  public static final String PATH = "path";
+
+  /// A lookup of a service's name at the node's resolver.
+  public static final String NAME = "name";
+
+  /// A connection to a published port, or to a port of the routes.
+  public static final String PORT = "port";
+
+  /// A connection to a task behind a published port or a route, as the proxy makes it.
+  public static final String TASK = "task";
+
+  /// Whether the host forwards and masquerades what a network's containers send.
+  public static final String EGRESS = "egress";
+
+  /// @param detail the error, for people; may be empty
+  public Result result(String outcome, String detail) {
+    return new Result(this, outcome, detail);
+  }
+
+  /// @param outcome one of the constants of this class
+  @Json
+  public record Result(
+      @Json.Property("Probe") Probe probe,
+      @Json.Property("Outcome") String outcome,
+      @Json.Property("Detail") String detail) {
+    public static final String OK = "ok";
+    public static final String FAILED = "failed";
+    public static final String NOT_RUN = "not run";
+
+    /// A path loses full-size packets.
+    public static final String SMALL_ONLY = "small only";
+
+    /// A path carries ICMP but not TCP.
+    public static final String NO_TCP = "no tcp";
+
+    /// The host routes no packets.
+    public static final String NO_FORWARDING = "no forwarding";
+
+    public Result {
+      detail = Fields.text(detail);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package skep.firewall.linux;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import skep.client.Probe;
+import skep.client.Probe.Result;
+import skep.command.HostCommand;
+import skep.firewall.rules.Masquerading;
+
+/// Checks that containers have a way out, from the kernel's rules at the time of its creation: skep
+/// contacts no outside host to find out. Docker does not restore rules that were flushed.
+public final class EgressProbe {
+  private static final Path IP_FORWARD = Path.of("/proc/sys/net/ipv4/ip_forward");
+
+  private final HostCommand.Result iptables = HostCommand.run("iptables", "-w", "-t", "nat", "-S");
+  private final HostCommand.Result nft = HostCommand.run("nft", "-st", "list", "ruleset");
+  private final String addresses = HostCommand.run("ip", "-o", "-4", "address").output();
+
+  /// Runs a {@link Probe#EGRESS}.
+  public Result run(Probe probe) {
+    var gateway = addressOf(probe.address());
+    if (gateway.isEmpty()) {
+      return probe.result(Result.NOT_RUN, "cannot find the bridge " + probe.address());
+    }
+    try {
+      if (!Files.readString(IP_FORWARD).strip().equals("1")) {
+        return probe.result(Result.NO_FORWARDING, "");
+      }
+    } catch (IOException _) {
+      return probe.result(Result.NOT_RUN, "cannot read " + IP_FORWARD);
+    }
+    if (new Masquerading(iptables.output() + nft.output()).covers(gateway.get())) {
+      return probe.result(Result.OK, "");
+    }
+    return iptables.isDone() || nft.isDone()
+        ? probe.result(Result.FAILED, "")
+        : probe.result(Result.NOT_RUN, iptables.why());
+  }
+
+  private Optional<String> addressOf(String device) {
+    var found =
+        Pattern.compile(" " + Pattern.quote(device) + " +inet ([\\d.]+)").matcher(addresses);
+    return found.find() ? Optional.of(found.group(1)) : Optional.empty();
+  }
+}

@@ -1,0 +1,196 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A manager with ufw and a worker with firewalld, behind 1:1 NAT, under the hardened unit and
+/// without ping. `-Dskep.firewalld` names a directory with firewalld's Debian packages.
+@Tag("slow")
+class FirewallTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String UFW_RULES = "ufw show added";
+  private static final String FIREWALLD_RULES =
+      "firewall-cmd --list-all; firewall-cmd --permanent --list-all";
+
+  @TempDir Path home;
+  private Lab lab;
+  private Operator operator;
+  private Host ufw;
+  private Host firewalld;
+
+  @BeforeEach
+  void start() throws IOException {
+    lab = Lab.anew(2, "--apart");
+    operator = Operator.at(home);
+    ufw = lab.host(1);
+    firewalld = lab.host(2);
+    var packages = System.getProperty("skep.firewalld", "");
+    assumeTrue(!packages.isEmpty(), "needs -Dskep.firewalld=DIRECTORY");
+    try (var files = Files.newDirectoryStream(Path.of(packages), "*.deb")) {
+      files.forEach(file -> firewalld.install(file, "/root/" + file.getFileName()));
+    }
+    sh(
+        firewalld,
+        """
+        ufw disable
+        for package in /root/*.deb; do dpkg --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C /; done
+        systemctl daemon-reload
+        systemctl start dbus firewalld
+        until firewall-cmd --state; do sleep 1; done
+        systemctl restart docker
+        """);
+  }
+
+  @AfterEach
+  void stop() {
+    Skep.scrap(lab);
+  }
+
+  @Test
+  void firewalls_are_reported_opened_on_request_and_left_as_they_were() {
+    sh(firewalld, "firewall-cmd --add-port=9999/tcp");
+    var firewalldBefore = sh(firewalld, FIREWALLD_RULES);
+
+    preflightPrintsTheCommands();
+    blockedPortsAreReportedAndNotBypassed();
+    var ufwBefore = sh(ufw, UFW_RULES);
+    portsAreOpenedForLaterNodesAndServices();
+    doctorFindsBrokenPaths();
+    unpublishedPortsAreClosed();
+    firewalldReportsWhatItBlocks();
+
+    skep("bootstrap reset --confirm skep").ok();
+    assertThat(sh(ufw, UFW_RULES)).isEqualTo(ufwBefore);
+    assertThat(sh(firewalld, FIREWALLD_RULES)).isEqualTo(firewalldBefore);
+  }
+
+  private void preflightPrintsTheCommands() {
+    var check =
+        skep(
+            "bootstrap check root@%s root@%s"
+                .formatted(ufw.publicAddress(), firewalld.publicAddress()));
+    assertThat(check.exit()).isNotZero();
+    assertThat(check.stdout())
+        .contains(
+            "sudo ufw allow from ",
+            "sudo firewall-cmd --zone=trusted --add-source=",
+            "--open-firewall");
+  }
+
+  private void blockedPortsAreReportedAndNotBypassed() {
+    assertThat(skep("bootstrap apply --yes root@" + ufw.publicAddress()).ok())
+        .contains("sudo ufw allow 80,443/tcp");
+    skep("network create app").ok();
+    var created =
+        skep(
+            "service create --name web --mode global --network app -p 8080:80"
+                + " -p published=8081,target=80,accelerate=nft --label skep.route.web.test=80/http "
+                + lab.image("nginx"));
+    assertThat(created.stderr()).contains("sudo ufw allow 8080/tcp", "sudo ufw allow 80/tcp");
+    assertThat(skep("ingress ls").ok()).contains("0/1").doesNotContain("1/1");
+    assertThat(skep("route ls").ok()).contains("blocked").doesNotContain("serving");
+    var doctor = skep("doctor");
+    assertThat(doctor.exit()).isEqualTo(1);
+    assertThat(doctor.stdout())
+        .contains("sudo ufw allow 8080/tcp")
+        .doesNotContain("served by every");
+    assertThat(isOpen(ufw, 8081)).isFalse();
+    sh(ufw, "systemctl stop skep");
+    assertThat(isOpen(ufw, 8080)).isFalse();
+
+    sh(ufw, "systemctl start skep; ufw allow 8080/tcp");
+    await("the owner's rule is seen", () -> skep("ingress ls").stdout().contains("1/1"));
+    assertThat(isOpen(ufw, 8080)).isTrue();
+  }
+
+  private void portsAreOpenedForLaterNodesAndServices() {
+    skep("bootstrap apply --yes --open-firewall").ok();
+    skep("bootstrap add --yes root@" + firewalld.publicAddress()).ok();
+    assertThat(skep("service update --publish-add 8082:80 web").stderr()).doesNotContain("blocks");
+    for (var host : lab.hosts()) {
+      for (int port : new int[] {80, 8080, 8081, 8082}) {
+        assertThat(isOpen(host, port)).as("%s:%d", host.name(), port).isTrue();
+      }
+    }
+    assertThat(isOpen(ufw, 7800)).isFalse();
+    assertThat(skep("bootstrap apply --yes").ok()).contains("0 changes");
+    assertThat(skep("doctor").ok())
+        .contains(
+            "full-size packets pass",
+            "name resolves",
+            "this machine reaches",
+            "have their masquerading");
+  }
+
+  private void doctorFindsBrokenPaths() {
+    sh(
+        ufw,
+        """
+        nft 'add table ip fault; add chain ip fault in { type filter hook input priority -5; }'
+        nft 'add rule ip fault in udp dport 4789 meta length > 1400 drop'
+        nft 'add rule ip fault in tcp dport 8082 drop'
+        iptables -t nat -F POSTROUTING
+        """);
+    assertThat(skep("doctor").stdout())
+        .contains(
+            "packets of 1450 bytes are lost",
+            "8082/tcp of docker-node01 cannot be reached",
+            "this machine cannot reach 8082/tcp",
+            "masquerading rules are missing on docker-node01");
+    sh(ufw, "nft 'add rule ip fault in udp dport 4789 drop'");
+    assertThat(skep("doctor").stdout()).contains("no packet passes", "4789/udp");
+    sh(ufw, "nft delete table ip fault");
+  }
+
+  private void unpublishedPortsAreClosed() {
+    skep("service rm web").ok();
+    await("ufw is closed", () -> !sh(ufw, UFW_RULES).contains("8082"));
+    await("firewalld is closed", () -> !sh(firewalld, FIREWALLD_RULES).contains("8082"));
+    assertThat(sh(ufw, UFW_RULES)).contains("ufw allow 8080/tcp");
+  }
+
+  private void firewalldReportsWhatItBlocks() {
+    skep("bootstrap apply --yes --open-firewall=false").ok();
+    var file =
+        operator.write(
+            "stack.yml",
+            "services: {db: {image: '%s', ports: ['8083:80']}}".formatted(lab.image("nginx")));
+    assertThat(skep("stack deploy -d -c " + file + " shop").stderr())
+        .contains("sudo ufw allow 8083/tcp", "sudo firewall-cmd --zone=public --add-port=8083/tcp");
+    assertThat(isOpen(firewalld, 8083)).isFalse();
+  }
+
+  private Result skep(String line) {
+    return operator.skep(line.split(" "));
+  }
+
+  private static String sh(Host host, String script) {
+    return host.exec(TIMEOUT, "sh", "-ec", script).ok();
+  }
+
+  private static void await(String what, BooleanSupplier condition) {
+    Await.within(TIMEOUT, what, condition);
+  }
+
+  private static boolean isOpen(Host host, int port) {
+    try (var socket = new Socket()) {
+      socket.connect(new InetSocketAddress(host.publicAddress(), port), 2000);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

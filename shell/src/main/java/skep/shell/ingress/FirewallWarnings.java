@@ -1,0 +1,96 @@
+package skep.shell.ingress;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toList;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.BlockedPort;
+import skep.client.UnreachableException;
+import skep.shell.kit.CommandContext;
+import skep.view.SafeText;
+
+/// Tells who has published a port or a route that firewalls of nodes block it, and how to open it.
+public final class FirewallWarnings {
+  public static final ApiPath PATH = ApiPath.of("skep", "blocked-ports");
+
+  /// Short, because in a busy swarm some node is always behind.
+  private static final Duration BEHIND_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Duration PENDING_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private FirewallWarnings() {}
+
+  /// One problem that several nodes have.
+  ///
+  /// @param fix empty: it passes by itself
+  public record Warning(String text, String fix) {}
+
+  /// Waits for nodes that are opening the ports of these services, then warns on stderr.
+  ///
+  /// @param services their names or ids
+  public static void print(CommandContext session, Collection<String> services) {
+    try {
+      var warnings = of(settled(session, services));
+      for (var warning : warnings) {
+        session.warn(SafeText.line("warning: " + warning.text()));
+        if (!warning.fix().isEmpty()) {
+          session.warn(SafeText.line("hint:  " + warning.fix()));
+        }
+      }
+    } catch (ApiException | UnreachableException _) {
+      // The change has been made. Managers of an earlier version do not have this request.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static List<BlockedPort> settled(CommandContext session, Collection<String> services)
+      throws InterruptedException {
+    var start = session.pacer().now();
+    while (true) {
+      var ports =
+          session.list(BlockedPort.class, PATH).stream()
+              .filter(
+                  port -> services.contains(port.service()) || services.contains(port.serviceId()))
+              .toList();
+      var waited = Duration.between(start, session.pacer().now());
+      if (ports.stream().allMatch(port -> waited.compareTo(timeout(port)) >= 0)) {
+        return ports;
+      }
+      session.pacer().pause(POLL);
+    }
+  }
+
+  private static Duration timeout(BlockedPort port) {
+    return switch (port.state()) {
+      case BlockedPort.BEHIND -> BEHIND_TIMEOUT;
+      case BlockedPort.PENDING -> PENDING_TIMEOUT;
+      default -> Duration.ZERO;
+    };
+  }
+
+  public static List<Warning> of(List<BlockedPort> ports) {
+    return ports.stream()
+        .filter(port -> !port.problem().isEmpty())
+        .collect(groupingBy(port -> port.problem() + port.fix(), LinkedHashMap::new, toList()))
+        .values()
+        .stream()
+        .map(FirewallWarnings::warning)
+        .toList();
+  }
+
+  private static Warning warning(List<BlockedPort> same) {
+    var nodes = same.stream().map(BlockedPort::node).distinct().sorted().collect(joining(", "));
+    var port = same.getFirst();
+    return port.fix().isEmpty()
+        ? new Warning("still %s on %s".formatted(port.problem(), nodes), "")
+        : new Warning(port.problem() + " on " + nodes, "on %s: %s".formatted(nodes, port.fix()));
+  }
+}

@@ -1,0 +1,45 @@
+package skep.shell.system;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import skep.client.TcpProbe;
+
+/// Connects from the operator's machine to the published ports of the hosts that it reaches by SSH.
+/// This is the only test that passes a provider's firewall as clients do.
+final class OutsideProbe {
+  private static final String CHECK = "outside";
+  private static final int CONCURRENCY = 50;
+
+  private OutsideProbe() {}
+
+  /// @param hosts that this machine reaches directly
+  static List<Finding> run(List<String> hosts, List<Integer> ports) {
+    return hosts.isEmpty()
+        ? List.of(
+            Finding.unknown(
+                CHECK, "not tested: that needs a machine that reaches the swarm directly by SSH"))
+        : hosts.stream()
+            .gather(Gatherers.mapConcurrent(hosts.size(), host -> test(host, ports)))
+            .toList();
+  }
+
+  private static Finding test(String host, List<Integer> ports) {
+    var closed =
+        ports.stream()
+            .gather(
+                Gatherers.mapConcurrent(
+                    CONCURRENCY, port -> TcpProbe.failure(host, port).map(_ -> port + "/tcp")))
+            .flatMap(Optional::stream)
+            .collect(joining(", "));
+    return closed.isEmpty()
+        ? Finding.ok(
+            CHECK, "this machine reaches the ports of %s (%d tested)".formatted(host, ports.size()))
+        : Finding.note(
+            CHECK,
+            "this machine cannot reach %s of %s".formatted(closed, host),
+            "unless that is intended, allow %s in your provider's firewall".formatted(closed));
+  }
+}
