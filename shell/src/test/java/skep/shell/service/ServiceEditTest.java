@@ -45,7 +45,7 @@ final class ServiceEditTest {
             "POST /services/s1/update?dryRun=1&version=5",
             "POST /services/s1/update?registryAuthFrom=spec&version=5",
             "GET /skep/blocked-ports");
-    assertThat(api.calls.getLast()).contains("nginx:2");
+    assertThat(api.body("POST /services/s1/update")).contains("nginx:2");
   }
 
   @Test
