@@ -191,7 +191,7 @@ public final class DataMounts {
   /// Whether a task must stop before its replacement starts, whatever the update order, because
   /// both would write a volume that normally has one writer.
   public static boolean isSingleWriter(ServiceSpec spec) {
-    return !"many".equals(spec.labels().get(Volume.WRITERS_LABEL))
+    return !"many".equalsIgnoreCase(spec.labels().get(Volume.WRITERS_LABEL))
         && volumes(Service.created("service", Instant.EPOCH, spec, Version.NONE), 1).stream()
             .anyMatch(
                 use ->

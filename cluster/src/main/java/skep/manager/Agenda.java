@@ -22,6 +22,7 @@ final class Agenda {
   private final Runnable onWake;
   private final TreeSet<String> dirtyServices = new TreeSet<>();
   private final TreeSet<String> dirtyNodes = new TreeSet<>();
+  private final TreeSet<String> dirtyVolumes = new TreeSet<>();
 
   /// Next check by service id, from the last plan for that service.
   private final NavigableMap<String, Instant> wakeAt = new TreeMap<>();
@@ -40,6 +41,7 @@ final class Agenda {
   void add(Dirty changed) {
     dirtyServices.addAll(changed.services());
     dirtyNodes.addAll(changed.nodes());
+    dirtyVolumes.addAll(changed.volumes());
   }
 
   /// Everything that a pass starting now must check. It stays on the agenda until {@link #planned}.
@@ -52,7 +54,7 @@ final class Agenda {
             dirtyServices.add(service);
           }
         });
-    return new Dirty(dirtyServices, dirtyNodes);
+    return new Dirty(dirtyServices, dirtyNodes, dirtyVolumes);
   }
 
   /// Removes what the pass has checked.
@@ -61,6 +63,7 @@ final class Agenda {
   void planned(Dirty seen, Plan plan) {
     dirtyServices.removeAll(seen.services());
     dirtyNodes.removeAll(seen.nodes());
+    dirtyVolumes.removeAll(seen.volumes());
     seen.services().forEach(wakeAt::remove);
     wakeAt.putAll(plan.wakeAt());
   }
@@ -82,6 +85,7 @@ final class Agenda {
   void clear() {
     dirtyServices.clear();
     dirtyNodes.clear();
+    dirtyVolumes.clear();
     wakeAt.clear();
     cancelWake();
   }

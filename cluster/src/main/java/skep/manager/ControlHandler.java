@@ -52,9 +52,18 @@ final class ControlHandler {
   private final Supplier<String> ids;
   private final GroupView group;
 
+  /// A deployment checks the volumes of its services together, when all are in the draft.
+  private final boolean isInDeployment;
+
   /// @param group the managers as the leader sees them now, to refuse changes that would lose the
   ///   quorum
   ControlHandler(Draft draft, Instant now, Supplier<String> ids, GroupView group) {
+    this(draft, now, ids, group, false);
+  }
+
+  private ControlHandler(
+      Draft draft, Instant now, Supplier<String> ids, GroupView group, boolean isInDeployment) {
+    this.isInDeployment = isInDeployment;
     this.draft = draft;
     this.now = now;
     this.ids = ids;
@@ -77,6 +86,10 @@ final class ControlHandler {
       case ControlRequest.PutCertificate(var certificate) -> putCertificate(certificate);
       case ControlRequest.StoreResult(var objects) -> storeResult(objects);
       case ControlRequest.DeployStack stack -> deploy(stack);
+      case ControlRequest.CreateVolume create -> volumes().create(create);
+      case ControlRequest.UpdateVolume update -> volumes().update(update);
+      case ControlRequest.SetVolumeHome home -> volumes().setHome(home);
+      case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
       case ControlRequest.Remove(var kind, var name) -> remove(kind, name);
       case ControlRequest.AddNode(var node) -> addNode(node);
       case ControlRequest.AppointManager(var id, var manager) -> roles().appoint(id, manager, now);
@@ -295,7 +308,8 @@ final class ControlHandler {
     cluster();
     allManagersKnow(StackDocument.FEATURE);
     var own = new Draft(draft.state());
-    var changes = new StackDeployment(stack, own, new ControlHandler(own, now, ids, group)).run();
+    var changes =
+        new StackDeployment(stack, own, new ControlHandler(own, now, ids, group, true)).run();
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(changes);
   }
@@ -316,6 +330,7 @@ final class ControlHandler {
     RouteRules.check(draft.state(), service);
     allManagersKnow(service.feature());
     fits(service);
+    checkData(service);
     draft.put(service);
     return id;
   }
@@ -341,6 +356,7 @@ final class ControlHandler {
         > Capacity.bytes(draft.state(), service)) {
       fits(service.withSpec(given));
     }
+    checkData(service.withSpec(given));
     changeService(service, given, update.isRollback());
     return service.id();
   }
@@ -489,6 +505,7 @@ final class ControlHandler {
       roles().mayBecomeManager(node);
     }
     allManagersKnow(node.withSpec(spec).feature());
+    VolumeGuards.checkNode(draft.state(), node.withSpec(spec));
     draft.put(node.withSpec(spec).withUpdatedAt(now));
     return node.id();
   }
@@ -533,6 +550,9 @@ final class ControlHandler {
       throw ControlException.rpc(
           Kind.PRECONDITION, "node %s is not down and can't be removed".formatted(node.id()));
     }
+    if (!force) {
+      VolumeGuards.checkRemoval(draft.state(), node);
+    }
     draft.remove(Node.KIND, node.id());
     new ClusterTrust(draft, now).shutOut(node.id());
     return node.id();
@@ -548,6 +568,19 @@ final class ControlHandler {
                   .formatted(
                       feature.name(), without.stream().map(Node::name).collect(joining(", "))))
           .withHint("upgrade these managers first; demote one that will not come back");
+    }
+  }
+
+  private VolumeRequests volumes() {
+    cluster();
+    allManagersKnow(Feature.VOLUMES);
+    return new VolumeRequests(draft, now, ids);
+  }
+
+  private void checkData(Service service) {
+    VolumeGuards.checkLabels(service.spec());
+    if (!isInDeployment) {
+      VolumeGuards.checkService(draft.state(), service);
     }
   }
 

@@ -2,6 +2,8 @@ package skep.manager;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
@@ -15,6 +17,7 @@ import skep.model.RootKey;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileSpec;
+import skep.model.Volume.VolumeSpec;
 
 /// A change that a user requests, or a node that joins or leaves. Objects are named by id, name or
 /// unique id prefix, tried in this order, as in Docker.
@@ -82,6 +85,25 @@ public sealed interface ControlRequest {
       List<ServiceSpec> services,
       boolean prunes)
       implements ControlRequest {}
+
+  /// Stores a volume's settings. An Engine creates the volume with its first task.
+  ///
+  /// @param node its home; empty: the scheduler chooses
+  record CreateVolume(String name, VolumeSpec spec, Optional<String> node)
+      implements ControlRequest {}
+
+  record UpdateVolume(String name, SortedMap<String, String> addLabels, List<String> removeLabels)
+      implements ControlRequest {}
+
+  /// Makes the copy on `node` the volume's data, and sets the others aside.
+  ///
+  /// @param service only this one gets the home; empty: all that are not kept apart from it
+  /// @param mayBeEmpty whether to start without data if the node has no copy
+  record SetVolumeHome(String name, String node, Optional<String> service, boolean mayBeEmpty)
+      implements ControlRequest {}
+
+  /// Forgets an unused volume and its home. Deletes no data.
+  record RemoveVolume(String name) implements ControlRequest {}
 
   /// Removes an object that only needs to be unused.
   record Remove(ObjectKind<?> kind, String name) implements ControlRequest {}

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -20,15 +22,19 @@ import skep.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.manager.LeaderLoop.LeaderInput.Reported;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Service;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.Plan;
 import skep.reconcile.Pass;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.Observed;
+import skep.spec.DataMounts;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.ClusterState.RequestOutcome;
 import skep.store.Draft;
+import skep.store.StoreAction;
 import skep.view.GroupView;
 
 /// The leader's main loop and the only writer of the swarm's state. Requests, agents' reports and
@@ -64,6 +70,9 @@ public final class LeaderLoop implements Store.Listener {
   /// Observations in the current batch. Some are reported only once, so the leader processes them
   /// again if the batch fails.
   private final List<LeaderInput> observed = new ArrayList<>();
+
+  /// The last list of volumes from each node in this term, by node id.
+  private final SortedMap<String, SortedMap<String, VolumeCopy>> volumeLists = new TreeMap<>();
 
   /// Limit of inputs for the next pass; low after a failed pass.
   private int inputsMax = INPUTS_MAX;
@@ -119,6 +128,7 @@ public final class LeaderLoop implements Store.Listener {
     var draft = new Draft(before);
     var now = loop.now();
     var result = new ControlHandler(draft, now, ids, store.group()).handle(request);
+    addVolumeLists(draft, now);
     var touched = Dirty.of(before, draft.state(), draft.batch());
     var plan = Pass.rehearse(draft, touched, now, ids);
     return new Preview(
@@ -145,6 +155,24 @@ public final class LeaderLoop implements Store.Listener {
 
   public void nodeDescribed(String nodeId, NodeDescription description) {
     add(new NodeDescribed(nodeId, description));
+  }
+
+  /// Processes the list of a node's volumes.
+  public void volumesSeen(String nodeId, SortedMap<String, VolumeCopy> copies) {
+    loop.execute(() -> volumeLists.put(nodeId, copies));
+    add(new LeaderInput.VolumesSeen(nodeId, copies));
+  }
+
+  /// Lists are stored only as far as services need them ({@link VolumeReports}), so a service with
+  /// a volume has to bring them up to date before it is placed.
+  private void addVolumeLists(Draft draft, Instant now) {
+    if (draft.batch().actions().stream()
+        .anyMatch(
+            action ->
+                action instanceof StoreAction.Put(Service service)
+                    && DataMounts.hasVolumes(service.spec().taskTemplate()))) {
+      volumeLists.forEach(new Observations(draft, now)::volumes);
+    }
   }
 
   /// Processes the reason why a manager has no vote.
@@ -219,6 +247,7 @@ public final class LeaderLoop implements Store.Listener {
     leadership.end();
     probe.end();
     agenda.clear();
+    volumeLists.clear();
     var left = List.copyOf(queue);
     queue.clear();
     observed.clear();
@@ -306,7 +335,7 @@ public final class LeaderLoop implements Store.Listener {
                       "this is a bug in skep; the leader's log says where"));
       // Otherwise the node would repeat the report for ever.
       case Reported report -> report.taken().run();
-      case NodeSeen _, ManagerSeen _, NodeDescribed _ -> {}
+      case NodeSeen _, ManagerSeen _, NodeDescribed _, LeaderInput.VolumesSeen _ -> {}
     }
   }
 
@@ -326,6 +355,7 @@ public final class LeaderLoop implements Store.Listener {
       case Reported report -> "a report of node " + report.nodeId();
       case NodeSeen seen -> "the state of node " + seen.nodeId();
       case ManagerSeen seen -> "the state of manager " + seen.nodeId();
+      case LeaderInput.VolumesSeen seen -> "the volumes of node " + seen.nodeId();
       case NodeDescribed described -> "the description of node " + described.nodeId();
     };
   }
@@ -339,6 +369,7 @@ public final class LeaderLoop implements Store.Listener {
     int asked = draft.batch().actions().size();
     var seen = inputs.stream().filter(input -> !(input instanceof Asked)).toList();
     var taken = observe(draft, now, seen);
+    addVolumeLists(draft, now);
     var dirty = agenda.due(now).plus(Dirty.of(before, draft.state(), draft.batch()));
     var plan = Pass.run(draft, dirty, now, ids);
     var batch = draft.batch();
@@ -527,6 +558,9 @@ public final class LeaderLoop implements Store.Listener {
 
     /// @param message why the manager with this raft id has no vote; empty when nothing prevents it
     record ManagerSeen(String nodeId, String raftId, String message) implements LeaderInput {}
+
+    record VolumesSeen(String nodeId, SortedMap<String, VolumeCopy> copies)
+        implements LeaderInput {}
 
     record NodeDescribed(String nodeId, NodeDescription description) implements LeaderInput {}
   }

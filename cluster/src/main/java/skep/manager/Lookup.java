@@ -102,6 +102,19 @@ public final class Lookup {
     return down.size() == 1 ? down.getFirst() : node(state, reference);
   }
 
+  /// Of several nodes with one name, the only one that is ready: its host has joined again.
+  ///
+  /// @throws ControlException NOT_FOUND, or INVALID when several match
+  static Node connectedNode(ClusterState state, String reference) {
+    var ready =
+        named(state, Node.KIND, reference).stream()
+            .filter(node -> node.status().state() == NodeState.READY)
+            .toList();
+    return state
+        .node(reference)
+        .orElseGet(() -> ready.size() == 1 ? ready.getFirst() : node(state, reference));
+  }
+
   /// Without the earlier tasks of a slot, which have the name of the one that runs.
   private static <T extends ClusterObject> List<T> current(List<T> named) {
     var live =

@@ -10,10 +10,11 @@ import skep.model.Node.NodeStatus;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.Draft;
+import skep.volumes.VolumeReports;
 
 /// Changes of the state at the start of a new epoch with one manager: the other managers become
-/// workers, and the state of every node is unknown. Services, tasks, tokens and keys stay
-/// unchanged.
+/// workers, and the state of every node and its volumes is unknown. Services, running tasks, tokens
+/// and keys stay unchanged.
 public final class NewEpoch {
 
   /// Docker's text.
@@ -48,6 +49,7 @@ public final class NewEpoch {
       }
     }
     draft.put(self.withUpdatedAt(now));
+    VolumeReports.distrust(draft, now);
     return draft.batch();
   }
 

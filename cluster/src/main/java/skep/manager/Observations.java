@@ -3,6 +3,7 @@ package skep.manager;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.manager.LeaderLoop.LeaderInput;
 import skep.manager.LeaderLoop.LeaderInput.Asked;
@@ -10,17 +11,22 @@ import skep.manager.LeaderLoop.LeaderInput.ManagerSeen;
 import skep.manager.LeaderLoop.LeaderInput.NodeDescribed;
 import skep.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.manager.LeaderLoop.LeaderInput.Reported;
+import skep.model.ClusterObject.Version;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
+import skep.model.NodeVolumes;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.orchestrator.LostContact;
 import skep.session.AgentMessage.Observed;
 import skep.store.Draft;
+import skep.volumes.VolumeReports;
 
 /// Turns agents' reports and changes of node states into changes of the store. Ignores reports that
 /// change nothing, or that the sender may not make.
@@ -43,6 +49,7 @@ final class Observations {
       case NodeSeen(var nodeId, var state, var message, var address) ->
           node(nodeId, state, message, address);
       case NodeDescribed(var nodeId, var description) -> description(nodeId, description);
+      case LeaderInput.VolumesSeen(var nodeId, var copies) -> volumes(nodeId, copies);
       case ManagerSeen(var nodeId, var raftId, var message) -> manager(nodeId, raftId, message);
     }
   }
@@ -56,7 +63,9 @@ final class Observations {
         .task(observed.taskId())
         .filter(task -> task.nodeId().filter(nodeId::equals).isPresent())
         .filter(task -> isNews(task, status))
-        .ifPresent(task -> draft.put(task.withStatus(status).withUpdatedAt(now)));
+        .ifPresent(
+            task ->
+                draft.put(LostContact.reported(draft.state(), task, status).withUpdatedAt(now)));
   }
 
   private static final int ADDRESSES_MAX = 100;
@@ -127,6 +136,14 @@ final class Observations {
                             draft.put(
                                 node.withManagerStatus(Optional.of(manager.withMessage(message)))
                                     .withUpdatedAt(now))));
+  }
+
+  void volumes(String nodeId, SortedMap<String, VolumeCopy> copies) {
+    if (VolumeReports.isNews(draft.state(), nodeId, copies)) {
+      draft.put(
+          new NodeVolumes(
+              nodeId, Version.NONE, now, VolumeReports.bounded(draft.state(), copies), false));
+    }
   }
 
   void description(String nodeId, NodeDescription said) {

@@ -26,6 +26,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.store.Draft;
 import skep.store.StoreAction;
+import skep.volumes.VolumeWarnings;
 
 /// Compares the objects that a stack is to have with those that it has, and changes the draft by
 /// the same requests that users send for single objects. Objects without a difference are not
@@ -51,6 +52,7 @@ final class StackDeployment {
   ///
   /// @throws ControlException with everything that is refused
   StackChanges run() {
+    var before = draft.state();
     wanted.networks().forEach(this::network);
     wanted.secrets().forEach(spec -> file(Secret.KIND, spec));
     wanted.configs().forEach(spec -> file(Config.KIND, spec));
@@ -61,10 +63,17 @@ final class StackDeployment {
     prune(Service.KIND, wanted.services().stream().map(ServiceSpec::name).toList());
     wanted.services().forEach(this::service);
     refuse();
+    VolumeGuards.checkServices(
+        before,
+        draft.state(),
+        wanted.services().stream()
+            .flatMap(spec -> present(Service.KIND, spec.name()).stream())
+            .toList());
     prune(Network.KIND, wanted.networks().stream().map(NetworkSpec::name).toList());
     prune(Secret.KIND, wanted.secrets().stream().map(FileSpec::name).toList());
     prune(Config.KIND, wanted.configs().stream().map(FileSpec::name).toList());
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
+    wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(draft.state(), spec)));
     var answer = new StackChanges(changes, unchanged, warnings);
     requireOneEntry(answer);
     return answer;

@@ -3,7 +3,6 @@ package skep.orchestrator;
 import java.util.Optional;
 import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
-import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
@@ -67,12 +66,17 @@ public final class Dependencies implements Reconciler {
   /// A task with a health check is RUNNING only once it is healthy.
   private static boolean isMet(ClusterState state, Service other, DependencyCondition condition) {
     var tasks = state.tasksOfService(other.id()).values();
-    long running = tasks.stream().filter(Dependencies::isRunning).count();
+    long running = tasks.stream().filter(task -> NodeFitness.isRunning(state, task)).count();
     boolean isReplicated = other.spec().mode().isReplicated();
     long wanted =
         isReplicated
             ? other.spec().mode().replicas()
-            : Math.max(1, tasks.stream().filter(Task::isLive).count());
+            : Math.max(
+                1,
+                running
+                    + tasks.stream()
+                        .filter(task -> task.isLive() && task.state() != TaskState.RUNNING)
+                        .count());
     long completed = tasks.stream().filter(task -> task.state() == TaskState.COMPLETE).count();
     boolean isJob = other.spec().mode().isJob();
     // A service that starts again has a new task, and that one is waited for.
@@ -88,10 +92,6 @@ public final class Dependencies implements Reconciler {
     return state.services().values().stream()
         .filter(service -> service.stack().equals(stack))
         .flatMap(service -> state.tasksOfService(service.id()).values().stream())
-        .anyMatch(Dependencies::isRunning);
-  }
-
-  private static boolean isRunning(Task task) {
-    return task.isLive() && task.state() == TaskState.RUNNING;
+        .anyMatch(task -> NodeFitness.isRunning(state, task));
   }
 }

@@ -8,9 +8,12 @@ import java.util.TreeSet;
 import skep.model.Cluster;
 import skep.model.Network;
 import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.NodeVolumes;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.Volume;
 import skep.store.Batch;
 import skep.store.ClusterState;
 
@@ -19,11 +22,18 @@ import skep.store.ClusterState;
 ///
 /// @param services ids, including those of removed services
 /// @param nodes ids of nodes that changed, were removed, or have free resources again
-public record Dirty(NavigableSet<String> services, NavigableSet<String> nodes) {
+/// @param volumes names of volumes whose record, copies or home nodes changed
+public record Dirty(
+    NavigableSet<String> services, NavigableSet<String> nodes, NavigableSet<String> volumes) {
 
   public Dirty {
     services = Collections.unmodifiableNavigableSet(new TreeSet<>(services));
     nodes = Collections.unmodifiableNavigableSet(new TreeSet<>(nodes));
+    volumes = Collections.unmodifiableNavigableSet(new TreeSet<>(volumes));
+  }
+
+  public Dirty(NavigableSet<String> services, NavigableSet<String> nodes) {
+    this(services, nodes, new TreeSet<>());
   }
 
   /// For a new leader, which knows nothing of earlier passes.
@@ -32,7 +42,8 @@ public record Dirty(NavigableSet<String> services, NavigableSet<String> nodes) {
     services.addAll(state.tasksOfService().keySet());
     var nodes = new TreeSet<>(state.nodes().keySet());
     nodes.addAll(state.tasksOfNode().keySet());
-    return new Dirty(services, nodes);
+    nodes.addAll(state.all(NodeVolumes.KIND).keySet());
+    return new Dirty(services, nodes, new TreeSet<>(state.all(Volume.KIND).keySet()));
   }
 
   public static Dirty nothing() {
@@ -40,7 +51,7 @@ public record Dirty(NavigableSet<String> services, NavigableSet<String> nodes) {
   }
 
   public boolean isEmpty() {
-    return services.isEmpty() && nodes.isEmpty();
+    return services.isEmpty() && nodes.isEmpty() && volumes.isEmpty();
   }
 
   public Dirty plus(Dirty other) {
@@ -48,7 +59,9 @@ public record Dirty(NavigableSet<String> services, NavigableSet<String> nodes) {
     allServices.addAll(other.services);
     var allNodes = new TreeSet<>(nodes);
     allNodes.addAll(other.nodes);
-    return new Dirty(allServices, allNodes);
+    var allVolumes = new TreeSet<>(volumes);
+    allVolumes.addAll(other.volumes);
+    return new Dirty(allServices, allNodes, allVolumes);
   }
 
   /// What the next pass must check because `batch` changed `before` to `after`. The work is
@@ -60,9 +73,12 @@ public record Dirty(NavigableSet<String> services, NavigableSet<String> nodes) {
   public static Dirty of(ClusterState before, ClusterState after, Batch batch) {
     var services = new TreeSet<String>();
     var nodes = new TreeSet<String>();
+    var data = new DirtyVolumes(before, after, services);
     boolean isNodeChanged = false;
     for (var action : batch.actions()) {
-      switch (after.subject(action, before).orElse(null)) {
+      var subject = after.subject(action, before);
+      subject.ifPresent(data::add);
+      switch (subject.orElse(null)) {
         case Cluster _ -> {
           services.addAll(after.services().keySet());
           services.addAll(after.tasksOfService().keySet());
@@ -83,14 +99,27 @@ public record Dirty(NavigableSet<String> services, NavigableSet<String> nodes) {
       }
     }
     if (isNodeChanged) {
+      addKept(after, services);
       for (var service : after.services().values()) {
         if (!service.spec().mode().isReplicated()) {
           services.add(service.id());
         }
       }
     }
+    var volumes = data.finish();
     addDependents(before, after, services);
-    return new Dirty(services, nodes);
+    return new Dirty(services, nodes, volumes);
+  }
+
+  /// Adds the services with a task that was kept on a Down node: another node may take it now.
+  private static void addKept(ClusterState state, Set<String> services) {
+    for (var node : state.nodes().values()) {
+      if (node.status().state() == NodeState.DOWN) {
+        state.tasksOfNode(node.id()).values().stream()
+            .filter(Task::isLive)
+            .forEach(task -> services.add(task.serviceId()));
+      }
+    }
   }
 
   /// Adds the services that depend on others of a changed stack.
@@ -121,6 +150,7 @@ public record Dirty(NavigableSet<String> services, NavigableSet<String> nodes) {
   /// Whether no reconciler reacts to this change.
   private static boolean isStep(Task before, Task after) {
     return before.desiredState() == after.desiredState()
+        && !LostContact.isNoted(after)
         && (before.state() == after.state()
             || (before.state().compareTo(TaskState.ASSIGNED) >= 0
                 && after.state().compareTo(TaskState.RUNNING) < 0));

@@ -8,10 +8,13 @@ import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.spec.DataMounts;
 import skep.store.ClusterState;
+import skep.volumes.HomeSearch;
+import skep.volumes.VolumeFacts;
 
 /// Effect of a node's state on its tasks. A node that is UNKNOWN or DISCONNECTED keeps its tasks;
-/// only a node that is Down, drained or removed loses them.
+/// only a node that is Down, drained or removed loses them; {@link LostContact} has the exception.
 final class NodeFitness {
   private NodeFitness() {}
 
@@ -25,7 +28,7 @@ final class NodeFitness {
       return Optional.of("node " + task.nodeId().get() + " removed");
     }
     var node = found.get();
-    if (node.status().state() == NodeState.DOWN) {
+    if (node.status().state() == NodeState.DOWN && !LostContact.keeps(state, task, node)) {
       return Optional.of("node " + node.name() + " down");
     }
     if (node.spec().availability() == Availability.DRAIN) {
@@ -33,7 +36,31 @@ final class NodeFitness {
     }
     return ConstraintEnforcer.evicts(node, task)
         ? Optional.of(ConstraintEnforcer.REASON)
-        : Optional.empty();
+        : awayFromData(state, task, node);
+  }
+
+  /// A task without a stored home was assigned by an earlier version, or as one of several
+  /// replicas. It stays only if it has started.
+  private static Optional<String> awayFromData(ClusterState state, Task task, Node node) {
+    if (!DataMounts.hasVolumes(task.spec())) {
+      return Optional.empty();
+    }
+    var facts = new VolumeFacts(state);
+    for (var user : facts.needs(task)) {
+      var home = facts.homeOf(user);
+      if (home.isPresent() && !home.get().nodeId().equals(node.id())) {
+        return Optional.of("volume %s is on %s".formatted(user.volume(), home.get().nodeName()));
+      }
+      if (home.isEmpty() && !HomeSearch.hasStarted(task) && facts.canStore()) {
+        return Optional.of("volume %s has no home yet".formatted(user.volume()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Whether `task` runs and should, on a node that is not Down.
+  static boolean isRunning(ClusterState state, Task task) {
+    return task.isLive() && task.state() == TaskState.RUNNING && mayBeRunning(state, task);
   }
 
   /// Whether a container of `task` may run, now or later: the task was assigned, has not ended, and

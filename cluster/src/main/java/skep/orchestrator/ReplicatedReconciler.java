@@ -9,8 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.Volume.Home;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.spec.DataMounts.Scope;
+import skep.store.ClusterState;
+import skep.volumes.VolumeFacts;
 
 /// Keeps each dirty replicated service at its number of replicas. New slots get the lowest free
 /// number, from 1.
@@ -43,7 +47,7 @@ public final class ReplicatedReconciler implements Reconciler {
     int replicas = (int) Math.min(service.spec().mode().replicas(), Capacity.TASKS_MAX);
     if (occupied.size() > replicas) {
       var gone = new TreeSet<Integer>();
-      for (var slot : victims(occupied, replicas)) {
+      for (var slot : victims(inputs.state(), service, occupied, replicas)) {
         keeper.remove(slot, "scaled down to " + replicas);
         gone.add(slot.number());
       }
@@ -65,11 +69,31 @@ public final class ReplicatedReconciler implements Reconciler {
   }
 
   /// @param index number of slots before this one on the same node; 0 without a node
-  private record Ranked(Slot slot, boolean isRunning, int index) {}
+  private record Ranked(Slot slot, boolean isAtHome, boolean isRunning, int index) {}
 
   /// The slots to remove when only `kept` may remain: first those that do not run, then those on
-  /// the nodes with most tasks of this service, higher slots first.
-  private static List<Slot> victims(List<Slot> slots, int kept) {
+  /// the nodes with most tasks of this service, higher slots first. A slot at the home of the
+  /// service's volume always stays. Slots with volumes of their own go by number alone, so that
+  /// scaling up again finds the same data.
+  private static List<Slot> victims(
+      ClusterState state, Service service, List<Slot> slots, int kept) {
+    var facts = new VolumeFacts(state);
+    var volumes = facts.mounts(service, 1);
+    if (volumes.stream()
+        .anyMatch(user -> user.use().scope() == Scope.SLOT && facts.needsHome(user))) {
+      return List.copyOf(slots.subList(kept, slots.size()));
+    }
+    var homes =
+        volumes.stream()
+            .flatMap(
+                user ->
+                    facts
+                        .homeOf(user)
+                        .map(List::of)
+                        .orElseGet(() -> facts.homes(user.volume()))
+                        .stream())
+            .map(Home::nodeId)
+            .toList();
     var byRunning = new ArrayList<>(slots);
     byRunning.sort(Comparator.comparing((Slot slot) -> !slot.isRunning()));
     var onNode = new TreeMap<String, Integer>();
@@ -77,10 +101,14 @@ public final class ReplicatedReconciler implements Reconciler {
     for (var slot : byRunning) {
       var node = slot.newest().flatMap(Task::nodeId);
       int index = node.isEmpty() ? 0 : onNode.merge(node.get(), 1, Integer::sum);
-      ranked.add(new Ranked(slot, slot.isRunning(), index));
+      boolean isAtHome = index == 1 && node.filter(homes::contains).isPresent();
+      boolean isRunning =
+          slot.newest().filter(task -> NodeFitness.isRunning(state, task)).isPresent();
+      ranked.add(new Ranked(slot, isAtHome, isRunning, index));
     }
     ranked.sort(
-        Comparator.comparing((Ranked one) -> !one.isRunning())
+        Comparator.comparing((Ranked one) -> !one.isAtHome())
+            .thenComparing(one -> !one.isRunning())
             .thenComparingInt(Ranked::index)
             .thenComparingInt(one -> one.slot().number()));
     return ranked.subList(kept, ranked.size()).stream().map(Ranked::slot).toList();

@@ -11,6 +11,7 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.volumes.VolumeFacts;
 
 /// Keeps the slots of one service filled: replaces tasks that ended, moves tasks that lost their
 /// node, and starts tasks whose delay is over. A replacement stays at desired state READY until its
@@ -109,7 +110,8 @@ final class SlotKeeper {
         && task.isLive()
         && task.state() == TaskState.RUNNING
         && task.desiredState() == TaskState.RUNNING
-        && NodeFitness.evictionReason(inputs.state(), task).isEmpty();
+        && NodeFitness.evictionReason(inputs.state(), task).isEmpty()
+        && !new VolumeFacts(inputs.state()).isSingleWriter(service);
   }
 
   private Task restart(Slot slot, Task ended) {
@@ -141,6 +143,9 @@ final class SlotKeeper {
   }
 
   private Task succeed(Slot slot, Task before) {
+    if (LostContact.hasEndedWithNode(before)) {
+      return create(slot, new Start(Optional.empty(), 0), "its node is back");
+    }
     if (!Restarts.endedByItself(before) && before.state() != TaskState.SHUTDOWN) {
       var failures = Restarts.failuresBefore(before, inputs.now());
       return create(slot, new Start(before.startAfter(), failures), "its place is empty");

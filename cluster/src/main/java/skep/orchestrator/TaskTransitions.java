@@ -13,7 +13,8 @@ import skep.model.Task.TaskState;
 ///
 /// Unlike in Swarm, a manager never marks a task REJECTED or SHUTDOWN. A task that must leave its
 /// node gets desired state SHUTDOWN, and its agent reports the result. Only ORPHANED is set by the
-/// manager, when there is no agent any more.
+/// manager, when there is no agent any more. {@link LostContact} is the exception, for a task whose
+/// node was Down.
 public final class TaskTransitions {
 
   /// Components that write tasks.
@@ -113,7 +114,7 @@ public final class TaskTransitions {
       case ALLOCATOR -> state == TaskState.NEW;
       case SCHEDULER -> state == TaskState.PENDING;
       case AGENT -> state.compareTo(TaskState.ASSIGNED) >= 0 && state != TaskState.ORPHANED;
-      case ORCHESTRATOR -> false;
+      case ORCHESTRATOR -> state == TaskState.RUNNING;
     };
   }
 

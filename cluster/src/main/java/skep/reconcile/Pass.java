@@ -7,11 +7,14 @@ import java.util.function.Supplier;
 import skep.allocator.Allocator;
 import skep.allocator.NetworkMembers;
 import skep.allocator.NetworkUpgrade;
+import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.orchestrator.Dependencies;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.FileVersionReaper;
 import skep.orchestrator.GlobalReconciler;
 import skep.orchestrator.JobReconciler;
+import skep.orchestrator.LostContact;
 import skep.orchestrator.Plan;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler;
@@ -19,22 +22,31 @@ import skep.orchestrator.Reconciler.Inputs;
 import skep.orchestrator.RemovalReconciler;
 import skep.orchestrator.ReplicatedReconciler;
 import skep.orchestrator.RootRotationReconciler;
+import skep.orchestrator.SlotNodesReconciler;
 import skep.orchestrator.TaskReaper;
+import skep.orchestrator.VolumeReconciler;
 import skep.scheduler.Scheduler;
+import skep.spec.DataMounts;
 import skep.store.Draft;
+import skep.store.StoreAction;
 
 /// One pass of all reconcilers over a draft. In this order no reconciler needs to see what a later
-/// one changed: removals, which tasks should exist, their resources, their nodes, and old tasks and
-/// data to delete. A second pass over the result decides nothing until time passes or the cluster
-/// changes.
+/// one changed: removals, homes of volumes, which tasks should exist, their resources, their nodes,
+/// and old tasks and data to delete. A second pass over the result decides nothing until time
+/// passes or the cluster changes.
 public final class Pass {
   private static final List<Reconciler> ORDER =
       List.of(
           new RootRotationReconciler(),
           new RemovalReconciler(),
+          new VolumeReconciler(),
+          new SlotNodesReconciler(),
           new ReplicatedReconciler(),
           new GlobalReconciler(),
           new JobReconciler(),
+          // Again: scaling down to one replica has only now chosen the task that stays.
+          new VolumeReconciler(),
+          new LostContact(),
           new Dependencies(),
           new Allocator(),
           new Scheduler(),
@@ -44,6 +56,19 @@ public final class Pass {
           new FileVersionReaper());
 
   private Pass() {}
+
+  /// A large batch is written in pieces. A task must not reach its node in an earlier piece than
+  /// the home of its volume.
+  private static void add(Draft draft, StoreAction action) {
+    if (action instanceof StoreAction.Put(Task task)
+        && task.state() == TaskState.ASSIGNED
+        && task.isLive()
+        && DataMounts.hasVolumes(task.spec())) {
+      draft.addLast(action);
+    } else {
+      draft.add(action);
+    }
+  }
 
   /// Runs passes until nothing more is decided, to preview a change before it is made.
   public static Plan rehearse(Draft draft, Dirty dirty, Instant now, Supplier<String> ids) {
@@ -76,7 +101,7 @@ public final class Pass {
     var whole = new PlanBuilder();
     for (var reconciler : ORDER) {
       var plan = reconciler.reconcile(new Inputs(draft.state(), dirty, now, ids));
-      plan.decisions().forEach(decision -> draft.add(decision.action()));
+      plan.decisions().forEach(decision -> add(draft, decision.action()));
       whole.addAll(plan);
     }
     return whole.plan();

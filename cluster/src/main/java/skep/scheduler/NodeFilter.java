@@ -3,6 +3,7 @@ package skep.scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import skep.model.Constraint;
 import skep.model.Feature;
 import skep.model.GenericResource;
@@ -11,8 +12,11 @@ import skep.model.NetworkMtu;
 import skep.model.NodeDescription.Platform;
 import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
+import skep.model.Volume.Storage;
+import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.store.NodeReservations;
+import skep.volumes.VolumeFacts;
 
 /// A reason to refuse a node, for one group of equal tasks.
 sealed interface NodeFilter {
@@ -62,6 +66,9 @@ sealed interface NodeFilter {
     if (!feature.equals(Feature.NONE)) {
       filters.add(new KnownFeature(feature));
     }
+    if (DataMounts.hasVolumes(task.spec())) {
+      addVolumes(new VolumeFacts(state), task, filters);
+    }
     var ports = hostPorts(task);
     if (!ports.isEmpty()) {
       filters.add(new HostPorts(ports));
@@ -70,6 +77,20 @@ sealed interface NodeFilter {
       filters.add(new MaxReplicas(placement.maxReplicas()));
     }
     return filters;
+  }
+
+  private static void addVolumes(VolumeFacts facts, Task task, List<NodeFilter> filters) {
+    for (var mount : task.spec().containerSpec().mounts()) {
+      if (!DataMounts.isNamedVolume(mount) || DataMounts.spec(mount).hasDriverConfig()) {
+        continue;
+      }
+      var name = DataMounts.use(mount, task, facts.state().service(task.serviceId())).name();
+      if (facts.volume(name).filter(volume -> volume.spec().hasDriverConfig()).isPresent()) {
+        filters.add(new KnownFeature(Feature.CONTAINER_OPTIONS));
+      } else if (task.slot() > 0 && facts.ownStorage(name) == Storage.SHARED) {
+        filters.add(new SharedVolume(name, facts.copies(name).keySet()));
+      }
+    }
   }
 
   private static List<String> hostPorts(Task task) {
@@ -226,6 +247,20 @@ sealed interface NodeFilter {
     @Override
     public String explain(int nodes) {
       return onNodes(feature.name() + " needs a newer version of skep", nodes);
+    }
+  }
+
+  /// The node has a shared volume that the task knows by name only. Any other Engine would create
+  /// an empty local one.
+  record SharedVolume(String name, Set<String> nodeIds) implements NodeFilter {
+    @Override
+    public boolean check(NodeLoad load) {
+      return nodeIds.contains(load.node().id());
+    }
+
+    @Override
+    public String explain(int nodes) {
+      return onNodes("shared volume " + name + " is not defined", nodes);
     }
   }
 

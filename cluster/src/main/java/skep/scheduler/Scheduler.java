@@ -35,13 +35,21 @@ public final class Scheduler implements Reconciler {
     var plan = new PlanBuilder();
     var confirmed = confirmBound(inputs, plan);
     var groups = waitingGroups(inputs);
-    if (!groups.isEmpty()) {
+    var withMounts = DataPlacement.candidates(inputs);
+    if (!groups.isEmpty() || !withMounts.isEmpty()) {
       var table = new SchedulerNodes(inputs.state());
       confirmed.values().forEach(table::reserve);
+      var data = new DataPlacement(inputs, table, plan);
+      data.place(withMounts);
       groups.forEach(
           (service, byVersion) -> {
-            table.count(inputs.state().tasksOfService(service).values());
-            byVersion.values().forEach(group -> placeGroup(inputs, table, group, plan));
+            table.count(data.tasksOf(service));
+            for (var group : byVersion.values()) {
+              group.removeIf(data::isHandled);
+              if (!group.isEmpty()) {
+                placeGroup(inputs, table, group, plan);
+              }
+            }
           });
     }
     return plan.plan();
@@ -89,15 +97,7 @@ public final class Scheduler implements Reconciler {
       PlanBuilder plan) {
     var sample = group.getFirst();
     var filters = NodeFilter.of(inputs.state(), sample);
-    // A preferred branch may have more broken nodes than the history keeps, so all nodes take
-    // turns.
-    var preferences =
-        turn.isPresent() ? List.<PlacementPreference>of() : sample.spec().placement().preferences();
-    var tree = new SpreadTree(preferences, () -> new Candidates(table, filters, faults, turn));
-    for (int index = 0; index < table.size(); index++) {
-      tree.add(index, table.load(index));
-    }
-    tree.order();
+    var tree = candidates(table, sample, filters, faults, turn);
     int next = 0;
     while (next < group.size() && !tree.isEmpty()) {
       if (plan.isFull(sample.serviceId(), inputs.now())) {
@@ -110,17 +110,37 @@ public final class Scheduler implements Reconciler {
           task.name() + " -> " + load.node().name(), assigned(task, load.node(), inputs.now()));
     }
     if (next < group.size()) {
-      var explanation = new Explanation(filters);
-      for (int index = 0; index < table.size(); index++) {
-        explanation.ask(table.load(index));
-      }
-      var err = explanation.text();
+      var err = explanation(table, filters);
       for (var task : group.subList(next, group.size())) {
         if (!plan.isFull(task.serviceId(), inputs.now())) {
           explain(task, err, inputs, plan);
         }
       }
     }
+  }
+
+  /// The nodes that pass the filters, best first.
+  static SpreadTree candidates(
+      SchedulerNodes table, Task sample, List<NodeFilter> filters, int[] faults, OptionalInt turn) {
+    // A preferred branch may have more broken nodes than the history keeps, so all nodes take
+    // turns.
+    var preferences =
+        turn.isPresent() ? List.<PlacementPreference>of() : sample.spec().placement().preferences();
+    var tree = new SpreadTree(preferences, () -> new Candidates(table, filters, faults, turn));
+    for (int index = 0; index < table.size(); index++) {
+      tree.add(index, table.load(index));
+    }
+    tree.order();
+    return tree;
+  }
+
+  /// Why no node passes the filters.
+  static String explanation(SchedulerNodes table, List<NodeFilter> filters) {
+    var explanation = new Explanation(filters);
+    for (int index = 0; index < table.size(); index++) {
+      explanation.ask(table.load(index));
+    }
+    return explanation.text();
   }
 
   /// Tasks that were created for a node (global services) only have to pass its filters.
@@ -188,13 +208,13 @@ public final class Scheduler implements Reconciler {
     return Optional.of(confirmed);
   }
 
-  private static Task assigned(Task task, Node node, Instant now) {
+  static Task assigned(Task task, Node node, Instant now) {
     return task.withNodeId(Optional.of(node.id()))
         .withStatus(TaskStatus.of(now, TaskState.ASSIGNED, ASSIGNED))
         .withUpdatedAt(now);
   }
 
-  private static void explain(Task task, String err, Inputs inputs, PlanBuilder plan) {
+  static void explain(Task task, String err, Inputs inputs, PlanBuilder plan) {
     if (!task.status().err().equals(err)) {
       var pending = TaskStatus.of(inputs.now(), TaskState.PENDING, task.status().message());
       plan.put(

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import skep.model.Task;
 import skep.store.ClusterState;
 import skep.store.NodeReservations;
@@ -56,6 +57,10 @@ final class SchedulerNodes {
 
   NodeLoad load(int index) {
     return loads[index];
+  }
+
+  Optional<NodeLoad> load(String nodeId) {
+    return Optional.ofNullable(indexes.get(nodeId)).map(index -> loads[index]);
   }
 
   /// Counts the live tasks of another service on every node.

@@ -60,6 +60,12 @@ public final class Draft {
     state = state.with(versioned);
   }
 
+  /// Like {@link #add}, but after all other actions.
+  public void addLast(StoreAction action) {
+    actions.remove(new Key(action.kind(), action.id()));
+    add(action);
+  }
+
   public void answer(RequestOutcome outcome) {
     outcomes.add(outcome);
     state = state.with(outcome);

@@ -157,7 +157,7 @@ public final class World {
     dirty = dirty.plus(new Dirty(one, new TreeSet<>()));
   }
 
-  private void commit(Draft draft) {
+  public void commit(Draft draft) {
     var before = state;
     var batch = draft.batch();
     if (batch.isEmpty()) {

@@ -1,0 +1,154 @@
+package skep.orchestrator;
+
+import java.time.Duration;
+import java.time.Instant;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.orchestrator.Plan.PlanBuilder;
+import skep.orchestrator.Reconciler.Inputs;
+import skep.store.ClusterState;
+import skep.volumes.VolumeFacts;
+import skep.volumes.VolumeTexts;
+
+/// A running task that no other node could take stays assigned while its node is Down, so that its
+/// container survives a loss of contact. This reconciler says so in the task's status.
+public final class LostContact implements Reconciler {
+  /// Status message of a node that said goodbye; its containers are gone.
+  public static final String NODE_LEFT = "node left the swarm";
+
+  /// Status message of a kept task, until its node has had the time to report on it.
+  private static final String MESSAGE = "contact with its node was lost";
+
+  private static final String ENDED = "ended while its node was down";
+
+  /// Time in which a node that is back has reported the containers that ended meanwhile.
+  private static final Duration REPORT_TIME = Duration.ofSeconds(10);
+
+  /// Whether `task` stays on `node`, which is Down. An outdated task does not: it would hold up the
+  /// update, as a task of a global job would hold up the job.
+  static boolean keeps(ClusterState state, Task task, Node node) {
+    var service =
+        state.service(task.serviceId()).filter(known -> !known.isOutdated(task, state::node));
+    if (task.state() != TaskState.RUNNING
+        || service.isEmpty()
+        || node.status().message().equals(NODE_LEFT)) {
+      return false;
+    }
+    var mode = service.get().spec().mode();
+    return mode.isReplicated()
+        ? !new VolumeFacts(state).needs(task).isEmpty() || !hasOtherNode(state, service.get(), task)
+        : !mode.isJob();
+  }
+
+  private static boolean hasOtherNode(ClusterState state, Service service, Task task) {
+    boolean hasHostPort =
+        task.endpoint().ports().stream()
+            .anyMatch(port -> port.isHostMode() && port.publishedPort() != 0);
+    long limit = hasHostPort ? 1 : service.spec().taskTemplate().placement().maxReplicas();
+    for (var node : state.nodes().values()) {
+      if (NodeFitness.isEligible(service, node)
+          && (limit <= 0 || liveTasks(state, service, node) < limit)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static long liveTasks(ClusterState state, Service service, Node node) {
+    return state.tasksOfNode(node.id()).values().stream()
+        .filter(task -> task.isLive() && task.serviceId().equals(service.id()))
+        .count();
+  }
+
+  /// The task with the status that its agent reports. A kept task that ended while its node was
+  /// away counts as shut down, like one that was not kept: a reboot must not use up its restart
+  /// attempts, or pass for a successful end. The result of a job stands.
+  public static Task reported(ClusterState state, Task task, TaskStatus status) {
+    boolean endedWithNode =
+        status.state().isTerminal()
+            && task.isLive()
+            && isNoted(task)
+            && state
+                .service(task.serviceId())
+                .filter(service -> !service.spec().mode().isJob())
+                .isPresent();
+    return endedWithNode
+        ? task.withDesiredState(TaskState.SHUTDOWN)
+            .withStatus(status.withState(TaskState.SHUTDOWN).withMessage(ENDED).withErr(""))
+        : task.withStatus(status);
+  }
+
+  /// Whether the task's status is this reconciler's. A restarted agent may report it back.
+  static boolean isNoted(Task task) {
+    return task.status().message().equals(MESSAGE);
+  }
+
+  /// Whether the task ended with its node, so that its successor needs no restart delay.
+  static boolean hasEndedWithNode(Task task) {
+    return task.status().message().equals(ENDED);
+  }
+
+  /// Whether a node that came back at `since` has had the time to report; if not, schedules a
+  /// check.
+  static boolean isReportDue(Instant since, String serviceId, Instant now, PlanBuilder plan) {
+    var due = since.plus(REPORT_TIME);
+    // A time far ahead was written with a wrong clock.
+    if (due.isAfter(now) && since.isBefore(now.plus(REPORT_TIME))) {
+      plan.wakeAt(serviceId, due);
+      return false;
+    }
+    return true;
+  }
+
+  @Override
+  public Plan reconcile(Inputs inputs) {
+    var plan = new PlanBuilder();
+    for (var id : inputs.dirty().services()) {
+      for (var task : inputs.state().tasksOfService(id).values()) {
+        if (task.state() == TaskState.RUNNING) {
+          task.nodeId()
+              .flatMap(inputs.state()::node)
+              .ifPresent(node -> explain(inputs, task, node, plan));
+        }
+      }
+    }
+    return plan.plan();
+  }
+
+  private static void explain(Inputs inputs, Task task, Node node, PlanBuilder plan) {
+    var status = task.status();
+    if (node.status().state() == NodeState.DOWN
+        && task.isLive()
+        && keeps(inputs.state(), task, node)) {
+      status = status.withMessage(MESSAGE).withErr(reason(inputs.state(), task, node));
+    } else if (!isNoted(task)) {
+      return;
+    } else if (!status.err().isEmpty()) {
+      status = status.withErr("");
+      plan.wakeAt(task.serviceId(), inputs.now().plus(REPORT_TIME));
+    } else if (VolumeFacts.isReady(node)
+        && isReportDue(task.updatedAt(), task.serviceId(), inputs.now(), plan)) {
+      status = status.withMessage("started");
+    }
+    if (!status.equals(task.status())) {
+      plan.put(
+          task.name()
+              + (status.err().isEmpty()
+                  ? " -> no longer waits for " + node.name()
+                  : " -> kept   " + status.err()),
+          task.withStatus(status).withUpdatedAt(inputs.now()));
+    }
+  }
+
+  private static String reason(ClusterState state, Task task, Node node) {
+    return new VolumeFacts(state)
+        .needs(task).stream()
+            .findFirst()
+            .map(user -> VolumeTexts.unavailable(user.volume(), node))
+            .orElse("node %s is down, and no other node can take this task".formatted(node.name()));
+  }
+}
