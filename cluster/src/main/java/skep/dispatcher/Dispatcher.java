@@ -35,19 +35,12 @@ import skep.view.GroupView;
 /// The leader's end of all agent sessions: tells agents their tasks, and reports nodes' states to
 /// the leader loop.
 ///
-/// Only the leader dispatches; other managers redirect agents to it. A node that is silent for
-/// {@link #SILENT_PERIODS} heartbeat periods is marked Down. A node whose connection is closed is
-/// Disconnected at once, and Down after {@link #RESTART_PERIODS}, or when an announced restart
-/// takes too long: its host lives, since a dead one closes nothing, and so do its containers. After
-/// an election, nodes get the shorter time to find the new leader.
+/// Only the leader dispatches; other managers redirect agents to it. A node whose connection is
+/// closed is Disconnected at once; {@link Liveness} decides when a node is Down.
 ///
 /// Runs on the leader loop's event loop.
 public final class Dispatcher implements SessionHandler, Store.Listener {
   private static final System.Logger LOG = System.getLogger(Dispatcher.class.getName());
-  private static final int SILENT_PERIODS = 5;
-
-  /// Enough for a daemon that crashed to start again on a busy host.
-  private static final int RESTART_PERIODS = 15;
 
   private static final Duration CHECK_EVERY = Duration.ofMillis(250);
 
@@ -60,8 +53,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// By node id.
   private final TreeMap<String, NodeSession> sessions = new TreeMap<>();
 
-  /// When a node without a session will be late, by node id; monotonic.
-  private final TreeMap<String, Long> lateAtNanos = new TreeMap<>();
+  private Liveness liveness;
+  private boolean hasSeenLeader;
 
   private boolean isLeading;
   private boolean isFlushPlanned;
@@ -79,6 +72,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     this.leader = leader;
     this.ingress = new IngressPublisher(loop, store, this::touch);
     this.epoch = epoch;
+    this.liveness = new Liveness(loop, store, this::heartbeat, true);
     store.addListener(this);
   }
 
@@ -139,7 +133,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       link.close();
       return;
     }
-    session.heard(loop.nanoTime());
+    session.heard(liveness.now());
     switch (said) {
       case AgentMessage.Hello _, AgentMessage.AgentEpoch _, AgentMessage.Skipped _ -> {}
       case AgentMessage.Heartbeat(var engineUp) -> {
@@ -171,13 +165,14 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// restart of the engine takes less.
   private void engine(String nodeId, NodeSession session, boolean isUp) {
     if (!isUp) {
-      session.engineGone(loop.nanoTime());
+      session.engineGone(liveness.now());
       return;
     }
     if (session.isCalledDown()) {
       leader.nodeSeen(nodeId, NodeState.READY, "", session.link().peerAddress());
     }
     session.engineUp();
+    liveness.healthy(nodeId);
   }
 
   @Override
@@ -187,8 +182,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     if (session != null && session.link().equals(link)) {
       sessions.remove(nodeId);
       ingress.closed(nodeId);
-      lateAtNanos.put(
-          nodeId, loop.nanoTime() + heartbeat().multipliedBy(RESTART_PERIODS).toNanos());
+      liveness.closed(nodeId);
       leader.nodeSeen(nodeId, NodeState.DISCONNECTED, "the node's session broke", "");
     }
   }
@@ -222,7 +216,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     if (group.isLeader() && !isLeading) {
       isLeading = true;
       ingress.restart();
-      lateAtNanos.clear();
+      liveness = new Liveness(loop, store, this::heartbeat, !hasSeenLeader);
       check = loop.schedule(CHECK_EVERY, this::checkLiveness);
     } else if (!group.isLeader() && isLeading) {
       isLeading = false;
@@ -234,6 +228,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       sessions.clear();
       links.forEach(this::sendOn);
     }
+    hasSeenLeader |= group.leader().isPresent();
   }
 
   /// The nodes' ingress reports; empty unless this manager leads. Callable from any thread.
@@ -285,12 +280,12 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       return;
     }
     var session =
-        new NodeSession(link, description, loop.nanoTime(), use -> store.state().fileData(use));
+        new NodeSession(link, description, liveness.now(), use -> store.state().fileData(use));
     var old = sessions.put(nodeId, session);
     if (old != null && !old.link().equals(link)) {
       old.link().close();
     }
-    lateAtNanos.remove(nodeId);
+    liveness.opened(node.get());
     leader.nodeSeen(nodeId, NodeState.READY, "", link.peerAddress());
     leader.nodeDescribed(nodeId, description);
     link.send(welcome());
@@ -382,18 +377,17 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   }
 
   private void downSilentNodes() {
-    long now = loop.nanoTime();
-    var time = loop.now();
-    long limit = heartbeat().multipliedBy(SILENT_PERIODS).toNanos();
+    long now = liveness.now();
+
     for (var node : store.state().nodes().values()) {
       sayAgain(node);
       if (node.status().state() == NodeState.DOWN) {
         continue;
       }
       var session = sessions.get(node.id());
+      long limit = liveness.silenceLimit(node.id());
       if (session == null) {
-        boolean isLate = now - lateAtNanos.computeIfAbsent(node.id(), _ -> now + limit) >= 0;
-        if (isLate && !node.status().isAwaited(time)) {
+        if (liveness.isOverdue(node)) {
           down(node);
         }
       } else if (session.silentNanos(now) >= limit) {

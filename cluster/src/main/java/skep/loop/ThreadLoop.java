@@ -26,8 +26,14 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
   /// Time limit of one task. The longest known tasks take a second on a busy host.
   private static final Duration TASK_LIMIT = Duration.ofSeconds(20);
 
+  /// The first tasks of a loop load classes and native libraries, which takes a slow host longer
+  /// than {@link #TASK_LIMIT}. A loop that is younger than this many limits is never considered
+  /// stuck.
+  private static final int WARM_UP_LIMITS = 5;
+
   private final String name;
   private final Duration taskLimit;
+  private final long createdNanos = System.nanoTime();
   private final Consumer<Throwable> onFailure;
   private final ScheduledThreadPoolExecutor executor;
   private final AtomicBoolean hasFailed = new AtomicBoolean();
@@ -245,6 +251,9 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
       var frames = thread.getStackTrace();
       boolean isWaiting = thread.getState() != Thread.State.RUNNABLE;
       if (isWaiting || loop.isComputing()) {
+        if (System.nanoTime() - loop.createdNanos < loop.taskLimit().toNanos() * WARM_UP_LIMITS) {
+          return;
+        }
         var cause =
             new IllegalStateException(
                 "%s is stuck: one task has run for %d s"

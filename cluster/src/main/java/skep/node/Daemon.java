@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -29,12 +30,18 @@ import skep.model.Node.NodeRole;
 public final class Daemon implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Daemon.class.getName());
 
+  private static final int MIN_DOWNTIME_SECONDS = 30;
+
+  /// Below `NodeStatus.LONGEST_AWAITED`, because the next leader's clock may be behind.
+  private static final int MAX_DOWNTIME_SECONDS = 110;
+
   private final ExecutorService answers = Executors.newVirtualThreadPerTaskExecutor();
   private final SwarmNode node;
   private final Forwarding forwarding;
   private final UnixApiServer server;
   private final SwarmApi api;
   private final Closeable lock;
+  private final Duration startTime;
 
   /// Takes up the node's life where its state directory says it was, and answers on its socket.
   ///
@@ -45,6 +52,7 @@ public final class Daemon implements AutoCloseable {
 
   /// @param onUnstoppable told why only a new process can help this node, perhaps again and again
   Daemon(NodeSettings settings, Consumer<String> onUnstoppable) throws IOException {
+    long begun = System.nanoTime();
     lock = new StateDirectory(settings.state()).lock();
     node = new SwarmNode(settings, onUnstoppable);
     forwarding = new Forwarding(node);
@@ -63,6 +71,7 @@ public final class Daemon implements AutoCloseable {
       lock.close();
       throw e;
     }
+    startTime = Duration.ofNanos(System.nanoTime() - begun);
   }
 
   /// The node, for a caller in the same process.
@@ -78,8 +87,19 @@ public final class Daemon implements AutoCloseable {
     if (isHostStopping) {
       node.announceEnd();
     } else {
-      node.announceRestart();
+      node.announceRestart(downtime());
     }
+  }
+
+  /// Without systemd a shutdown of the host looks like a restart, and its tasks would be missing
+  /// for all this time. So there only a daemon that was slow to start asks for more than the
+  /// minimum.
+  private Duration downtime() {
+    return Duration.ofSeconds(
+        Files.isDirectory(Path.of("/run/systemd/system"))
+            ? MAX_DOWNTIME_SECONDS
+            : Math.clamp(
+                startTime.multipliedBy(8).toSeconds(), MIN_DOWNTIME_SECONDS, MAX_DOWNTIME_SECONDS));
   }
 
   /// Leaves the containers running.

@@ -35,8 +35,8 @@ import skep.transport.WebSocketConnector;
 
 /// The `skep daemon` command: runs until it is told to stop.
 public final class DaemonMain {
-  /// How long a stop waits for a daemon that is still starting; systemd allows 30 s in all.
-  private static final int START_SECONDS = 20;
+  /// How long a stop waits for a daemon that is still starting; systemd allows 90 s in all.
+  private static final int START_SECONDS = 45;
 
   private static final int HEAP_GROWTH_BYTES = 2 << 20;
   private static final int HEAP_CHECK_SECONDS = 10;
@@ -185,7 +185,7 @@ public final class DaemonMain {
     }
     try {
       var systemctl = new ProcessBuilder("systemctl", "is-system-running").start();
-      return systemctl.waitFor(1, TimeUnit.SECONDS)
+      return systemctl.waitFor(5, TimeUnit.SECONDS)
           && new String(systemctl.getInputStream().readAllBytes(), UTF_8)
               .strip()
               .equals("stopping");

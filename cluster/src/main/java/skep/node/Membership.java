@@ -63,6 +63,7 @@ final class Membership {
   private volatile @Nullable KeyFile keys;
   private volatile MemberMessages messages;
   private volatile CountDownLatch connected = new CountDownLatch(1);
+  private volatile boolean hasSession;
   private volatile boolean isOutdated;
   private volatile String lostRaftId = "";
 
@@ -456,7 +457,12 @@ final class Membership {
 
   // Messages of this swarm's managers, through {@link MemberMessages}.
 
+  boolean hasSession() {
+    return hasSession;
+  }
+
   void session(SessionState state) {
+    hasSession = state instanceof SessionState.Connected;
     switch (state) {
       case SessionState.Connected found -> {
         LOG.log(Level.INFO, () -> "connected to manager " + found.address());

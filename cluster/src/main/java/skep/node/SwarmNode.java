@@ -9,9 +9,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
@@ -47,8 +46,10 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   private static final Duration RESIGN_LIMIT = Duration.ofSeconds(10);
   private static final Duration RESIGN_POLL = Duration.ofMillis(20);
 
-  /// As long as published ports are served without a daemon.
-  private static final Duration RESTART_LIMIT = Duration.ofSeconds(30);
+  /// On a slow host the first request to a manager takes many seconds, and the first attempts fail.
+  private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration ANNOUNCE_RETRY = Duration.ofMillis(250);
 
   private final NodeSettings settings;
   private final StateDirectory directory;
@@ -261,23 +262,28 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   }
 
   /// Announces that this node's daemon ends and another begins soon: the node's tasks are not
-  /// replaced meanwhile. Gives up after 2 s, as without a leader.
-  void announceRestart() {
+  /// replaced meanwhile. Retries while the agent has a session, which shows that there is a leader.
+  void announceRestart(Duration downtime) {
     var parts = member.parts();
     if (parts.isEmpty()) {
       return;
     }
     var path = "/skep/nodes/" + parts.get().identity().nodeId() + "/await";
-    var query = new TreeMap<>(Map.of("seconds", String.valueOf(RESTART_LIMIT.toSeconds())));
-    try {
-      var answer = ask("POST", path, query, "").get(2, TimeUnit.SECONDS);
-      if (answer.status() != 200) {
-        LOG.log(Level.WARNING, () -> "this restart is not announced: " + answer.text());
+    var query = new TreeMap<>(Map.of("seconds", String.valueOf(downtime.toSeconds())));
+    long deadline = System.nanoTime() + ANNOUNCE_TIMEOUT.toNanos();
+    while (true) {
+      var response =
+          ask("POST", path, query, "")
+              .completeOnTimeout(ApiResponse.error(504, "no response"), 2, TimeUnit.SECONDS)
+              .join();
+      if (response.status() == 200) {
+        return;
       }
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.log(Level.WARNING, () -> "this restart is not announced: " + e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      if (response.status() < 500 || !member.hasSession() || System.nanoTime() - deadline > 0) {
+        LOG.log(Level.WARNING, () -> "this restart is not announced: " + response.text());
+        return;
+      }
+      LockSupport.parkNanos(ANNOUNCE_RETRY.toNanos());
     }
   }
 

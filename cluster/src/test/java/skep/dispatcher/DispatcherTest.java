@@ -69,7 +69,9 @@ class DispatcherTest {
     world.runFor(Duration.ofMillis(100));
   }
 
+  /// Takes over from another leader.
   private void lead() {
+    store.lead(false);
     store.lead(true);
     settle();
   }
@@ -381,6 +383,7 @@ class DispatcherTest {
     var back = welcomed("n1");
     assertThat(status("n1")).isEqualTo(new NodeStatus(NodeState.READY, "", "10.0.0.7"));
 
+    beat(back, true, 10);
     back.breakOff();
     world.runFor(Duration.ofSeconds(16));
 
@@ -567,5 +570,82 @@ class DispatcherTest {
     link.say(new Hello(hello(nodeId).description().withLevel(level)));
     settle();
     return link.heard();
+  }
+
+  @Test
+  void after_a_cold_start_time_counts_from_the_latest_session() {
+    store.lead(true);
+    world.runFor(Duration.ofSeconds(60));
+    var own = welcomed("m1");
+    beat(own, true, 29);
+    assertThat(status("m2").state()).isEqualTo(NodeState.READY);
+    beat(own, true, 2);
+    assertThat(status("m2").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void a_node_that_joins_after_a_cold_start_fails_over_as_usual() {
+    store.lead(true);
+    settle();
+    welcomed("n1");
+    world.runFor(Duration.ofMillis(5_500));
+    assertThat(status("n1").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void a_restarted_daemon_may_pause_until_it_has_sent_ten_heartbeats() {
+    lead();
+    await("n1", 60);
+    welcomed("n1").breakOff();
+    world.runFor(Duration.ofSeconds(25));
+    assertThat(status("n1").state()).isEqualTo(NodeState.DISCONNECTED);
+
+    var link = welcomed("n1");
+    world.runFor(Duration.ofSeconds(25));
+    beat(link, false, 25);
+    assertThat(status("n1").state()).isEqualTo(NodeState.READY);
+
+    beat(link, true, 10);
+    world.runFor(Duration.ofMillis(4_500));
+    assertThat(status("n1").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void workers_are_not_blamed_while_a_new_leader_accepts_no_session() {
+    lead();
+    world.runFor(Duration.ofSeconds(40));
+    assertThat(status("m1").state()).as("heard in Raft").isEqualTo(NodeState.READY);
+    var own = welcomed("m1");
+    beat(own, true, 4);
+    assertThat(status("n1").state()).isEqualTo(NodeState.UNKNOWN);
+    beat(own, true, 2);
+    assertThat(status("n1").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void workers_have_longer_to_find_the_successor_of_a_restarting_leader() {
+    lead();
+    await("m2", 60);
+    var own = welcomed("m1");
+    beat(own, true, 29);
+    assertThat(status("n1").state()).isEqualTo(NodeState.UNKNOWN);
+    beat(own, true, 2);
+    assertThat(status("n1").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void a_manager_whose_agent_never_connects_is_down_in_the_end() {
+    lead();
+    world.runFor(Duration.ofSeconds(96));
+    assertThat(status("m1").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void a_stall_of_the_leader_does_not_count_as_silence() {
+    var liveness = new Liveness(loop, store, () -> Duration.ofSeconds(1), false);
+    var node = store.state().node("m2").orElseThrow();
+    assertThat(liveness.isOverdue(node)).isFalse();
+    world.runFor(Duration.ofMinutes(1));
+    assertThat(liveness.isOverdue(node)).isFalse();
   }
 }

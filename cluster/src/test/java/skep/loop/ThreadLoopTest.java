@@ -66,6 +66,18 @@ final class ThreadLoopTest {
     }
   }
 
+  @Test
+  void the_first_tasks_of_a_loop_may_exceed_the_limit() throws Exception {
+    try (var loop = new ThreadLoop("test", Duration.ofSeconds(1), failure::complete)) {
+      var done = new CompletableFuture<Void>();
+      loop.execute(() -> sleepQuietly(Duration.ofMillis(2_200)));
+      loop.execute(() -> done.complete(null));
+
+      done.get(20, TimeUnit.SECONDS);
+      assertThat(failure).isNotDone();
+    }
+  }
+
   private static void awaitQuietly(CountDownLatch latch) {
     try {
       latch.await();

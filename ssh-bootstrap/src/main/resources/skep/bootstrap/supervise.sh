@@ -15,7 +15,12 @@ delay=1
 while [ -z "$stopping" ]; do
   if [ "$(stat -c %s "$log" 2>/dev/null || echo 0)" -gt 16777216 ]; then mv "$log" "$log.1"; fi
   started=$(date +%s)
-  /usr/local/bin/skep daemon </dev/null >>"$log" 2>&1 &
+  (
+    set -a
+    # shellcheck source=/dev/null
+    if [ -r /etc/default/skep ]; then . /etc/default/skep; fi
+    exec /usr/local/bin/skep daemon
+  ) </dev/null >>"$log" 2>&1 &
   child=$!
   while kill -0 $child 2>/dev/null; do wait $child; done
   [ -z "$stopping" ] || break

@@ -26,7 +26,7 @@ final class HostScripts {
         s=$(cat /run/skep-supervisor.pid)
         if grep -q supervise "/proc/$s/cmdline" 2>/dev/null; then
           kill -TERM "$s"
-          for _ in $(seq 200); do [ -d "/proc/$s" ] || break; sleep 0.1; done
+          for _ in $(seq 900); do [ -d "/proc/$s" ] || break; sleep 0.1; done
         fi
         rm -f /run/skep-supervisor.pid
       fi
@@ -34,7 +34,7 @@ final class HostScripts {
         tr '\\0' ' ' <"$f" | grep -q 'skep[.]Main daemon' || continue
         p=${f%/cmdline}; p=${p#/proc/}
         kill -TERM "$p"
-        for _ in $(seq 200); do [ -d "/proc/$p" ] || break; sleep 0.1; done
+        for _ in $(seq 900); do [ -d "/proc/$p" ] || break; sleep 0.1; done
       done
       """;
 
@@ -53,7 +53,7 @@ final class HostScripts {
 
   private static final String ANSWERS =
       """
-      for _ in $(seq 300); do [ -S /run/skep/skep.sock ] && break; sleep 0.1; done
+      for _ in $(seq 1200); do [ -S /run/skep/skep.sock ] && break; sleep 0.1; done
       [ -S /run/skep/skep.sock ] || { tail -n 3 /var/log/skep.log >&2 2>/dev/null; exit 1; }
       """;
 
@@ -205,7 +205,7 @@ final class HostScripts {
   /// Also replaces a daemon that was started by hand.
   static Work.Shell start() {
     return new Work.Shell(
-        "false", STOP + "rm -f /run/skep/skep.sock\n" + START, ANSWERS, SHORT_LIMIT);
+        "false", STOP + "rm -f /run/skep/skep.sock\n" + START, ANSWERS, Duration.ofMinutes(4));
   }
 
   /// systemd keeps the published ports open during a restart, not between a stop and a start.

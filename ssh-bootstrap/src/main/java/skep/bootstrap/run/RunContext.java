@@ -57,6 +57,6 @@ public record RunContext(
   /// @param poll time between two checks
   public record WaitLimits(Duration limit, Duration grace, Duration poll) {
     static final WaitLimits USUAL =
-        new WaitLimits(Duration.ofSeconds(90), Duration.ofSeconds(15), Duration.ofMillis(250));
+        new WaitLimits(Duration.ofMinutes(3), Duration.ofSeconds(60), Duration.ofMillis(250));
   }
 }

@@ -16,10 +16,13 @@ import skep.bootstrap.run.RunContext.WaitLimits;
 /// Carries out one step: checks whether it is already done, does it, verifies the result, and
 /// writes both journals.
 final class StepRunner {
-  private static final Duration RESTART_LIMIT = Duration.ofSeconds(90);
+  private static final Duration RESTART_LIMIT = Duration.ofMinutes(4);
 
   /// Time for a restart during which the node is not marked Down.
-  private static final Duration AWAITED = Duration.ofSeconds(60);
+  private static final Duration AWAITED = Duration.ofSeconds(110);
+
+  /// The first requests that a slow node forwards to the leader time out.
+  private static final int ANNOUNCE_ATTEMPTS = 20;
 
   private static final String JOURNAL = "/var/lib/skep/bootstrap.jsonl";
   private static final int ALREADY = 77;
@@ -227,11 +230,18 @@ final class StepRunner {
   }
 
   /// Announced last, because a leader that is about to stop could lose it.
-  private void announceRestart(RemoteHost host) {
-    try {
-      context.admin().announceRestart(host, AWAITED);
-    } catch (HostException e) {
-      context.listener().say("tasks may move while it restarts: " + e.text());
+  private void announceRestart(RemoteHost host) throws HostException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        context.admin().announceRestart(host, AWAITED);
+        return;
+      } catch (HostException e) {
+        if (attempt == ANNOUNCE_ATTEMPTS) {
+          context.listener().say("tasks may move while it restarts: " + e.text());
+          return;
+        }
+      }
+      pause();
     }
   }
 

@@ -1,0 +1,152 @@
+package skep.dispatcher;
+
+import java.time.Duration;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import skep.loop.EventLoop;
+import skep.manager.Store;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.view.GroupView;
+
+/// Decides when a node is overdue, during one term of leadership.
+///
+/// A daemon on a slow host needs more than a minute to start, and pauses for seconds while it loads
+/// classes. So timeouts are long wherever a daemon is known to be starting, and short otherwise.
+/// They are counted in heartbeat periods. Runs on the dispatcher's loop.
+final class Liveness {
+  private static final int SILENT_PERIODS = 5;
+
+  /// A dead host closes nothing, so its containers still run, and its daemon may be restarting.
+  private static final int CLOSED_PERIODS = 15;
+
+  private static final int WARM_UP_PERIODS = 30;
+  private static final int WARM_UP_HEARTBEATS = 10;
+
+  /// From a manager's first Raft message until it can take part in sessions.
+  private static final int MANAGER_START_PERIODS = 90;
+
+  /// A longer gap between two checks means that the leader stalled and could not hear anybody.
+  private static final Duration MAX_CLOCK_STEP = Duration.ofSeconds(1);
+
+  private final EventLoop loop;
+  private final Store store;
+  private final Supplier<Duration> heartbeat;
+
+  /// Nodes that have had a session in this term.
+  private final TreeSet<String> arrived = new TreeSet<>();
+
+  private final TreeMap<String, Long> missingSince = new TreeMap<>();
+  private final TreeMap<String, Long> startingSince = new TreeMap<>();
+
+  /// Heartbeats that a node has yet to send before the short timeouts apply to it.
+  private final TreeMap<String, Integer> warmUp = new TreeMap<>();
+
+  private final boolean isColdStart;
+  private long lastArrival;
+  private long lastNanoTime;
+  private long elapsed;
+
+  /// @param isColdStart whether this is the first leader that this manager has seen since it
+  ///   started
+  Liveness(EventLoop loop, Store store, Supplier<Duration> heartbeat, boolean isColdStart) {
+    this.loop = loop;
+    this.store = store;
+    this.heartbeat = heartbeat;
+    this.isColdStart = isColdStart;
+    this.lastNanoTime = loop.nanoTime();
+  }
+
+  /// Nanoseconds since the election, without the time in which the leader stalled.
+  long now() {
+    long nanoTime = loop.nanoTime();
+    elapsed += Math.min(nanoTime - lastNanoTime, MAX_CLOCK_STEP.toNanos());
+    lastNanoTime = nanoTime;
+    return elapsed;
+  }
+
+  void opened(Node node) {
+    if (isExpectedAfterColdStart(node)
+        || node.status().isAwaited(loop.now())
+        || startingSince.containsKey(node.id())) {
+      warmUp.put(node.id(), WARM_UP_HEARTBEATS);
+    }
+    if (arrived.add(node.id())) {
+      lastArrival = now();
+    }
+    missingSince.remove(node.id());
+    startingSince.remove(node.id());
+  }
+
+  /// The node has sent a heartbeat, and its engine is up.
+  void healthy(String nodeId) {
+    warmUp.computeIfPresent(nodeId, (_, left) -> left > 1 ? left - 1 : null);
+  }
+
+  void closed(String nodeId) {
+    missingSince.put(nodeId, now());
+  }
+
+  /// How long a node with a session may be silent, or without its engine; nanoseconds.
+  long silenceLimit(String nodeId) {
+    return nanos(warmUp.containsKey(nodeId) ? WARM_UP_PERIODS : SILENT_PERIODS);
+  }
+
+  /// Whether a node without a session is to be marked Down.
+  boolean isOverdue(Node node) {
+    long now = now();
+    long since = missingSince.computeIfAbsent(node.id(), _ -> now);
+    if (now < deadline(node, since) || node.status().isAwaited(loop.now())) {
+      return false;
+    }
+    return !isStartingManager(node)
+        || now - startingSince.computeIfAbsent(node.id(), _ -> now) >= nanos(MANAGER_START_PERIODS);
+  }
+
+  private long deadline(Node node, long since) {
+    if (arrived.contains(node.id())) {
+      return since + nanos(warmUp.containsKey(node.id()) ? WARM_UP_PERIODS : CLOSED_PERIODS);
+    }
+    boolean isCold = isExpectedAfterColdStart(node);
+    if (!isCold && node.managerStatus().isPresent()) {
+      return since + nanos(SILENT_PERIODS); // Raft tells whether a manager lives.
+    }
+    if (arrived.isEmpty()) {
+      return since + nanos(MANAGER_START_PERIODS); // Not even the leader's own agent got through.
+    }
+    // While nodes keep arriving, the leader is still working through their handshakes.
+    return Math.max(since, lastArrival)
+        + nanos(isCold || isAnyManagerRestarting() ? WARM_UP_PERIODS : SILENT_PERIODS);
+  }
+
+  /// Excludes nodes that are Unknown: they have just joined, or may have been lost before a
+  /// recovery.
+  private boolean isExpectedAfterColdStart(Node node) {
+    var state = node.status().state();
+    return isColdStart
+        && !arrived.contains(node.id())
+        && (state == NodeState.READY || state == NodeState.DISCONNECTED);
+  }
+
+  /// A manager takes part in Raft long before its agent connects.
+  private boolean isStartingManager(Node node) {
+    boolean mayBeStarting =
+        !arrived.contains(node.id()) || node.status().awaitedUntil().isPresent();
+    return mayBeStarting && store.group().member(node).filter(this::isHeard).isPresent();
+  }
+
+  private boolean isHeard(GroupView.Member member) {
+    return member.id().equals(store.group().self())
+        || member.sinceRaft().filter(age -> age.toNanos() < nanos(SILENT_PERIODS)).isPresent();
+  }
+
+  private boolean isAnyManagerRestarting() {
+    return store.state().nodes().values().stream()
+        .anyMatch(node -> node.managerStatus().isPresent() && node.status().isAwaited(loop.now()));
+  }
+
+  private long nanos(int periods) {
+    return heartbeat.get().multipliedBy(periods).toNanos();
+  }
+}
