@@ -23,6 +23,8 @@ import skep.model.NodeDescription;
 import skep.model.NodeDescription.TlsInfo;
 import skep.model.RootKey;
 import skep.model.Task;
+import skep.model.Volume;
+import skep.orchestrator.LostContact;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.FromAgent;
 import skep.session.AgentMessage.Trust;
@@ -31,6 +33,8 @@ import skep.session.SessionLink.SessionHandler;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.view.GroupView;
+import skep.volumes.NodeOrders;
+import skep.volumes.VolumeReports;
 
 /// The leader's end of all agent sessions: tells agents their tasks, and reports nodes' states to
 /// the leader loop.
@@ -148,11 +152,14 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       case AgentMessage.Goodbye _ -> {
         sessions.remove(nodeId);
         ingress.closed(nodeId);
-        leader.nodeSeen(nodeId, NodeState.DOWN, "node left the swarm", "");
+        leader.nodeSeen(nodeId, NodeState.DOWN, LostContact.NODE_LEFT, "");
         link.close();
       }
       case AgentMessage.IngressServed version -> ingress.served(nodeId, version);
-      case AgentMessage.Volumes _ -> {}
+      case AgentMessage.Volumes(var copies) -> {
+        session.volumes(copies);
+        leader.volumesSeen(nodeId, copies);
+      }
       case AgentMessage.CertificatesServed served -> ingress.certificates(nodeId, served);
       case AgentMessage.OverlayServed served -> ingress.overlay(nodeId, served);
       case AgentMessage.IngressTraffic traffic -> ingress.traffic(nodeId, traffic);
@@ -193,6 +200,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       return;
     }
     ingress.applied(before, after, batch);
+    if (batch.isAbout(Volume.KIND)) {
+      sessions.forEach((id, session) -> session.sendClaims(NodeOrders.claims(after, id)));
+    }
     planFlush();
     for (var action : batch.actions()) {
       switch (after.subject(action, before).orElse(null)) {
@@ -291,6 +301,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     link.send(welcome());
     entrust(session);
     ingress.opened(link, description.level());
+    session.sendClaims(NodeOrders.claims(store.state(), nodeId));
     session.sendWhole(store.state().tasksOfNode(nodeId).values(), this::shown);
     link.send(AgentMessage.Role.of(node.get()));
   }
@@ -302,8 +313,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         .service(task.serviceId())
         .map(
             service ->
-                ingress
-                    .shown(task)
+                NodeOrders.withVolumeSettings(state, ingress.shown(task))
                     .withServiceLabels(state.socketAccess().labelsFor(service.spec())))
         .orElseGet(() -> ingress.shown(task));
   }
@@ -414,6 +424,10 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     if (!session.description().equals(node.description())) {
       leader.nodeDescribed(node.id(), session.description());
     }
+    session
+        .volumes()
+        .filter(copies -> VolumeReports.isNews(store.state(), node.id(), copies))
+        .ifPresent(copies -> leader.volumesSeen(node.id(), copies));
   }
 
   private void down(Node node) {

@@ -4,16 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import skep.model.Feature;
 import skep.model.NodeDescription;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.VolumeClaim;
 import skep.session.AgentMessage;
 import skep.session.SessionLink;
 
@@ -29,6 +33,11 @@ final class NodeSession {
   private Optional<Long> engineGoneNanos = Optional.empty();
   private boolean isCalledDown;
   private NodeDescription description;
+  private Optional<SortedMap<String, VolumeCopy>> volumes = Optional.empty();
+  private Optional<List<VolumeClaim>> claims = Optional.empty();
+
+  /// An agent enforces a withdrawn claim until it gets the assignments that follow from that.
+  private boolean isClaimWithdrawn;
 
   /// @param fileData finds the data of a secret or config
   NodeSession(
@@ -53,6 +62,27 @@ final class NodeSession {
 
   void described(NodeDescription given) {
     description = given;
+  }
+
+  /// The list of volumes that the agent last sent.
+  Optional<SortedMap<String, VolumeCopy>> volumes() {
+    return volumes;
+  }
+
+  void volumes(SortedMap<String, VolumeCopy> copies) {
+    volumes = Optional.of(copies);
+  }
+
+  /// Tells the node whose home it is, unless it knows or cannot understand.
+  void sendClaims(List<VolumeClaim> current) {
+    if (description.level() >= Feature.VOLUMES.level() && !claims.equals(Optional.of(current))) {
+      isClaimWithdrawn |=
+          claims.orElse(List.of()).stream()
+              .anyMatch(
+                  old -> current.stream().noneMatch(claim -> claim.name().equals(old.name())));
+      claims = Optional.of(current);
+      link.send(new AgentMessage.VolumeHomes(current));
+    }
   }
 
   void heard(long nowNanos) {
@@ -136,7 +166,8 @@ final class NodeSession {
     }
     touched.clear();
     sendFiles(added);
-    if (!changed.isEmpty() || !removed.isEmpty()) {
+    if (!changed.isEmpty() || !removed.isEmpty() || isClaimWithdrawn) {
+      isClaimWithdrawn = false;
       send(false, changed, removed);
     }
   }
