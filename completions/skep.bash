@@ -112,7 +112,7 @@ _skep() {
     choices='config deploy diff ls ps rm services'
     ;;
   swarm)
-    choices='init join join-token leave status ca unlock unlock-key update recover transfer-leader backup restore'
+    choices='init join join-token leave readdress status ca unlock unlock-key update recover transfer-leader backup restore'
     ;;
   'bootstrap add')
     flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --dry-run --help'
@@ -432,6 +432,10 @@ _skep() {
     flags='--confirm --dry-run --force -f --yes --help'
     takes=' --confirm '
     ;;
+  'swarm readdress')
+    flags='--advertise-addr --data-path-addr --force -f --manager --help'
+    takes=' --advertise-addr --data-path-addr --manager '
+    ;;
   'swarm status')
     flags='--format -f --help'
     takes=' --format -f '
@@ -447,8 +451,8 @@ _skep() {
     flags='--dry-run --quiet -q --rotate --help'
     ;;
   'swarm update')
-    flags='--acme-ca --acme-email --acme-url --autolock --cert-expiry --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --help'
-    takes=' --acme-ca --acme-email --acme-url --cert-expiry --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
+    flags='--acme-ca --acme-email --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --help'
+    takes=' --acme-ca --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
     ;;
   'swarm recover')
     flags='--confirm --dry-run --from --yes --help'

@@ -79,6 +79,10 @@ public record Cluster(
     return (hasUsualNetworks ? Feature.NONE : Feature.NETWORKS).and(spec.feature());
   }
 
+  public Cluster withPool(AddressPool pool) {
+    return withAddressPool(pool.ranges()).withSubnetSize(pool.subnetSize());
+  }
+
   /// The swarm while its root CA is being replaced by `next`.
   public Cluster rotatingTo(TlsInfo next) {
     return withTlsInfo(Optional.of(next)).withRootRotationInProgress(true);

@@ -29,6 +29,7 @@ import skep.manager.ControlRequest;
 import skep.manager.LeaderLoop.Preview;
 import skep.manager.Lookup;
 import skep.manager.RouteRules;
+import skep.model.AddressPool;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
@@ -305,7 +306,29 @@ record ClusterWrites(ManagerAccess manager) {
         secrets = secrets.withWebhook(Optional.of(webhook));
         spec = spec.withWebhook(spec.webhook().map(Webhook::shown));
       }
-      return new ControlRequest.UpdateCluster(version, spec, secrets);
+      return new ControlRequest.UpdateCluster(version, spec, secrets, pool(call, cluster));
+    }
+
+    /// The pool is not part of Docker's spec, so it comes in the query.
+    private static Optional<AddressPool> pool(Call call, Cluster cluster) {
+      var ranges = call.request().query("defaultAddrPool");
+      var size = call.request().query("subnetSize");
+      if (ranges.isEmpty() && size.isEmpty()) {
+        return Optional.empty();
+      }
+      if (size.filter(text -> !text.matches("\\d{1,9}")).isPresent()) {
+        throw ControlException.rpc(
+            Kind.INVALID,
+            "subnet size '%s': must be between 8 and 29".formatted(size.orElseThrow()));
+      }
+      var pool =
+          new AddressPool(
+              ranges.map(text -> List.of(text.split(",", -1))).orElse(cluster.addressPool()),
+              size.map(Integer::valueOf).orElse(cluster.subnetSize()));
+      if (pool.problem().isPresent()) {
+        throw ControlException.rpc(Kind.INVALID, pool.problem().get());
+      }
+      return Optional.of(pool);
     }
 
     /// The refusal does not repeat the address, which is a secret.

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import skep.client.DaemonInfo.Peer;
 import skep.client.DryRun;
 import skep.client.ManagerReport.Survey;
+import skep.client.ReaddressRequest;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.client.SwarmRequests.Recovered;
@@ -46,6 +47,9 @@ public interface NodeControl {
   ///
   /// @param key the operator's unlock key
   CompletableFuture<Void> unlock(String key);
+
+  /// Changes this member's addresses, or tells it those of managers that have moved.
+  CompletableFuture<Void> readdress(ReaddressRequest request);
 
   CompletableFuture<NodeInfo> info();
 

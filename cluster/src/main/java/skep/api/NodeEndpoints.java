@@ -10,6 +10,7 @@ import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.DaemonVersion;
 import skep.client.DaemonInfo.Peer;
 import skep.client.DaemonInfo.SwarmInfo;
+import skep.client.ReaddressRequest;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.client.SwarmRequests.RestoreRequest;
@@ -152,6 +153,11 @@ record NodeEndpoints(NodeControl node, String version) {
     return node.recoveryControl()
         .restore(call.body(RestoreRequest.class))
         .thenApply(restored -> ApiResponse.json(200, restored));
+  }
+
+  CompletableFuture<ApiResponse> readdress(Call call) {
+    requireEarnest(call, "changing addresses");
+    return node.readdress(call.body(ReaddressRequest.class)).thenApply(_ -> ApiResponse.empty(200));
   }
 
   CompletableFuture<ApiResponse> unlock(Call call) {

@@ -120,6 +120,7 @@ public final class SwarmApi {
         Route.node("POST", "/swarm/join", self::join),
         Route.node("POST", "/swarm/leave", self::leave),
         Route.node("POST", "/swarm/unlock", self::unlock),
+        Route.node("POST", "/skep/readdress", self::readdress),
         Route.of(
             "GET",
             "/skep/status",

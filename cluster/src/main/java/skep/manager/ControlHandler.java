@@ -93,6 +93,7 @@ final class ControlHandler {
       case ControlRequest.Remove(var kind, var name) -> remove(kind, name);
       case ControlRequest.AddNode(var node) -> addNode(node);
       case ControlRequest.AppointManager(var id, var manager) -> roles().appoint(id, manager, now);
+      case ControlRequest.MoveManager(var id, var manager) -> roles().move(id, manager, now);
       case ControlRequest.DismissManager(var id, var raftId) -> roles().dismiss(id, raftId, now);
       case ControlRequest.RetireManager(var id, var raftId) -> roles().retire(id, raftId, now);
       case ControlRequest.ForgetManager(var id, var raftId) -> roles().forget(id, raftId, now);
@@ -114,7 +115,7 @@ final class ControlHandler {
   }
 
   private String updateCluster(ControlRequest.UpdateCluster update) {
-    var cluster = cluster();
+    var cluster = update.pool().map(cluster()::withPool).orElseGet(this::cluster);
     inSequence(update.version(), cluster.version());
     allManagersKnow(cluster.withSpec(update.spec()).feature());
     ServiceSpecCheck.size("swarm", update.spec(), Limits.SPEC_BYTES_MAX);

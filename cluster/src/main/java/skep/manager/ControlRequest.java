@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.model.AddressPool;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
@@ -30,8 +31,14 @@ public sealed interface ControlRequest {
   record InitCluster(Cluster cluster, RootKey rootKey, Node firstManager)
       implements ControlRequest {}
 
-  record UpdateCluster(long version, ClusterSpec spec, ClusterSecrets secrets)
-      implements ControlRequest {}
+  /// @param pool for networks that are created from now on; empty: unchanged
+  record UpdateCluster(
+      long version, ClusterSpec spec, ClusterSecrets secrets, Optional<AddressPool> pool)
+      implements ControlRequest {
+    public UpdateCluster(long version, ClusterSpec spec, ClusterSecrets secrets) {
+      this(version, spec, secrets, Optional.empty());
+    }
+  }
 
   record CreateService(ServiceSpec spec) implements ControlRequest {}
 
@@ -115,6 +122,9 @@ public sealed interface ControlRequest {
   /// `manager`, unless the node already has one. An empty answer means that the node should be a
   /// worker.
   record AppointManager(String nodeId, ManagerStatus manager) implements ControlRequest {}
+
+  /// A manager advertises other addresses. The answer is its raft id.
+  record MoveManager(String nodeId, ManagerStatus manager) implements ControlRequest {}
 
   /// Begins the removal of a manager's raft id from the group. The id must never come back.
   record DismissManager(String nodeId, String raftId) implements ControlRequest {}

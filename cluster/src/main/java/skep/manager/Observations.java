@@ -115,7 +115,9 @@ final class Observations {
         .node(nodeId)
         .ifPresent(
             node -> {
-              var status = node.status().seen(state, message, address);
+              // Behind NAT, the leader's own agent connects over loopback.
+              boolean isLocal = address.equals("127.0.0.1") && node.managerStatus().isPresent();
+              var status = node.status().seen(state, message, isLocal ? node.address() : address);
               if (!status.equals(node.status())) {
                 draft.put(node.withStatus(status).withUpdatedAt(now));
               }

@@ -94,6 +94,21 @@ final class RoleRules {
     return manager.raftId();
   }
 
+  /// Records the addresses in `moved`, unless the node has left the group meanwhile.
+  String move(String nodeId, ManagerStatus moved, Instant now) {
+    var node = Lookup.node(draft.state(), nodeId);
+    if (hasRaftId(node, moved.raftId())) {
+      var next =
+          node.withManagerStatus(
+              node.managerStatus()
+                  .map(own -> own.withAddr(moved.addr()).withRaftAddr(moved.raftAddr())));
+      var seen =
+          node.status().addr().equals(node.address()) ? next.address() : node.status().addr();
+      draft.put(next.withStatus(node.status().withAddr(seen)).withUpdatedAt(now));
+    }
+    return moved.raftId();
+  }
+
   /// Does nothing if the node was promoted again meanwhile.
   String dismiss(String nodeId, String raftId, Instant now) {
     boolean isWorker =

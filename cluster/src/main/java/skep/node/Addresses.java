@@ -12,8 +12,11 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
+import skep.model.IpRange;
 
 /// Which of its addresses a node listens on and tells others to dial, by Swarm's rules and in its
 /// words (moby's `listen_addr.go`).
@@ -43,8 +46,9 @@ final class Addresses {
         boolean isEngineBridge =
             net.getName().startsWith("docker")
                 || net.getName().startsWith("br-")
+                || net.getName().matches("sk[xl]?-\\d+")
                 || net.getName().startsWith("veth");
-        if (net.isUp() && !net.isLoopback() && !isEngineBridge) {
+        if (!isEngineBridge && net.isUp() && !net.isLoopback()) {
           net.inetAddresses()
               .filter(address -> !address.isLinkLocalAddress())
               .forEach(address -> found.add(new Local(net.getName(), address)));
@@ -54,6 +58,17 @@ final class Addresses {
     } catch (SocketException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// The name of the interface of each address.
+  SortedMap<String, String> interfaces() {
+    var interfaces = new TreeMap<String, String>();
+    locals.forEach(local -> interfaces.put(text(local), local.interfaceName()));
+    return interfaces;
+  }
+
+  static boolean isLoopback(String host) {
+    return host.startsWith("127.") || IpRange.canonical(host).equals("::1");
   }
 
   /// Where the raft transport of the manager at `swarmPort` is dialled, as `host:port`.
@@ -219,7 +234,7 @@ final class Addresses {
   }
 
   private static String text(Local local) {
-    return local.address().getHostAddress();
+    return local.address().getHostAddress().replaceFirst("%.*", "");
   }
 
   private static ControlException invalid(String text) {

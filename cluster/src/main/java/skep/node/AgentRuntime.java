@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import skep.agent.Agent;
 import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentListener;
@@ -40,6 +41,7 @@ final class AgentRuntime implements AutoCloseable {
   private final Means means;
   private final RefusedNode dialer;
   private final Agent agent;
+  private final UnaryOperator<String> dialled;
   private final ContainerCalls desk;
   private final ReverseCallClient answers;
 
@@ -63,6 +65,7 @@ final class AgentRuntime implements AutoCloseable {
     }
   }
 
+  /// @param dialled where to dial the manager with a given address
   /// @param epoch newest epoch of the swarm that this node has seen
   /// @param listener hears what managers say, on the agent's loop
   /// @param onFailure told that a loop has ended by a bug: this must be closed
@@ -71,11 +74,13 @@ final class AgentRuntime implements AutoCloseable {
       Means means,
       String hostname,
       SavedNode saved,
+      UnaryOperator<String> dialled,
       Epoch epoch,
       AgentListener listener,
       Consumer<Throwable> onFailure) {
     this.loop = new ThreadLoop("skep-agent", onFailure);
     this.means = means;
+    this.dialled = dialled;
     means.ingress().onFailure(onFailure);
     means.overlay().onFailure(onFailure);
     int swarmPort = HostPort.parse(saved.listen(), Addresses.SWARM_PORT).port();
@@ -101,7 +106,12 @@ final class AgentRuntime implements AutoCloseable {
     this.agent =
         new Agent(
             loop,
-            new Agent.Ports(means.engine(), dialer, means.ingress(), means.overlay(), this::answer),
+            new Agent.Ports(
+                means.engine(),
+                (address, handler) -> dialer.connect(dialled.apply(address), handler),
+                means.ingress(),
+                means.overlay(),
+                this::answer),
             new AgentConfig(
                 identity.nodeId(),
                 hostname,
@@ -128,7 +138,7 @@ final class AgentRuntime implements AutoCloseable {
   private void answer(String address, AgentMessage.Call call) {
     Thread.ofVirtual()
         .name("skep-answer")
-        .start(() -> answers.answer(address, call.id(), response(call)));
+        .start(() -> answers.answer(dialled.apply(address), call.id(), response(call)));
   }
 
   private ApiResponse response(AgentMessage.Call call) {

@@ -67,6 +67,13 @@ final class Membership {
   private volatile boolean isOutdated;
   private volatile String lostRaftId = "";
 
+  /// This manager's former address, until the swarm lists the new one; empty: none.
+  private volatile String formerAddress = "";
+
+  /// Whether this manager must reach itself at its advertised address: that finds a wrong one
+  /// before a swarm is founded on it.
+  private volatile boolean provesAddress;
+
   /// The role that a manager last sent for this node.
   private volatile Optional<AgentMessage.Role> role = Optional.empty();
 
@@ -296,7 +303,17 @@ final class Membership {
   /// Starts the parts of a member that has its files, or none of them.
   ///
   /// @throws IOException naming what is in the way
-  void start(NodeIdentity identity, SavedNode saved) throws IOException {
+  void start(NodeIdentity identity, SavedNode stored) throws IOException {
+    var saved = AddressChange.followed(stored, Addresses.ofThisHost().interfaces());
+    if (!saved.equals(stored)) {
+      save(saved);
+    }
+    formerAddress = "";
+    noteMove(stored, saved);
+    provesAddress =
+        directory.isUnfinished()
+            && saved.founders().equals(List.of(saved.raftId()))
+            && saved.listenAddress().isAny();
     messages.end();
     messages = new MemberMessages(this, thread);
     var removedNodes = new RemovedNodes(directory.removedNodes());
@@ -353,6 +370,7 @@ final class Membership {
             means,
             settings.hostname(),
             saved,
+            this::dialled,
             epochs().newest(),
             messages,
             cause -> failed(agentPause, cause));
@@ -473,6 +491,9 @@ final class Membership {
   }
 
   void managers(List<String> addresses) {
+    if (parts.filter(now -> addresses.contains(now.saved().advertise())).isPresent()) {
+      formerAddress = "";
+    }
     updateSaved(known -> known.withManagers(addresses));
     parts.ifPresent(
         now -> now.agent().overlay().underlayAddresses(now.saved().underlayAddresses()));
@@ -546,11 +567,61 @@ final class Membership {
       return;
     }
     parts = now.map(running -> running.with(saved.get(), running.manager()));
+    save(saved.get());
+  }
+
+  private void save(SavedNode saved) {
     try {
-      saved.get().save(directory.path());
+      saved.save(directory.path());
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "the managers' new addresses could not be saved", e);
+      LOG.log(Level.WARNING, "new addresses could not be saved", e);
     }
+  }
+
+  /// Saves other addresses and restarts the parts that use them. Containers keep running.
+  void readdress(SavedNode next) {
+    var before = parts.orElseThrow().saved();
+    noteMove(before, next);
+    updateSaved(_ -> next);
+    boolean hasMoved =
+        !next.advertise().equals(before.advertise()) || !next.listen().equals(before.listen());
+    if (hasMoved && manager().isPresent()) {
+      stopManager(parts.orElseThrow(), next);
+      startManager(parts.orElseThrow());
+    }
+    boolean hasNewManager =
+        next.managers().stream()
+            .anyMatch(each -> !before.managers().contains(each) && !each.equals(next.advertise()));
+    if ((hasNewManager || !next.dataPath().equals(before.dataPath()))
+        && agentPause.state() == Part.RUNS) {
+      parts.orElseThrow().closeAgent();
+      startAgent(parts.orElseThrow());
+    }
+  }
+
+  private void noteMove(SavedNode before, SavedNode next) {
+    if (!next.advertise().equals(before.advertise())) {
+      LOG.log(
+          Level.INFO,
+          () -> "this node moves from %s to %s".formatted(before.advertise(), next.advertise()));
+      provesAddress = false;
+      wasAt(before.advertise());
+    }
+  }
+
+  /// The swarm still lists this manager at `address`.
+  void wasAt(String address) {
+    formerAddress = address;
+  }
+
+  /// Where the agent reaches the manager that the swarm lists at `address`.
+  private String dialled(String address) {
+    return parts
+        .map(Parts::saved)
+        .filter(saved -> saved.isManager() && !provesAddress)
+        .filter(saved -> address.equals(saved.advertise()) || address.equals(formerAddress))
+        .map(SavedNode::selfAddress)
+        .orElse(address);
   }
 
   // Steps of the plan, on the node's thread.

@@ -111,7 +111,10 @@ final class Renewal implements AutoCloseable {
     return csrPem -> {
       var failures = new ArrayList<String>();
       var ask = new RenewAsk(csrPem, saved.get().advertise(), lostRaftId.get());
-      for (var address : saved.get().managers()) {
+      var self = saved.get();
+      for (var listed : self.managersForAgent()) {
+        var address =
+            self.isManager() && listed.equals(self.advertise()) ? self.selfAddress() : listed;
         try (var client = new JoinClient(tls.mutual(Set.of(NodeRole.MANAGER)))) {
           return client.renew(address, ask).get(ANSWER_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {

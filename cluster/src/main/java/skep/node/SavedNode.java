@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.api.Admission.JoinAnswer;
+import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.seal.PrivateFiles;
 
@@ -25,6 +26,8 @@ import skep.seal.PrivateFiles;
 /// @param founders raft ids the manager group began with; empty on a worker
 /// @param raftPeers `host:port` of the raft transport of each manager last heard of, by raft id
 /// @param dataPath address that overlay networks use; empty: the advertised one
+/// @param interfaces name of the interface by address, as last seen, for the interfaces that this
+///   node uses; see {@link AddressChange}
 @Json
 public record SavedNode(
     @Json.Property("Listen") String listen,
@@ -33,7 +36,8 @@ public record SavedNode(
     @Json.Property("RaftID") String raftId,
     @Json.Property("Founders") List<String> founders,
     @Json.Property("RaftPeers") SortedMap<String, String> raftPeers,
-    @Json.Property("DataPath") String dataPath) {
+    @Json.Property("DataPath") String dataPath,
+    @Json.Property("Interfaces") SortedMap<String, String> interfaces) {
   static final String FILE = "node.json";
 
   /// With overlay networks at the advertised address.
@@ -44,13 +48,14 @@ public record SavedNode(
       String raftId,
       List<String> founders,
       SortedMap<String, String> raftPeers) {
-    this(listen, advertise, managers, raftId, founders, raftPeers, "");
+    this(listen, advertise, managers, raftId, founders, raftPeers, "", new TreeMap<>());
   }
 
   @Json.Creator
   public SavedNode {
     dataPath = Optional.ofNullable(dataPath).orElse("");
     raftId = Optional.ofNullable(raftId).orElse("");
+    interfaces = Fields.map(interfaces);
     managers = List.copyOf(managers);
     founders = List.copyOf(founders);
     raftPeers = Collections.unmodifiableSortedMap(new TreeMap<>(raftPeers));
@@ -75,15 +80,51 @@ public record SavedNode(
   }
 
   SavedNode withManagers(List<String> heard) {
-    return new SavedNode(listen, advertise, heard, raftId, founders, raftPeers, dataPath);
+    return new SavedNode(
+        listen, advertise, heard, raftId, founders, raftPeers, dataPath, interfaces);
   }
 
   SavedNode withRaftPeers(SortedMap<String, String> heard) {
-    return new SavedNode(listen, advertise, managers, raftId, founders, heard, dataPath);
+    return new SavedNode(
+        listen, advertise, managers, raftId, founders, heard, dataPath, interfaces);
   }
 
   SavedNode withDataPath(String address) {
-    return new SavedNode(listen, advertise, managers, raftId, founders, raftPeers, address);
+    return new SavedNode(
+        listen, advertise, managers, raftId, founders, raftPeers, address, interfaces);
+  }
+
+  SavedNode withInterfaces(SortedMap<String, String> seen) {
+    return new SavedNode(listen, advertise, managers, raftId, founders, raftPeers, dataPath, seen);
+  }
+
+  /// The same node at other addresses, also where it lists itself as a manager.
+  SavedNode at(HostPort newListen, HostPort newAdvertise) {
+    var own = newAdvertise.toString();
+    var ownRaft = Addresses.raftAddress(advertiseAddress());
+    var peers = new TreeMap<>(raftPeers);
+    peers.replaceAll(
+        (_, peer) -> peer.equals(ownRaft) ? Addresses.raftAddress(newAdvertise) : peer);
+    var known =
+        managers.stream().map(each -> isManager() && each.equals(advertise) ? own : each).toList();
+    return new SavedNode(
+        newListen.toString(), own, known, raftId, founders, peers, dataPath, interfaces);
+  }
+
+  /// Whether the advertised address was never seen on this host.
+  boolean isBehindNat() {
+    var host = advertiseAddress().host();
+    return !interfaces.containsKey(host)
+        && !Addresses.isLoopback(host)
+        && !Addresses.isLoopback(listenAddress().host());
+  }
+
+  /// Where this manager dials itself. A NAT need not lead a host back to itself.
+  String selfAddress() {
+    if (!isBehindNat()) {
+      return advertise;
+    }
+    return listenAddress().isAny() ? "127.0.0.1:" + listenAddress().port() : listen;
   }
 
   /// The notes of a swarm's only manager.
@@ -103,12 +144,14 @@ public record SavedNode(
         answer.raftId(),
         answer.founders(),
         answer.raftPeers(),
-        dataPath);
+        dataPath,
+        interfaces);
   }
 
   /// The same node without a part in the manager group.
   SavedNode asWorker() {
-    return new SavedNode(listen, advertise, managers, "", List.of(), new TreeMap<>(), dataPath);
+    return new SavedNode(
+        listen, advertise, managers, "", List.of(), new TreeMap<>(), dataPath, interfaces);
   }
 
   /// Whether this node has a part in the manager group, and so a log.

@@ -108,6 +108,14 @@ final class SwarmAdmission implements Admission {
               new ControlRequest.RetireManager(node.id(), ask.lostRaftId()))
           .thenApply(_ -> ask.lostRaftId());
     }
+    if (!ask.advertiseAddr().isEmpty()
+        && node.managerStatus()
+            .filter(own -> !own.addr().equals(ask.advertiseAddr()))
+            .isPresent()) {
+      var moved = managerStatus(known.orElseThrow(), Addresses.dialable(ask.advertiseAddr()));
+      return manager.submit(
+          "move-" + new RandomIds(RANDOM).get(), new ControlRequest.MoveManager(node.id(), moved));
+    }
     if (known.isPresent() || node.spec().role() == NodeRole.WORKER) {
       return CompletableFuture.completedFuture(known.orElse(""));
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
@@ -25,6 +26,7 @@ import skep.api.SwarmTexts;
 import skep.ca.SwarmTls;
 import skep.client.DaemonInfo.Peer;
 import skep.client.DryRun;
+import skep.client.ReaddressRequest;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.manager.ControlException;
@@ -56,6 +58,7 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   private final NodeThread thread = new NodeThread();
   private final Membership member;
   private final Recovery recovery;
+  private final AddressKeeper addresses;
 
   /// @param onUnstoppable told why only a new process can help this node
   SwarmNode(NodeSettings settings, Consumer<String> onUnstoppable) {
@@ -63,6 +66,7 @@ final class SwarmNode implements NodeControl, AutoCloseable {
     this.directory = new StateDirectory(settings.state());
     this.member = new Membership(settings, directory, thread, onUnstoppable);
     this.recovery = new Recovery(directory, thread, member);
+    this.addresses = new AddressKeeper(member, thread);
   }
 
   /// Takes up the life in a swarm that the state directory tells of, if any. The swarm may be out
@@ -80,6 +84,16 @@ final class SwarmNode implements NodeControl, AutoCloseable {
       // Messages from managers, such as the removal of this node, are handled after the start.
       thread.await(member::startSaved);
     }
+    addresses.start();
+  }
+
+  @Override
+  public CompletableFuture<Void> readdress(ReaddressRequest request) {
+    return thread.run(
+        () -> {
+          addresses.readdress(request);
+          return null;
+        });
   }
 
   @Override
@@ -306,7 +320,10 @@ final class SwarmNode implements NodeControl, AutoCloseable {
         nodeId,
         now.saved().advertiseAddress().host(),
         now.manager().isPresent(),
-        error.isEmpty() ? now.agent().trouble() : error,
+        Stream.of(error, addresses.problem(), now.agent().trouble())
+            .filter(text -> !text.isEmpty())
+            .findFirst()
+            .orElse(""),
         now.saved().managers().stream().map(address -> new Peer("", address)).toList(),
         now.manager()
             .flatMap(manager -> manager.state().node(nodeId))

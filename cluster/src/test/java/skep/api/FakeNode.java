@@ -8,6 +8,7 @@ import skep.api.NodeControl.NodeInfo;
 import skep.api.NodeControl.RecoveryControl;
 import skep.client.DaemonInfo.Peer;
 import skep.client.DryRun;
+import skep.client.ReaddressRequest;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.model.NodeDescription;
@@ -43,6 +44,11 @@ public final class FakeNode implements NodeControl {
   public CompletableFuture<DryRun> rehearse(Step step) {
     var change = new DryRun.Change("rehearse", "node", "", step.getClass().getSimpleName(), "");
     return CompletableFuture.completedFuture(new DryRun(List.of(change), List.of()));
+  }
+
+  @Override
+  public CompletableFuture<Void> readdress(ReaddressRequest request) {
+    return CompletableFuture.allOf();
   }
 
   @Override

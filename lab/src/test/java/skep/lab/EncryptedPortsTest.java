@@ -15,7 +15,7 @@ final class EncryptedPortsTest {
   private static final String UPDATE = "swarm update --encrypt-ports";
 
   /// `ip` of a host whose kernel has WireGuard.
-  private static final String WITH_WIREGUARD =
+  static final String WITH_WIREGUARD =
       """
       cat >/usr/local/sbin/ip <<'END'
       #!/bin/sh

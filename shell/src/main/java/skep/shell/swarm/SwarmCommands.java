@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.model.AddressPool;
 import skep.shell.ingress.IngressCommands.IngressSettings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -78,7 +79,8 @@ public final class SwarmCommands {
                     "UDP port for traffic of overlay networks (1024 - 49151, default 4789)"),
                 many(
                     "--default-addr-pool",
-                    "Address pool for subnets of networks in CIDR format (default 10.0.0.0/8)"),
+                    "Address pool for subnets of networks in CIDR format (default %s)"
+                        .formatted(String.join(", ", AddressPool.DEFAULT))),
                 value(
                     "--default-addr-pool-mask-length",
                     "int",
@@ -133,6 +135,7 @@ public final class SwarmCommands {
             .examples("skep swarm leave")
             .dryRun()
             .runs(SwarmCommands::runLeave),
+        ReaddressCommand.command(),
         SwarmStatusCommand.command());
   }
 
@@ -195,7 +198,8 @@ public final class SwarmCommands {
           "no swarm was made: this host does not reach itself at the address that other nodes are"
               + " to dial"
               + (given.isEmpty() ? "" : ": " + given),
-          "name an address of this host, as in: skep swarm init --advertise-addr 192.0.2.11");
+          "name an address of this host, as in: skep swarm init --advertise-addr 192.0.2.11;"
+              + " behind NAT, add --listen-addr with the private address");
     }
   }
 

@@ -110,6 +110,8 @@ public final class SwarmTrustCommands {
                     "",
                     "Require an unlock key to start a manager again (true|false)"),
                 CERT_EXPIRY,
+                PoolFlags.RANGES,
+                PoolFlags.SIZE,
                 value(
                     "--dispatcher-heartbeat",
                     "duration",
@@ -259,7 +261,8 @@ public final class SwarmTrustCommands {
           spec.with(
               "SkepWebhook", url.equals("-") ? secret(session.console().keyboard(), "URL") : url);
     }
-    post(session, swarm, spec, List.of());
+    session.api().post(PoolFlags.addTo(updatePath(swarm), arguments), JsonText.write(spec));
+    PoolFlags.verify(session, arguments);
     session.line("Swarm updated.");
     if (!spec.get("SkepWebhook").text().isEmpty() && arguments.has(WEBHOOK)) {
       session.line("It gets a first notice now; `skep swarm status` says if that fails.");
@@ -399,8 +402,12 @@ public final class SwarmTrustCommands {
     return session.get("swarm");
   }
 
+  private static ApiPath updatePath(Value swarm) {
+    return ApiPath.of("swarm", "update").with("version", swarm.at("Version.Index").text());
+  }
+
   private static void post(CommandContext session, Value swarm, Value spec, List<String> switches) {
-    var path = ApiPath.of("swarm", "update").with("version", swarm.at("Version.Index").text());
+    var path = updatePath(swarm);
     for (var name : switches) {
       path = path.with(name, "true");
     }

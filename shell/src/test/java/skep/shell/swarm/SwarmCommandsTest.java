@@ -25,6 +25,32 @@ class SwarmCommandsTest {
   }
 
   @Test
+  void readdress_sends_the_addresses_and_needs_one() {
+    var api = new FakeApi().on("POST /skep/readdress", "");
+
+    Run.of(api, "swarm readdress --manager 192.0.2.21").exits(0).prints("Addresses updated.\n");
+
+    assertThat(api.body("POST /skep/readdress")).contains("\"Managers\":[\"192.0.2.21\"]");
+    Run.of(api, "swarm readdress --force").exits(2);
+  }
+
+  @Test
+  void a_pool_that_the_leader_ignores_is_an_error() {
+    var api =
+        new FakeApi()
+            .on("POST /swarm/update", "")
+            .on(
+                "GET /swarm",
+                """
+        {"ID":"s","Version":{"Index":9},"Spec":{},"DefaultAddrPool":["10.8.0.0/16"]}
+        """);
+
+    Run.of(api, "swarm update --default-addr-pool 10.8.0.0/16").exits(0);
+    assertThat(Run.of(api, "swarm update --default-addr-pool 10.9.0.0/16").exits(1).err())
+        .contains("the address pool is unchanged");
+  }
+
+  @Test
   void init_starts_the_daemon_and_tells_how_to_join() {
     var api = manager();
 
@@ -165,7 +191,7 @@ class SwarmCommandsTest {
         .complains(
             """
             error: no swarm was made: this host does not reach itself at the address that other nodes are to dial: 198.51.100.7
-            hint:  name an address of this host, as in: skep swarm init --advertise-addr 192.0.2.11
+            hint:  name an address of this host, as in: skep swarm init --advertise-addr 192.0.2.11; behind NAT, add --listen-addr with the private address
             """);
   }
 

@@ -1,0 +1,55 @@
+package skep.shell.swarm;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.many;
+import static skep.shell.kit.Command.Option.value;
+
+import skep.client.ApiPath;
+import skep.client.ReaddressRequest;
+import skep.model.ModelJson;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+
+/// `skep swarm readdress`: for changes of addresses that a node cannot find out by itself.
+final class ReaddressCommand {
+  private ReaddressCommand() {}
+
+  static Command command() {
+    return Command.of(
+            "swarm readdress", "Change this node's address, or tell it where a manager has moved")
+        .flags(
+            value(
+                "--advertise-addr", "string", "Advertised address (format: <ip|interface>[:port])"),
+            value(
+                "--data-path-addr",
+                "string",
+                "Address or interface for traffic of overlay networks"),
+            flag("--force", "-f", "Advertise an address at which this manager cannot reach itself"),
+            many("--manager", "New address of a manager (format: <host>[:port])"))
+        .examples(
+            "skep swarm readdress --advertise-addr 203.0.113.11",
+            "skep swarm readdress --manager 203.0.113.11")
+        .runs(ReaddressCommand::run);
+  }
+
+  private static Exit run(CommandContext session, Arguments arguments) {
+    var request =
+        new ReaddressRequest(
+            arguments.text("--advertise-addr"),
+            arguments.text("--data-path-addr"),
+            arguments.texts("--manager"),
+            arguments.isOn("--force"));
+    if (request.advertiseAddr().isEmpty()
+        && request.dataPathAddr().isEmpty()
+        && request.managers().isEmpty()) {
+      throw UserError.usage(
+          "no address was given", "use --advertise-addr, --data-path-addr or --manager");
+    }
+    session.api().post(ApiPath.of("skep", "readdress"), ModelJson.write(request));
+    session.line("Addresses updated.");
+    return Exit.OK;
+  }
+}
