@@ -412,6 +412,8 @@ class DispatcherTest {
     settle();
 
     lead();
+    welcomed("m1");
+
     world.runFor(Duration.ofSeconds(12));
     assertThat(status("n1").state()).isEqualTo(NodeState.DISCONNECTED);
     world.runFor(Duration.ofSeconds(10));
