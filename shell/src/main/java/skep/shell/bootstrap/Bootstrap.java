@@ -74,8 +74,7 @@ final class Bootstrap implements AutoCloseable {
   /// @param chosen names of the hosts that may be changed; the others are only looked at
   static Bootstrap of(
       CommandContext session, Arguments arguments, Inventory inventory, Set<String> chosen) {
-    var secrets =
-        new AskedSecrets(session.console().keyboard(), HostsOptions.password(session, arguments));
+    var secrets = new AskedSecrets(session.console(), HostsOptions.password(session, arguments));
     var places = places(session);
     var config =
         SshConfig.ofSystem(
@@ -83,7 +82,11 @@ final class Bootstrap implements AutoCloseable {
             configured(session, SshConfigFile.of(session, arguments, inventory)),
             session.console().environment().getOrDefault("PATH", ""));
     var looking =
-        new HostProbe(inventory, new SshConnector(config, secrets), secrets, new SwarmOverSsh());
+        new HostProbe(
+            inventory,
+            new SshConnector(config, secrets, session.console().environment()),
+            secrets,
+            new SwarmOverSsh());
     return new Bootstrap(
         session, arguments, inventory, chosen, looking, ProgramJar.of(arguments.text("--jar")));
   }
@@ -172,7 +175,7 @@ final class Bootstrap implements AutoCloseable {
         && isAgreed(unconfirmed())) {
       looking.trustNew();
       sights = looking.completed(sights);
-      looking.trustNew();
+      looking.storeKeys();
     }
   }
 
@@ -263,6 +266,7 @@ final class Bootstrap implements AutoCloseable {
                     .append("  ")
                     .append(sight.trouble().map(HostReport.Trouble::text).orElse(""))
                     .append('\n'));
+    HostProbe.newKeys(sights).forEach(key -> text.append("  ").append(key).append('\n'));
     return text + "Are they theirs? [y/N] ";
   }
 

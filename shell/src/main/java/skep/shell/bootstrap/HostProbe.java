@@ -162,6 +162,11 @@ final class HostProbe implements AutoCloseable {
   void trustNew() throws HostException {
     isNewTrusted = true;
     connector.trustNew();
+    storeKeys();
+  }
+
+  /// Only after {@link #trustNew}: from then on, every connected host has a confirmed key.
+  void storeKeys() throws HostException {
     for (var host : hosts.values()) {
       try {
         host.storeKeys();

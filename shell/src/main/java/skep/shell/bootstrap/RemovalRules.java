@@ -24,12 +24,13 @@ final class RemovalRules {
     }
 
     private boolean hasNameOf(NodeRow node) {
-      return nodeId.isEmpty() && aliases.contains(node.hostname());
+      return nodeId.isEmpty()
+          && (name.equals(node.inventoryName()) || aliases.contains(node.hostname()));
     }
   }
 
-  /// Finds a host's node by ID, else by address, else by host name. It never guesses: the only node
-  /// that is down may be one that somebody joined by hand.
+  /// Finds a host's node by ID, else by address, else by name. It never guesses: the only node that
+  /// is down may be one that somebody joined by hand.
   ///
   /// @param given ID or host name from `--node`, or `none`; empty: not given
   /// @return empty if the swarm has no node of this host

@@ -157,7 +157,11 @@ final class Replacement {
             .toList();
     var nodes =
         silent.stream()
-            .filter(node -> names.contains(node.address()) || names.contains(node.hostname()))
+            .filter(
+                node ->
+                    names.contains(node.address())
+                        || names.contains(node.hostname())
+                        || old.name().equals(node.inventoryName()))
             .toList();
     boolean isOnlyOne = silent.size() == 1 && bootstrap.away().size() <= 1;
     var found = nodes.isEmpty() && isOnlyOne ? silent : nodes;

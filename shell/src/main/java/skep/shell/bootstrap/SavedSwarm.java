@@ -130,6 +130,7 @@ final class SavedSwarm {
 
   /// The context of a swarm that was just made.
   private Contexts.Context context(Inventory inventory) throws IOException {
+    var before = contexts.read(inventory.cluster());
     var ways = new ArrayList<Contexts.Way>();
     for (var host : inventory.managers()) {
       var login = inventory.login(host);
@@ -138,12 +139,28 @@ final class SavedSwarm {
               url(host, login),
               login.identity(),
               login.jump(),
-              host.hostKey(),
+              pin(host, before),
               bootstrap.sshConfig()));
     }
-    boolean isKept =
-        contexts.read(inventory.cluster()).filter(Contexts.Context::isKept).isPresent();
+    boolean isKept = before.filter(Contexts.Context::isKept).isPresent();
     return new Contexts.Context(inventory.cluster(), ways, isKept);
+  }
+
+  /// A context refuses unknown keys, so it pins a confirmed key that `known_hosts` cannot keep.
+  private String pin(HostEntry host, Optional<Contexts.Context> before) {
+    var looking = bootstrap.looking();
+    if (!host.hostKey().isEmpty()) {
+      return host.hostKey();
+    }
+    if (looking.hosts().containsKey(host.name())) {
+      return looking.host(host.name()).unstorableKey().orElse("");
+    }
+    return before.stream()
+        .flatMap(context -> context.managers().stream())
+        .filter(way -> way.host().equals(host.address()))
+        .map(Contexts.Way::hostKey)
+        .findFirst()
+        .orElse("");
   }
 
   /// With what ssh's configuration says, unless the host was away.

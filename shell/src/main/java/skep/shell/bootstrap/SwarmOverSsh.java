@@ -13,6 +13,7 @@ import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.Inventory.Role;
+import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.SwarmAdmin;
 import skep.client.ApiClient;
@@ -195,7 +196,14 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// A node as the managers list it.
   ///
   /// @param address that other nodes dial
-  record NodeRow(String id, String hostname, String address, boolean isManager, boolean isReady) {}
+  /// @param inventoryName from its label; bootstrap sets none where that is the host name
+  record NodeRow(
+      String id,
+      String inventoryName,
+      String hostname,
+      String address,
+      boolean isManager,
+      boolean isReady) {}
 
   List<NodeRow> nodes(RemoteHost manager) throws HostException {
     return get(manager, ApiPath.of("nodes")).items().stream()
@@ -203,6 +211,9 @@ final class SwarmOverSsh implements SwarmAdmin {
             node ->
                 new NodeRow(
                     node.at("ID").text(),
+                    texts(node.at("Spec.Labels"))
+                        .getOrDefault(
+                            BootstrapPlan.INVENTORY_NAME, node.at("Description.Hostname").text()),
                     node.at("Description.Hostname").text(),
                     node.at("Status.Addr").text(),
                     node.at("Spec.Role").text().equals("manager")

@@ -1,10 +1,13 @@
 package skep.shell.context;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import skep.bootstrap.ssh.Secrets;
+import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 
 /// Asks the operator, one thing at a time, and remembers the answers as long as the process lives.
@@ -12,13 +15,15 @@ import skep.shell.kit.Console.Keyboard;
 public final class AskedSecrets implements Secrets {
   private static final int MAX_ATTEMPTS = 3;
 
+  private final Console console;
   private final Keyboard keyboard;
   private final Optional<char[]> given;
   private final Map<String, char[]> known = new HashMap<>();
 
   /// @param given the password that came on standard input
-  public AskedSecrets(Keyboard keyboard, Optional<char[]> given) {
-    this.keyboard = keyboard;
+  public AskedSecrets(Console console, Optional<char[]> given) {
+    this.console = console;
+    this.keyboard = console.keyboard();
     this.given = given.map(char[]::clone);
   }
 
@@ -54,8 +59,34 @@ public final class AskedSecrets implements Secrets {
       return Optional.empty();
     }
     var secret = keyboard.secret(question.endsWith(":") ? question + " " : question + ": ");
-    known.put(user, secret);
+    // A one-time code after the password must not replace it.
+    if (attempt == 0 || question.toLowerCase(Locale.ROOT).contains("password")) {
+      known.put(user, secret);
+    }
     return secret.length == 0 ? Optional.empty() : Optional.of(secret);
+  }
+
+  @Override
+  public synchronized Optional<char[]> remembered(String prompt, char[] rejected) {
+    var name = "prompt " + prompt;
+    var reply =
+        Optional.ofNullable(known.get(name))
+            .filter(kept -> !Arrays.equals(kept, rejected))
+            .or(() -> once(prompt));
+    reply.ifPresent(secret -> known.put(name, secret));
+    return reply;
+  }
+
+  @Override
+  public synchronized Optional<char[]> once(String prompt) {
+    return keyboard.isAttended()
+        ? Optional.of(keyboard.secret(prompt + " ")).filter(secret -> secret.length > 0)
+        : Optional.empty();
+  }
+
+  @Override
+  public void notice(String text) {
+    console.warn(text);
   }
 
   @Override

@@ -45,7 +45,7 @@ public final class RemoteDaemon implements DaemonDialer {
   private RemoteDaemon(DaemonEndpoint endpoint, Console console) {
     this.endpoint = endpoint;
     this.console = console;
-    this.secrets = new AskedSecrets(console.keyboard(), Optional.empty());
+    this.secrets = new AskedSecrets(console, Optional.empty());
   }
 
   /// A client that connects when it is used.
@@ -200,7 +200,7 @@ public final class RemoteDaemon implements DaemonDialer {
     var home = UserDirectories.of(environment).home();
     var path = environment.getOrDefault("PATH", "");
     var config = SshConfig.ofSystem(home, way.configFile(environment), path);
-    return connect(way, new SshConnector(config, secrets));
+    return connect(way, new SshConnector(config, secrets, environment));
   }
 
   private static SshHost connect(Contexts.Way way, SshConnector connector) throws HostException {
@@ -217,10 +217,12 @@ public final class RemoteDaemon implements DaemonDialer {
             new Login(user, port, way.identity(), way.jump()),
             new SshTarget.Trust(HostKeyPolicy.STRICT, way.hostKey()));
     // refused at once where no daemon answers, so that the next manager is tried
-    try (var _ = connection.dial(ApiOverSsh.SOCKET)) {
+    try {
+      connection.requireDaemon(ApiOverSsh.SOCKET);
       return connection;
-    } catch (IOException e) {
-      throw new HostException(HostException.Reason.UNREACHABLE, String.valueOf(e.getMessage()), "");
+    } catch (HostException e) {
+      connection.close();
+      throw e;
     }
   }
 
@@ -241,15 +243,16 @@ public final class RemoteDaemon implements DaemonDialer {
 
     public static ApiClient client(String name, RemoteHost host) {
       return ApiClient.over(
-          name,
-          "is its daemon running? see `skep bootstrap status`",
-          () -> {
-            try {
-              return connection(host.dial(SOCKET));
-            } catch (HostException e) {
-              throw new IOException(e.text(), e);
-            }
-          });
+              name,
+              "is its daemon running? see `skep bootstrap status`",
+              () -> {
+                try {
+                  return connection(host.dial(SOCKET));
+                } catch (HostException e) {
+                  throw new IOException(e.text(), e);
+                }
+              })
+          .withConnectTimeout(PATIENCE);
     }
 
     static DaemonDialer.Connection connection(RemoteHost.Stream stream) {

@@ -16,9 +16,9 @@ import skep.view.Quorum;
 class RemovalRulesTest {
   private static final List<NodeRow> NODES =
       List.of(
-          new NodeRow("a", "alpha", "192.0.2.1", true, true),
-          new NodeRow("b", "beta", "192.0.2.2", false, false),
-          new NodeRow("c", "gamma", "192.0.2.3", false, false));
+          new NodeRow("a", "m1", "alpha", "192.0.2.1", true, true),
+          new NodeRow("b", "db", "beta", "192.0.2.2", false, false),
+          new NodeRow("c", "gamma", "gamma", "192.0.2.3", false, false));
   private static final List<Identity> OTHERS =
       List.of(new Identity("m1", "a", Set.of()), new Identity("n3", "", Set.of("gamma")));
 
@@ -50,6 +50,12 @@ class RemovalRulesTest {
   })
   void never_takes_the_node_of_another_host(String id, String alias, String given, String error) {
     assertThatThrownBy(() -> nodeOf(id, alias, given)).hasMessageContaining(error);
+  }
+
+  @Test
+  void a_dead_host_behind_nat_is_found_by_its_inventory_name() {
+    assertThat(RemovalRules.nodeOf(new Identity("db", "", Set.of("public")), OTHERS, NODES, ""))
+        .contains(NODES.get(1));
   }
 
   @Test

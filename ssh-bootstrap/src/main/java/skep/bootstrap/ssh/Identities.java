@@ -70,7 +70,7 @@ final class Identities implements IdentityRepository {
     }
   }
 
-  private static List<Identity> agent(String socket) {
+  static List<Identity> agent(String socket) {
     try {
       var connector =
           socket.isEmpty() ? new SSHAgentConnector() : new SSHAgentConnector(Path.of(socket));

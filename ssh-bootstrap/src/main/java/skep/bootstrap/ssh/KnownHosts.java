@@ -51,13 +51,26 @@ final class KnownHosts implements HostKeyRepository {
 
   KnownHosts(SshTarget target) throws IOException {
     this.target = target;
+    for (var path : paths(target)) {
+      files.add(load(path));
+    }
+  }
+
+  private static List<Path> paths(SshTarget target) {
     var paths = new ArrayList<>(target.keyFiles().user());
     paths.addAll(target.keyFiles().global());
-    for (var path : paths) {
-      if (Files.isReadable(path) && Files.isRegularFile(path)) {
-        files.add(load(path));
-      }
+    paths.removeIf(path -> !Files.isReadable(path) || !Files.isRegularFile(path));
+    return paths;
+  }
+
+  /// The lines of all files that may have keys of the host.
+  static List<String> lines(SshTarget target) throws IOException {
+    var lines = new ArrayList<String>();
+    for (var path : paths(target)) {
+      Files.readAllLines(path, StandardCharsets.ISO_8859_1)
+          .forEach(line -> lines.add(line.strip()));
     }
+    return lines;
   }
 
   private static HostKeyRepository load(Path path) throws IOException {
@@ -139,7 +152,7 @@ final class KnownHosts implements HostKeyRepository {
   }
 
   /// Several threads store keys of several hosts.
-  private static synchronized void append(Path file, String line) throws IOException {
+  static synchronized void append(Path file, String line) throws IOException {
     if (file.toString().equals("/dev/null")) {
       return;
     }

@@ -23,6 +23,21 @@ public interface Secrets {
   /// @param host shown in the question; the answer is used for all hosts of that user
   Optional<char[]> sudo(String user, String host);
 
+  /// The reply to a prompt of the system's `ssh`, reused whenever the same prompt comes again.
+  ///
+  /// @param rejected a reply that was wrong and must not be reused; empty: none
+  default Optional<char[]> remembered(String prompt, char[] rejected) {
+    return once(prompt);
+  }
+
+  /// The reply to a prompt, which is not remembered.
+  default Optional<char[]> once(String prompt) {
+    return Optional.empty();
+  }
+
+  /// Tells the operator what a login is waiting for.
+  default void notice(String text) {}
+
   /// Tests whether a secret is correct.
   @FunctionalInterface
   interface Check {

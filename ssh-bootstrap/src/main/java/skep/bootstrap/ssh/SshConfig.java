@@ -2,9 +2,11 @@ package skep.bootstrap.ssh;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,14 +14,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 
 /// ssh's configuration for a host. Runs `ssh -G`, which supports `Include`, `Match` and tokens;
 /// without an ssh client, reads the common keywords from the file itself.
 public final class SshConfig {
-  private static final int TIMEOUT_SECONDS = 5;
+  private static final int TIMEOUT_SECONDS = 60;
   private static final List<String> DEFAULT_KEYS = List.of("id_rsa", "id_ecdsa", "id_ed25519");
 
   private final Path home;
@@ -46,12 +47,12 @@ public final class SshConfig {
   /// @param login settings of the inventory, which take precedence
   /// @throws IOException when the configuration cannot be read or contains something unsupported
   public SshTarget resolve(String host, Login login, SshTarget.Trust trust) throws IOException {
-    var values = hasClient ? asked(host, login) : read(host);
-    var proxy = first(values, "proxycommand", "none");
-    if (!proxy.equals("none")) {
+    var arguments = arguments(host, login);
+    var values = hasClient ? asked(arguments) : read(host);
+    var client = new SshTarget.Client(arguments, values);
+    if (!hasClient && client.isSet("proxycommand")) {
       throw new IOException(
-          "ssh's configuration has a ProxyCommand for %s, which skep cannot run: use ProxyJump"
-              .formatted(host));
+          "the ProxyCommand of %s needs the program ssh: install OpenSSH".formatted(host));
     }
     var user = login.user().isEmpty() ? first(values, "user", systemUser()) : login.user();
     int port = login.port() == 0 ? port(first(values, "port", "22")) : login.port();
@@ -70,7 +71,57 @@ public final class SshConfig {
         agent(values),
         jump.equals("none") ? List.of() : List.of(jump.split(",")),
         keyFiles(values),
-        trust(values, trust));
+        trust(values, trust),
+        client);
+  }
+
+  /// The jump hosts of a host, outermost first.
+  List<SshTarget> jumps(SshTarget target) throws IOException {
+    var trust = new SshTarget.Trust(target.trust().policy(), "");
+    var hops = new ArrayList<SshTarget>();
+    for (var jump : target.jumps()) {
+      hops.add(resolve(address(jump.strip()), login(jump.strip()), trust));
+    }
+    return hops;
+  }
+
+  /// `ssh -G` writes jump hosts with brackets.
+  private static String address(String jump) {
+    var host = jump.substring(jump.lastIndexOf('@') + 1);
+    int colon = host.lastIndexOf(':');
+    var bare = colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
+    return bare.replace("[", "").replace("]", "");
+  }
+
+  private static Login login(String jump) {
+    int at = jump.lastIndexOf('@');
+    int colon = jump.lastIndexOf(':');
+    int port =
+        colon > Math.max(at, jump.lastIndexOf(']'))
+            ? Integer.parseInt(jump.substring(colon + 1))
+            : 0;
+    return new Login(at < 0 ? "" : jump.substring(0, at), port, "", "");
+  }
+
+  boolean hasClient() {
+    return hasClient;
+  }
+
+  /// Whether ssh can hand its prompts to skep and marks those of the server: OpenSSH 8.5 or newer.
+  boolean clientHasAskpass() throws IOException {
+    return !output(List.of("ssh", "-V")).matches("(?s)OpenSSH_([1-7]\\.|8\\.[0-4]).*");
+  }
+
+  /// The files that ssh reads.
+  List<Path> sources() {
+    return file.map(
+            path ->
+                path.toString().equals("none") ? List.<Path>of() : List.of(path.toAbsolutePath()))
+        .orElse(List.of(home.resolve(".ssh/config"), Path.of("/etc/ssh/ssh_config")));
+  }
+
+  Path cache() {
+    return home.resolve(".cache/skep");
   }
 
   /// A StrictHostKeyChecking in the configuration is never weakened by skep's policy.
@@ -105,8 +156,19 @@ public final class SshConfig {
         first(values, "hashknownhosts", "no").equals("yes"));
   }
 
+  /// `ssh -G` does not quote paths, so a space may be part of one.
   private List<Path> files(String words) {
-    return Arrays.stream(words.split(" ")).filter(word -> !word.isEmpty()).map(this::path).toList();
+    if (words.equals("none")) {
+      return List.of(Path.of("/dev/null"));
+    }
+    var files = new ArrayList<Path>();
+    for (var group : words.split(" +(?=\"?[/~%])", -1)) {
+      var parts = Arrays.stream(group.split(" +")).map(this::path).toList();
+      boolean isSeveral =
+          !Files.exists(path(group)) && parts.stream().anyMatch(Files::isRegularFile);
+      files.addAll(isSeveral ? parts : List.of(path(group)));
+    }
+    return files;
   }
 
   private Path path(String word) {
@@ -114,8 +176,8 @@ public final class SshConfig {
     return bare.startsWith("~/") ? home.resolve(bare.substring(2)) : Path.of(bare);
   }
 
-  private Map<String, List<String>> asked(String host, Login login) throws IOException {
-    var words = new ArrayList<>(List.of("ssh", "-G"));
+  private List<String> arguments(String host, Login login) {
+    var words = new ArrayList<String>();
     file.ifPresent(path -> words.addAll(List.of("-F", path.toString())));
     if (!login.user().isEmpty()) {
       words.addAll(List.of("-l", login.user()));
@@ -123,17 +185,48 @@ public final class SshConfig {
     if (login.port() != 0) {
       words.addAll(List.of("-p", Integer.toString(login.port())));
     }
+    if (!login.jump().isEmpty()) {
+      words.addAll(List.of("-J", login.jump().replace(" ", "")));
+    }
+    if (!login.identity().isEmpty()) {
+      words.addAll(List.of("-i", path(login.identity()).toString()));
+    }
     words.addAll(List.of("--", host));
+    return words;
+  }
+
+  private static Map<String, List<String>> asked(List<String> arguments) throws IOException {
+    var words = new ArrayList<>(List.of("ssh", "-G", "-T"));
+    words.addAll(arguments);
+    // -i would hide the default keys, and -J refuses a host that is its own jump host
+    for (var option : List.of("-i", "-J")) {
+      int at = words.indexOf(option);
+      if (at >= 0 && at < words.indexOf("--")) {
+        words.subList(at, at + 2).clear();
+      }
+    }
+    var values = new TreeMap<String, List<String>>();
+    output(words).lines().forEach(line -> add(values, line));
+    return values;
+  }
+
+  /// Has a timeout, because `Match exec` runs the operator's programs.
+  private static String output(List<String> words) throws IOException {
     var process = new ProcessBuilder(words).redirectErrorStream(true).start();
     process.getOutputStream().close();
-    try {
+    Closeable kill =
+        () -> {
+          var descendants = process.descendants().toList();
+          process.toHandle().destroyForcibly();
+          descendants.forEach(ProcessHandle::destroy);
+        };
+    try (var deadline = new Deadline(kill, Duration.ofSeconds(TIMEOUT_SECONDS))) {
       var text = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        throw new IOException("ssh -G " + host + ": " + text.strip());
+      if (process.waitFor() != 0) {
+        var why = deadline.hasPassed() ? "no end within " + TIMEOUT_SECONDS + " s" : text.strip();
+        throw new IOException(String.join(" ", words) + ": " + why);
       }
-      var values = new TreeMap<String, List<String>>();
-      text.lines().forEach(line -> add(values, line));
-      return values;
+      return text;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
@@ -169,7 +262,7 @@ public final class SshConfig {
     return values;
   }
 
-  private static boolean isMeant(String host, String patterns) {
+  static boolean isMeant(String host, String patterns) {
     boolean isMatched = false;
     for (var pattern : patterns.split("\\s+")) {
       boolean isNegated = pattern.startsWith("!");

@@ -2,6 +2,7 @@ package skep.bootstrap.ssh;
 
 import com.jcraft.jsch.ChannelDirectTCPIP;
 import com.jcraft.jsch.JSch;
+import com.jcraft.jsch.JSchAlgoNegoFailException;
 import com.jcraft.jsch.JSchException;
 import com.jcraft.jsch.JSchHostKeyException;
 import com.jcraft.jsch.Proxy;
@@ -30,14 +31,15 @@ import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.ssh.KnownHosts.Sight;
 
-/// Logs in to hosts. Connections to jump hosts are shared. Thread-safe.
+/// Logs in to hosts, with JSch where it can and else with the system's `ssh`. Connections to jump
+/// hosts are shared. Thread-safe.
 public final class SshConnector implements AutoCloseable {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration ALIVE_INTERVAL = Duration.ofSeconds(5);
   private static final int ALIVE_COUNT = 3;
+  private static final String NO_ALGORITHM = "no common algorithm";
 
   /// Types of host keys, tried in order for a host with a pinned key.
-  private static final List<String> KINDS =
+  static final List<String> KINDS =
       List.of(
           "ssh-ed25519",
           "ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521",
@@ -46,19 +48,29 @@ public final class SshConnector implements AutoCloseable {
   private final SshConfig config;
   private final Secrets secrets;
   private final Map<String, Opened> jumps = new TreeMap<>();
-  private volatile boolean isNewTrusted;
+  private final boolean isOpenSshForced;
+  private final KeyConfirmations confirmations = new KeyConfirmations();
+
+  /// A security key signs for one login at a time.
+  private final Object securityKey = new Object();
 
   /// A session with the checked host key.
   record Opened(Session session, SshTarget target, KnownHosts keys) {}
 
   public SshConnector(SshConfig config, Secrets secrets) {
+    this(config, secrets, Map.of());
+  }
+
+  /// @param environment with `SKEP_OPENSSH=1`, the system's `ssh` is used for every host
+  public SshConnector(SshConfig config, Secrets secrets, Map<String, String> environment) {
     this.config = config;
     this.secrets = secrets;
+    this.isOpenSshForced = environment.getOrDefault("SKEP_OPENSSH", "").equals("1");
   }
 
   /// Allows sending secrets to hosts with new keys, after the operator has confirmed the keys.
   public void trustNew() {
-    isNewTrusted = true;
+    confirmations.confirmShown();
   }
 
   /// @param word the host as the operator wrote it
@@ -66,60 +78,84 @@ public final class SshConnector implements AutoCloseable {
   public SshHost connect(String word, Login login, SshTarget.Trust trust) throws HostException {
     try {
       var target = config.resolve(word, login, trust);
-      var through = through(target);
+      var hops = config.jumps(target);
       long start = System.nanoTime();
-      var opened = open(target, through);
-      var way = new ArrayList<>(through);
-      way.add(opened);
+      var transport =
+          needsOpenSsh(target, hops) ? openSsh(target, List.of()) : jschOrFallback(target, hops);
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-      return new SshHost(opened, way, secrets, millis);
+      return new SshHost(target, transport, secrets, millis);
     } catch (IOException e) {
       throw new HostException(Reason.UNREACHABLE, String.valueOf(e.getMessage()), "");
     }
   }
 
+  private boolean needsOpenSsh(SshTarget target, List<SshTarget> hops) throws IOException {
+    if (isOpenSshForced || !config.hasClient()) {
+      return isOpenSshForced;
+    }
+    for (var hop : hops) {
+      if (!hop.jumps().isEmpty() || ClientChoice.needsOpenSsh(hop)) {
+        return true;
+      }
+    }
+    return ClientChoice.needsOpenSsh(target);
+  }
+
+  private Transport openSsh(SshTarget target, List<String> options)
+      throws HostException, IOException {
+    var login = new OpenSshLogin(target, config, secrets, confirmations);
+    if (!ClientChoice.hasSecurityKey(target)) {
+      return login.open(options);
+    }
+    synchronized (securityKey) {
+      return login.open(options);
+    }
+  }
+
+  /// ssh may have an algorithm or a credential (Kerberos, a keychain) that JSch lacks. It is not
+  /// tried after JSch has refused a host key, and is not given a password that has already failed.
+  private Transport jschOrFallback(SshTarget target, List<SshTarget> hops)
+      throws HostException, IOException {
+    try {
+      var sessions = new ArrayList<>(through(hops));
+      sessions.add(open(target, List.copyOf(sessions)));
+      return new JschTransport(sessions);
+    } catch (HostException e) {
+      if (config.hasClient() && e.text().endsWith(NO_ALGORITHM)) {
+        return openSsh(target, List.of());
+      }
+      if (!config.hasClient() || e.reason() != Reason.AUTHENTICATION) {
+        throw e;
+      }
+      try {
+        return openSsh(
+            target, List.of("PasswordAuthentication=no", "KbdInteractiveAuthentication=no"));
+      } catch (HostException | IOException _) {
+        throw e;
+      }
+    }
+  }
+
   /// Connections to the jump hosts.
-  private List<Opened> through(SshTarget target) throws IOException, HostException {
+  private List<Opened> through(List<SshTarget> hops) throws IOException, HostException {
     var way = new ArrayList<Opened>();
     var path = new StringBuilder();
-    for (var jump : target.jumps()) {
-      path.append('>').append(jump);
-      way.add(jump(path.toString(), jump.strip(), target, List.copyOf(way)));
+    for (var hop : hops) {
+      path.append('>').append(hop.display());
+      way.add(jump(path.toString(), hop, List.copyOf(way)));
     }
     return way;
   }
 
-  private synchronized Opened jump(String path, String jump, SshTarget target, List<Opened> through)
+  private synchronized Opened jump(String path, SshTarget hop, List<Opened> through)
       throws IOException, HostException {
     var known = Optional.ofNullable(jumps.get(path)).filter(one -> one.session().isConnected());
     if (known.isPresent()) {
       return known.get();
     }
-    var opened =
-        open(
-            config.resolve(
-                address(jump), login(jump), new SshTarget.Trust(target.trust().policy(), "")),
-            through);
+    var opened = open(hop, through);
     jumps.put(path, opened);
     return opened;
-  }
-
-  /// `ssh -G` writes jump hosts with brackets.
-  private static String address(String jump) {
-    var host = jump.substring(jump.indexOf('@') + 1);
-    int colon = host.lastIndexOf(':');
-    var bare = colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
-    return bare.replace("[", "").replace("]", "");
-  }
-
-  private static Login login(String jump) {
-    int at = jump.indexOf('@');
-    int colon = jump.lastIndexOf(':');
-    int port =
-        colon > Math.max(at, jump.lastIndexOf(']'))
-            ? Integer.parseInt(jump.substring(colon + 1))
-            : 0;
-    return new Login(at < 0 ? "" : jump.substring(0, at), port, "", "");
   }
 
   private Opened open(SshTarget target, List<Opened> through) throws IOException, HostException {
@@ -143,11 +179,14 @@ public final class SshConnector implements AutoCloseable {
   private Opened open(SshTarget target, List<Opened> through, String kinds)
       throws IOException, HostException {
     var keys = new KnownHosts(target);
-    var dialogue = new LoginDialogue(target, keys, secrets, isNewTrusted);
+    var dialogue = new LoginDialogue(target, keys, secrets, confirmations);
     var jsch = new JSch();
     try {
       var session = jsch.getSession(target.user(), target.address(), target.port());
       session.setHostKeyRepository(keys);
+      if (target.client().isSet("hostkeyalias")) {
+        session.setHostKeyAlias(target.keyName());
+      }
       session.setIdentityRepository(Identities.of(target, secrets));
       session.setUserInfo(dialogue);
       session.setConfig("StrictHostKeyChecking", "yes");
@@ -161,11 +200,24 @@ public final class SshConnector implements AutoCloseable {
       if (!through.isEmpty()) {
         session.setProxy(new JumpProxy(through.getLast().session()));
       }
-      session.connect((int) CONNECT_TIMEOUT.toMillis());
+      session.connect((int) target.client().connectTimeout().toMillis());
+      var late = newKey(keys).filter(confirmations::isLate);
+      if (late.isPresent()) {
+        session.disconnect();
+        throw KeyErrors.unconfirmed("its key is new: " + target.keyName() + " " + late.get());
+      }
       return new Opened(session, target, keys);
     } catch (JSchException e) {
       throw failure(e, target, keys, dialogue);
+    } finally {
+      newKey(keys).ifPresent(confirmations::show);
     }
+  }
+
+  private static Optional<String> newKey(KnownHosts keys) {
+    return keys.sight()
+        .filter(sight -> sight.standing() == KnownHosts.Standing.NEW)
+        .map(Sight::fingerprint);
   }
 
   private static HostException failure(
@@ -175,23 +227,18 @@ public final class SshConnector implements AutoCloseable {
       return keyFailure(target, sight.get());
     }
     if (dialogue.isWithheld()) {
-      return new HostException(
-          Reason.KEY_UNCONFIRMED,
-          "its key is new, and logging in takes a password: "
-              + sight.map(Sight::fingerprint).orElse(""),
-          "look at the fingerprint, then say yes to it, or name it as hostKey in the inventory");
+      return KeyErrors.passwordWithheld(sight.map(Sight::fingerprint).orElse(""));
     }
     if (sight.isPresent() && isAuthentication(e)) {
       return new HostException(
           Reason.AUTHENTICATION,
           "no login was accepted for " + target.display(),
-          "try: ssh -p %d %s@%s true".formatted(target.port(), target.user(), target.address()));
+          "try: " + target.testCommand());
     }
     return new HostException(
         Reason.UNREACHABLE,
-        "cannot connect to " + target.address() + ":" + target.port() + ": " + why(e),
-        "is it up, and does sshd listen there? try: ssh -p %d %s@%s true"
-            .formatted(target.port(), target.user(), target.address()));
+        "cannot connect to " + target.address() + ":" + target.port() + ": " + why(e, target),
+        "is it up, and does sshd listen there? try: " + target.testCommand());
   }
 
   /// After the key was checked and without a broken connection, only the login can have failed.
@@ -200,35 +247,24 @@ public final class SshConnector implements AutoCloseable {
   }
 
   private static HostException keyFailure(SshTarget target, Sight sight) {
-    if (sight.standing() == KnownHosts.Standing.REFUSED) {
-      return new HostException(
-          Reason.KEY_UNKNOWN,
-          "its key is not known: " + sight.key().getType() + " " + sight.fingerprint(),
-          "compare it with `ssh-keygen -lf` on the host, then name it as hostKey in the inventory");
-    }
-    var pin = target.trust().pin();
-    return new HostException(
-        Reason.KEY_CHANGED,
-        "its key is NOT the one that is %s: it shows %s %s%s"
-            .formatted(
-                pin.isEmpty() ? "stored" : "pinned",
-                sight.key().getType(),
-                sight.fingerprint(),
-                pin.isEmpty() ? "" : ", pinned is " + pin),
-        "someone may be intercepting the connection. If the host was reinstalled: ssh-keygen -R %s"
-            .formatted(target.port() == 22 ? target.keyName() : "'" + target.keyName() + "'"));
+    var shown = sight.key().getType() + " " + sight.fingerprint();
+    return sight.standing() == KnownHosts.Standing.REFUSED
+        ? KeyErrors.unknown(shown)
+        : KeyErrors.changed(target, shown);
   }
 
-  private static String why(JSchException e) {
+  private static String why(JSchException e, SshTarget target) {
     Throwable cause = e;
     for (var next = cause.getCause(); next != null; next = next.getCause()) {
       cause = next;
     }
     return switch (cause) {
+      case JSchAlgoNegoFailException _ -> NO_ALGORITHM;
       case UnknownHostException _ -> "no such host";
       case ConnectException _ -> "connection refused";
       case NoRouteToHostException _ -> "no route to it";
-      case SocketTimeoutException _ -> "no answer within " + CONNECT_TIMEOUT.toSeconds() + " s";
+      case SocketTimeoutException _ ->
+          "no answer within " + target.client().connectTimeout().toSeconds() + " s";
       default -> String.valueOf(cause.getMessage());
     };
   }
@@ -293,17 +329,17 @@ public final class SshConnector implements AutoCloseable {
     private final SshTarget target;
     private final KnownHosts keys;
     private final Secrets secrets;
-    private final boolean isNewTrusted;
+    private final KeyConfirmations confirmations;
     private int attempts;
     private boolean isWithheld;
     private String password = "";
 
-    /// @param isNewTrusted whether the operator has confirmed new keys
-    LoginDialogue(SshTarget target, KnownHosts keys, Secrets secrets, boolean isNewTrusted) {
+    LoginDialogue(
+        SshTarget target, KnownHosts keys, Secrets secrets, KeyConfirmations confirmations) {
       this.target = target;
       this.keys = keys;
       this.secrets = secrets;
-      this.isNewTrusted = isNewTrusted;
+      this.confirmations = confirmations;
     }
 
     /// Whether a secret was needed but not sent, because the host's key is new.
@@ -312,9 +348,7 @@ public final class SshConnector implements AutoCloseable {
     }
 
     private Optional<String> answer(String question) {
-      boolean isNew =
-          keys.sight().filter(sight -> sight.standing() == KnownHosts.Standing.NEW).isPresent();
-      if (isNew && !isNewTrusted) {
+      if (newKey(keys).filter(key -> !confirmations.isConfirmed(key)).isPresent()) {
         isWithheld = true;
         return Optional.empty();
       }

@@ -2,18 +2,9 @@ package skep.bootstrap.ssh;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.jcraft.jsch.Channel;
-import com.jcraft.jsch.ChannelDirectStreamLocal;
-import com.jcraft.jsch.ChannelExec;
-import com.jcraft.jsch.ChannelSftp;
-import com.jcraft.jsch.JSchException;
-import com.jcraft.jsch.Session;
-import com.jcraft.jsch.SftpException;
-import com.jcraft.jsch.SftpProgressMonitor;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,50 +15,51 @@ import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
 import skep.bootstrap.host.Script.Outcome;
+import skep.bootstrap.ssh.Transport.Command;
 
 /// A host with an SSH connection.
 public final class SshHost implements RemoteHost {
-  private static final int CHANNEL_TIMEOUT_MS = 20_000;
-  private static final Duration CHECK_LIMIT = Duration.ofSeconds(15);
+  private static final Duration CHECK_LIMIT = Duration.ofSeconds(30);
+  private static final Duration UPLOAD_LIMIT = Duration.ofHours(2);
   private static final int SUDO_ATTEMPTS = 3;
+  private static final int UPLOAD_BUFFER = 1 << 18;
+  private static final int PREAMBLE_MAX = 1 << 16;
 
-  /// Large enough to keep data flowing to distant hosts.
-  private static final int UPLOAD_REQUESTS = 128;
+  /// Printed before a command starts. Earlier output comes from the login's startup files. Input
+  /// after a password must wait for it: sudo-rs 0.2.5 discards whatever it reads with the password.
+  private static final String READY = "skep-ssh-ready";
 
-  private static final String BRIDGE = "exec /usr/local/bin/skep dial-stdio";
-
-  private final SshConnector.Opened opened;
-  private final List<SshConnector.Opened> way;
+  private final SshTarget target;
+  private final Transport transport;
   private final Secrets secrets;
   private final long connectMillis;
   private final Object becoming = new Object();
   private Optional<Root> root = Optional.empty();
+  private volatile boolean hasForwarded;
 
   /// Way to run commands as root on this host.
   ///
-  /// @param command prefix of `sh -s`
+  /// @param command prefix of a command
   /// @param password first line of its standard input; empty if none is needed
   private record Root(String command, String password) {
+    static final Root AS_LOGIN = new Root("", "");
+
     @Override
     public String toString() {
       return command;
     }
   }
 
-  SshHost(
-      SshConnector.Opened opened,
-      List<SshConnector.Opened> way,
-      Secrets secrets,
-      long connectMillis) {
-    this.opened = opened;
-    this.way = List.copyOf(way);
+  SshHost(SshTarget target, Transport transport, Secrets secrets, long connectMillis) {
+    this.target = target;
+    this.transport = transport;
     this.secrets = secrets;
     this.connectMillis = connectMillis;
   }
 
   /// Result of checking its key: `known`, `NEW` or `pinned`.
   public String keyStanding() {
-    return switch (standing(opened)) {
+    return switch (transport.keys().getLast().standing()) {
       case KNOWN -> "known";
       case PINNED -> "pinned";
       case NEW -> "NEW";
@@ -78,34 +70,27 @@ public final class SshHost implements RemoteHost {
 
   /// Fingerprints of new keys, including those of jump hosts, with the host's name.
   public List<String> newKeys() {
-    return way.stream()
-        .filter(one -> standing(one) == KnownHosts.Standing.NEW)
-        .map(
-            one ->
-                one.target().keyName()
-                    + " "
-                    + one.keys().sight().map(KnownHosts.Sight::fingerprint).orElse(""))
+    return transport.keys().stream()
+        .filter(key -> key.standing() == KnownHosts.Standing.NEW)
+        .map(key -> key.host() + " " + key.fingerprint())
         .toList();
-  }
-
-  private static KnownHosts.Standing standing(SshConnector.Opened one) {
-    return one.keys().sight().orElseThrow().standing();
   }
 
   /// Stores the new keys of this host and its jump hosts, after the operator has confirmed them.
   public void storeKeys() throws IOException {
-    for (var one : way) {
-      one.keys().store();
-    }
+    transport.storeKeys();
   }
 
-  /// The key's fingerprint.
-  public String fingerprint() {
-    return opened.keys().sight().orElseThrow().fingerprint();
+  /// The fingerprint of a new key that cannot be stored, as with `UserKnownHostsFile /dev/null`.
+  public Optional<String> unstorableKey() {
+    return Optional.of(transport.keys().getLast())
+        .filter(key -> key.standing() == KnownHosts.Standing.NEW)
+        .filter(_ -> target.keyFiles().user().getFirst().equals(Path.of("/dev/null")))
+        .map(Transport.CheckedKey::fingerprint);
   }
 
   public SshTarget target() {
-    return opened.target();
+    return target;
   }
 
   public long connectMillis() {
@@ -114,20 +99,34 @@ public final class SshHost implements RemoteHost {
 
   @Override
   public Outcome run(Script script) throws HostException {
-    var become = script.isRoot() ? root() : new Root("", "");
-    return run(become.command() + "sh -s", become.password() + script.wrapped(), script.limit());
+    var become = script.isRoot() ? root() : Root.AS_LOGIN;
+    boolean hasPassword = !become.password().isEmpty();
+    try (var command = exec(marked(become, "exec sh -s"))) {
+      return within(
+          script.limit(),
+          command,
+          () -> {
+            if (!hasPassword) {
+              send(command.out(), script.wrapped());
+            }
+            awaitReady(command, become);
+            if (hasPassword) {
+              send(command.out(), script.wrapped());
+            }
+            return outcome(command);
+          });
+    }
   }
 
   @Override
   public Stream start(Script script) throws HostException {
-    var channel = exec("sh -s");
-    var stream = stream(channel);
+    var command = started(Root.AS_LOGIN, "exec sh -s");
     try {
-      channel.connect(CHANNEL_TIMEOUT_MS);
-      stream.out().write(script.wrapped().getBytes(UTF_8));
-      stream.out().flush();
-      return stream;
-    } catch (JSchException | IOException e) {
+      command.out().write(script.wrapped().getBytes(UTF_8));
+      command.out().flush();
+      return command;
+    } catch (IOException e) {
+      command.close();
       throw broken(e);
     }
   }
@@ -146,33 +145,32 @@ public final class SshHost implements RemoteHost {
     var look =
         "if [ \"$(id -u)\" = 0 ]; then echo root; elif ! command -v sudo >/dev/null; then"
             + " echo none; elif sudo -n true 2>/dev/null; then echo free; else echo password; fi";
-    var answer = run("sh -s", Script.asUser(look).wrapped(), CHECK_LIMIT).out().strip();
-    var user = target().user();
-    switch (answer) {
-      case "root" -> {
-        return new Root("", "");
-      }
-      case "free" -> {
-        return new Root("sudo -n ", "");
-      }
+    return switch (run(Script.asUser(look)).out().strip()) {
+      case "root" -> Root.AS_LOGIN;
+      case "free" -> new Root("sudo -n ", "");
       case "none" ->
           throw new HostException(
               Reason.AUTHENTICATION,
-              user + " is not root, and there is no sudo",
+              target.user() + " is not root, and there is no sudo",
               "log in as root, or install sudo");
-      default -> {
-        // The password is requested below.
-      }
-    }
+      default -> sudoWithPassword();
+    };
+  }
+
+  private Root sudoWithPassword() throws HostException {
+    var user = target.user();
     for (int attempt = 0; attempt < SUDO_ATTEMPTS; attempt++) {
       var secret =
-          secrets.sudo(user, attempt == 0 ? "" : target().display()).map(String::new).orElse("");
+          secrets.sudo(user, attempt == 0 ? "" : target.display()).map(String::new).orElse("");
       if (secret.isEmpty()) {
         break;
       }
-      var check = run("sudo -S -k -p '' true", secret + "\n", CHECK_LIMIT);
-      if (check.isOk()) {
-        return new Root("sudo -S -k -p '' ", secret + "\n");
+      var become = new Root("sudo -S -k -p '' ", secret + "\n");
+      try (var check = exec(become.command() + "true")) {
+        send(check.out(), become.password());
+        if (within(CHECK_LIMIT, check, () -> outcome(check)).isOk()) {
+          return become;
+        }
       }
     }
     throw new HostException(
@@ -181,38 +179,141 @@ public final class SshHost implements RemoteHost {
         "see whether `sudo -v` works on the host, or log in as root");
   }
 
-  private Outcome run(String command, String input, Duration limit) throws HostException {
-    var channel = exec(command);
-    var err = new ByteArrayOutputStream();
-    channel.setErrStream(err);
-    var watch = new Deadline(channel, limit);
+  /// Uses `cat`, because not every server has SFTP.
+  @Override
+  public void upload(Path file, String path, LongConsumer progress) throws HostException {
+    try (var command = started(Root.AS_LOGIN, "exec cat >" + Script.quoted(path))) {
+      var failure = within(UPLOAD_LIMIT, command, () -> copy(file, command, progress));
+      if (failure.isPresent()) {
+        throw new HostException(
+            Reason.FAILED, "upload to " + path + " failed: " + failure.get(), "is there space?");
+      }
+    }
+  }
+
+  /// @return why it failed; the host's reason is preferred to a broken pipe
+  private static Optional<String> copy(Path file, Command command, LongConsumer progress)
+      throws IOException, InterruptedException {
+    var failure = Optional.<String>empty();
+    try (var out = command.out();
+        var in = Files.newInputStream(file)) {
+      var buffer = new byte[UPLOAD_BUFFER];
+      long sent = 0;
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        out.write(buffer, 0, count);
+        sent += count;
+        progress.accept(sent);
+      }
+    } catch (IOException e) {
+      failure = Optional.of(e.toString());
+    }
+    var outcome = outcome(command);
+    return outcome.isOk() ? failure : Optional.of(outcome.complaint());
+  }
+
+  /// Falls back to `skep dial-stdio` as root where the login may not open the socket, or the server
+  /// forbids forwarding. That path succeeds even without a daemon; see {@link #requireDaemon}.
+  @Override
+  public Stream dial(String socket) throws HostException {
     try {
-      var in = channel.getInputStream();
-      var out = channel.getOutputStream();
-      channel.connect(CHANNEL_TIMEOUT_MS);
-      send(out, input);
-      var text = new String(in.readAllBytes(), UTF_8);
-      while (!channel.isClosed() && channel.getSession().isConnected()) {
-        Thread.sleep(2);
+      var forwarded = transport.forward(socket);
+      if (forwarded.isPresent()) {
+        hasForwarded = true;
+        return forwarded.get();
       }
-      if (watch.hasPassed()) {
-        throw new HostException(Reason.TIMED_OUT, "no end within " + limit.toSeconds() + " s", "");
+    } catch (IOException e) {
+      throw broken(e);
+    }
+    if (hasForwarded) {
+      throw noDaemon(socket);
+    }
+    var address = Script.quoted("SKEP_HOST=unix://" + socket);
+    return started(root(), "exec env " + address + " /usr/local/bin/skep dial-stdio");
+  }
+
+  /// @throws HostException unless a daemon listens on the socket
+  public void requireDaemon(String socket) throws HostException {
+    try (var stream = dial(socket)) {
+      if (!hasForwarded && !DaemonPing.responds(stream)) {
+        throw noDaemon(socket);
       }
-      if (!channel.isClosed()) {
-        throw new HostException(Reason.UNREACHABLE, "the connection broke", "run it again");
+    } catch (IOException e) {
+      throw broken(e);
+    }
+  }
+
+  private static HostException noDaemon(String socket) {
+    return new HostException(
+        Reason.FAILED, "no answer at " + socket, "is the daemon running there?");
+  }
+
+  private static String marked(Root become, String line) {
+    return become.command() + "sh -c " + Script.quoted("echo " + READY + "; " + line);
+  }
+
+  private Command started(Root become, String line) throws HostException {
+    var command = exec(marked(become, line));
+    try {
+      return within(
+          CHECK_LIMIT,
+          command,
+          () -> {
+            awaitReady(command, become);
+            return command;
+          });
+    } catch (HostException e) {
+      command.close();
+      throw e;
+    }
+  }
+
+  private void awaitReady(Command command, Root become)
+      throws IOException, InterruptedException, HostException {
+    if (!become.password().isEmpty()) {
+      command.out().write(become.password().getBytes(UTF_8));
+      command.out().flush();
+    }
+    var mark = READY + "\n";
+    var preamble = new StringBuilder();
+    while (preamble.indexOf(mark, preamble.length() - mark.length()) < 0) {
+      int next = command.in().read();
+      if (next < 0 || preamble.length() > PREAMBLE_MAX) {
+        int exit = next < 0 ? command.awaitExit() : -1;
+        throw new HostException(
+            Reason.FAILED,
+            "the login cannot run commands: "
+                + new Outcome(exit, preamble.toString(), command.errors()).complaint(),
+            "try: " + target.testCommand());
       }
-      return new Outcome(channel.getExitStatus(), text, err.toString(UTF_8));
-    } catch (JSchException | IOException e) {
-      throw watch.hasPassed()
-          ? new HostException(Reason.TIMED_OUT, "no end within " + limit.toSeconds() + " s", "")
-          : broken(e);
+      preamble.append((char) next);
+    }
+  }
+
+  private static Outcome outcome(Command command) throws IOException, InterruptedException {
+    var text = new String(command.in().readAllBytes(), UTF_8);
+    return new Outcome(command.awaitExit(), text, command.errors());
+  }
+
+  private interface Exchange<T> {
+    T run() throws IOException, InterruptedException, HostException;
+  }
+
+  private <T> T within(Duration limit, Command command, Exchange<T> exchange) throws HostException {
+    var deadline = new Deadline(command, limit);
+    try (deadline) {
+      var result = exchange.run();
+      if (!deadline.hasPassed()) {
+        return result;
+      }
+    } catch (IOException | HostException e) {
+      if (!deadline.hasPassed()) {
+        throw e instanceof HostException failure ? failure : broken(e);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new HostException(Reason.FAILED, "interrupted", "");
-    } finally {
-      watch.end();
-      channel.disconnect();
+      throw broken(e);
     }
+    throw new HostException(Reason.TIMED_OUT, "no end within " + limit.toSeconds() + " s", "");
   }
 
   /// A command that ends without reading all of its input reports that by its exit status.
@@ -225,164 +326,26 @@ public final class SshHost implements RemoteHost {
     }
   }
 
-  private ChannelExec exec(String command) throws HostException {
+  private Command exec(String line) throws HostException {
     try {
-      var channel = (ChannelExec) session().openChannel("exec");
-      channel.setCommand(command);
-      return channel;
-    } catch (JSchException e) {
+      return transport.exec(line);
+    } catch (IOException e) {
       throw broken(e);
     }
-  }
-
-  @Override
-  public void upload(Path file, String path, LongConsumer progress) throws HostException {
-    try {
-      var channel = (ChannelSftp) session().openChannel("sftp");
-      try {
-        channel.setBulkRequests(UPLOAD_REQUESTS);
-        channel.connect(CHANNEL_TIMEOUT_MS);
-        channel.put(file.toString(), path, new Counting(progress));
-      } finally {
-        channel.disconnect();
-      }
-    } catch (SftpException | JSchException e) {
-      throw new HostException(
-          Reason.FAILED,
-          "upload to " + path + " failed: " + e.getMessage(),
-          "is there space, and does its sshd have an sftp subsystem?");
-    }
-  }
-
-  @Override
-  public Stream dial(String socket) throws HostException {
-    try {
-      var channel =
-          (ChannelDirectStreamLocal) session().openChannel("direct-streamlocal@openssh.com");
-      channel.setSocketPath(socket);
-      var stream = stream(channel);
-      channel.connect(CHANNEL_TIMEOUT_MS);
-      return stream;
-    } catch (JSchException e) {
-      if (!session().isConnected()) {
-        throw broken(e);
-      }
-      if (target().user().equals("root")) {
-        throw new HostException(
-            Reason.FAILED, "no answer at " + socket, "is the daemon running there?");
-      }
-      return bridge();
-    }
-  }
-
-  /// Only root can open the socket, so an ordinary user connects through skep itself, run by sudo.
-  private Stream bridge() throws HostException {
-    var become = root();
-    var channel = exec(become.command() + "sh -c '" + BRIDGE + "'");
-    var stream = stream(channel);
-    try {
-      channel.connect(CHANNEL_TIMEOUT_MS);
-      stream.out().write(become.password().getBytes(UTF_8));
-      stream.out().flush();
-      return stream;
-    } catch (JSchException | IOException e) {
-      throw broken(e);
-    }
-  }
-
-  private Session session() {
-    return opened.session();
   }
 
   private HostException broken(Exception e) {
+    if (Thread.currentThread().isInterrupted()) {
+      return new HostException(Reason.FAILED, "interrupted", "");
+    }
     return new HostException(
         Reason.UNREACHABLE,
-        session().isConnected() ? String.valueOf(e.getMessage()) : "the connection broke",
+        transport.isConnected() ? String.valueOf(e.getMessage()) : "the connection broke",
         "run it again");
-  }
-
-  private static Stream stream(Channel channel) throws HostException {
-    try {
-      var in = channel.getInputStream();
-      var out = channel.getOutputStream();
-      return new Stream() {
-        @Override
-        public InputStream in() {
-          return in;
-        }
-
-        @Override
-        public OutputStream out() {
-          return out;
-        }
-
-        @Override
-        public void close() {
-          channel.disconnect();
-        }
-      };
-    } catch (IOException e) {
-      throw new HostException(Reason.UNREACHABLE, String.valueOf(e.getMessage()), "");
-    }
   }
 
   @Override
   public void close() {
-    session().disconnect();
-  }
-
-  /// Closes a channel when its time is up.
-  private static final class Deadline {
-    private final Thread thread;
-    private volatile boolean passed;
-
-    Deadline(Channel channel, Duration limit) {
-      thread =
-          Thread.startVirtualThread(
-              () -> {
-                try {
-                  Thread.sleep(limit);
-                  passed = true;
-                  channel.disconnect();
-                } catch (InterruptedException _) {
-                  // It ended in time.
-                }
-              });
-    }
-
-    boolean hasPassed() {
-      return passed;
-    }
-
-    void end() {
-      thread.interrupt();
-    }
-  }
-
-  /// Converts JSch's increments to totals.
-  private static final class Counting implements SftpProgressMonitor {
-    private final LongConsumer progress;
-    private long sent;
-
-    Counting(LongConsumer progress) {
-      this.progress = progress;
-    }
-
-    @Override
-    public void init(int operation, String from, String to, long size) {
-      // The size is already known.
-    }
-
-    @Override
-    public boolean count(long piece) {
-      sent += piece;
-      progress.accept(sent);
-      return true;
-    }
-
-    @Override
-    public void end() {
-      // The last piece was already counted.
-    }
+    transport.close();
   }
 }

@@ -1,7 +1,11 @@
 package skep.bootstrap.ssh;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import skep.bootstrap.host.Script;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 
 /// Address and login settings of a host, from ssh's configuration.
@@ -22,7 +26,8 @@ public record SshTarget(
     String agent,
     List<String> jumps,
     KeyFiles keyFiles,
-    Trust trust) {
+    Trust trust,
+    Client client) {
 
   public SshTarget {
     identities = List.copyOf(identities);
@@ -43,8 +48,41 @@ public record SshTarget(
   /// @param pin required key, `SHA256:...`; empty: according to the policy
   public record Trust(HostKeyPolicy policy, String pin) {}
 
+  /// The host as the system's `ssh` sees it.
+  ///
+  /// @param arguments of `ssh` that select the host; the last are `--` and its name
+  /// @param settings values by keyword in lower case, as `ssh -G` prints them
+  public record Client(List<String> arguments, Map<String, List<String>> settings) {
+    private static final int MIN_CONNECT_SECONDS = 5;
+
+    String value(String keyword) {
+      return settings.getOrDefault(keyword, List.of("")).getFirst();
+    }
+
+    boolean isSet(String keyword) {
+      return !List.of("", "no", "false", "none", "any").contains(value(keyword));
+    }
+
+    Duration connectTimeout() {
+      var text = value("connecttimeout");
+      int seconds = text.matches("\\d{1,6}") ? Integer.parseInt(text) : 0;
+      return Duration.ofSeconds(Math.max(MIN_CONNECT_SECONDS, seconds));
+    }
+  }
+
+  /// A command line with which the operator can try the same login.
+  String testCommand() {
+    return client.arguments().stream()
+        .filter(one -> !one.equals("--"))
+        .map(one -> one.matches("[\\w@:,./-]+") ? one : Script.quoted(one))
+        .collect(Collectors.joining(" ", "ssh ", " true"));
+  }
+
   /// The host's name in `known_hosts` files.
   public String keyName() {
+    if (client.isSet("hostkeyalias")) {
+      return client.value("hostkeyalias");
+    }
     return port == 22 ? address : "[" + address + "]:" + port;
   }
 
@@ -54,6 +92,6 @@ public record SshTarget(
 
   public SshTarget trusted(Trust trust) {
     return new SshTarget(
-        word, address, port, user, identities, isOnlyThose, agent, jumps, keyFiles, trust);
+        word, address, port, user, identities, isOnlyThose, agent, jumps, keyFiles, trust, client);
   }
 }

@@ -2,6 +2,7 @@ package skep.bootstrap.ssh;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +56,10 @@ class OpenSshTest {
     started.ifPresent(Sshd::close);
   }
 
+  Map<String, String> environment() {
+    return Map.of();
+  }
+
   private Sshd sshd() {
     return started.orElseThrow();
   }
@@ -74,6 +80,12 @@ class OpenSshTest {
       }
 
       @Override
+      public Optional<char[]> once(String prompt) {
+        asked.add(prompt.startsWith("Enter passphrase") ? "passphrase" : prompt);
+        return Optional.of(secret.toCharArray());
+      }
+
+      @Override
       public Optional<char[]> sudo(String user, String host) {
         asked.add("sudo");
         return Optional.empty();
@@ -87,7 +99,8 @@ class OpenSshTest {
 
   private SshHost connect(SshConfig config, Path key, SshTarget.Trust trust) throws HostException {
     var login = new Login(USER, sshd().port(), key.toString(), "");
-    return new SshConnector(config, knowing("secret")).connect("127.0.0.1", login, trust);
+    return new SshConnector(config, knowing("secret"), environment())
+        .connect("127.0.0.1", login, trust);
   }
 
   private Reason refusal(Path key, SshTarget.Trust trust) throws IOException {
@@ -220,6 +233,41 @@ class OpenSshTest {
   }
 
   @Test
+  void a_revoked_key_is_refused_even_if_pinned() throws Exception {
+    var key = sshd().key("ecdsa", "");
+    var hostKey = directory.resolve("host_ed25519.pub");
+    Files.writeString(sshd().knownHosts(), "@revoked * " + Files.readString(hostKey));
+    var pin = Sshd.run("ssh-keygen", "-lf", hostKey.toString()).split(" ")[1];
+
+    assertThat(refusal(key, NEW_IS_SHOWN)).isEqualTo(Reason.KEY_CHANGED);
+    assertThat(refusal(key, new SshTarget.Trust(HostKeyPolicy.PIN, pin)))
+        .isEqualTo(Reason.KEY_CHANGED);
+  }
+
+  @Test
+  void a_lax_configuration_does_not_weaken_the_check() throws Exception {
+    var key = sshd().key("ecdsa", "");
+    var config =
+        sshd()
+            .config(
+                true,
+                "StrictHostKeyChecking no",
+                "UserKnownHostsFile /dev/null",
+                "NoHostAuthenticationForLocalhost yes");
+
+    assertThatThrownBy(() -> connect(config, key, new SshTarget.Trust(HostKeyPolicy.STRICT, "")))
+        .hasMessageContaining("its key is not known");
+    try (var first = connect(config, key, NEW_IS_SHOWN);
+        var second =
+            connect(
+                config,
+                key,
+                new SshTarget.Trust(HostKeyPolicy.STRICT, first.unstorableKey().orElseThrow()))) {
+      assertThat(second.keyStanding()).isEqualTo("pinned");
+    }
+  }
+
+  @Test
   void a_host_with_a_new_key_is_sent_no_password() throws Exception {
     var stranger = directory.resolve("stranger");
     Sshd.generate("ed25519", "", stranger);
@@ -270,17 +318,24 @@ class OpenSshTest {
       server.bind(UnixDomainSocketAddress.of(socket));
       Thread.startVirtualThread(
           () -> {
-            try (var client = server.accept()) {
-              client.write(ByteBuffer.wrap("hello".getBytes(UTF_8)));
-            } catch (IOException e) {
-              throw new java.io.UncheckedIOException(e);
+            while (server.isOpen()) {
+              try (var client = server.accept()) {
+                client.write(ByteBuffer.wrap("hello".getBytes(UTF_8)));
+                client.read(ByteBuffer.allocate(1024));
+              } catch (IOException _) {
+                // the client or the test has ended
+              }
             }
           });
 
       host.upload(file, directory.resolve("copy").toString(), sent::add);
+      assertThatThrownBy(() -> host.upload(file, "/dev/full", _ -> {}))
+          .hasMessageContaining("No space");
       try (var stream = host.dial(socket.toString())) {
         assertThat(new String(stream.in().readNBytes(5), UTF_8)).isEqualTo("hello");
       }
+      Files.delete(socket);
+      assertThatThrownBy(() -> host.dial(socket.toString())).hasMessageContaining("no answer at");
     }
     assertThat(directory.resolve("copy")).hasSameBinaryContentAs(file);
     assertThat(sent.getLast()).isEqualTo(bytes.length);
@@ -294,12 +349,15 @@ class OpenSshTest {
       assertThat(outcome.exit()).isEqualTo(3);
       assertThat(outcome.out()).isEqualTo("out\n");
       assertThat(outcome.err()).isEqualTo("err\n");
+      long start = System.nanoTime();
       try {
-        host.run(Script.asUser("sleep 30").within(Duration.ofMillis(300)));
+        host.run(Script.asUser("sleep 30").within(Duration.ofSeconds(1)));
         throw new AssertionError("it ended");
       } catch (HostException e) {
         assertThat(e.reason()).isEqualTo(Reason.TIMED_OUT);
       }
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
+      assertThat(host.run(Script.asUser("seq 100000")).out()).hasLineCount(100_000);
     }
   }
 

@@ -37,8 +37,14 @@ record Sshd(Process process, Path directory, int port) implements AutoCloseable 
 
   /// @param kinds of its host keys
   static Sshd start(Path directory, String... kinds) throws IOException, InterruptedException {
+    return start(directory, List.of(), kinds);
+  }
+
+  /// @param settings lines of `sshd_config`, which take precedence
+  static Sshd start(Path directory, List<String> settings, String... kinds)
+      throws IOException, InterruptedException {
     Files.createDirectories(directory.resolve(".ssh"));
-    var config = new ArrayList<String>();
+    var config = new ArrayList<>(settings);
     int port = freePort();
     config.add("Port " + port);
     config.add("ListenAddress 127.0.0.1");
@@ -54,7 +60,6 @@ record Sshd(Process process, Path directory, int port) implements AutoCloseable 
     config.add("StrictModes no");
     config.add("UsePAM no");
     config.add("PasswordAuthentication yes");
-    config.add("Subsystem sftp internal-sftp");
     var file = Files.write(directory.resolve("sshd_config"), config);
     var log = directory.resolve("sshd.log").toFile();
     var process =
@@ -144,6 +149,7 @@ record Sshd(Process process, Path directory, int port) implements AutoCloseable 
     all.add("  UserKnownHostsFile " + knownHosts());
     all.add("  GlobalKnownHostsFile /dev/null");
     all.add("  IdentitiesOnly yes");
+    all.add("  IdentityAgent none");
     var file = Files.write(directory.resolve("client_config"), all);
     return new SshConfig(directory, Optional.of(file), hasClient);
   }

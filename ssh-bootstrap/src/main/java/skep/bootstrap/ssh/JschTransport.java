@@ -1,0 +1,132 @@
+package skep.bootstrap.ssh;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.jcraft.jsch.Channel;
+import com.jcraft.jsch.ChannelDirectStreamLocal;
+import com.jcraft.jsch.ChannelExec;
+import com.jcraft.jsch.JSchException;
+import com.jcraft.jsch.Session;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.util.List;
+import java.util.Optional;
+import skep.bootstrap.host.RemoteHost.Stream;
+
+/// A connection by the built-in client.
+///
+/// @param hops the sessions with the jump hosts, which are shared, then that with the host
+record JschTransport(List<SshConnector.Opened> hops) implements Transport {
+  private static final int CHANNEL_TIMEOUT_MS = 20_000;
+
+  private Session session() {
+    return hops.getLast().session();
+  }
+
+  @Override
+  public Command exec(String line) throws IOException {
+    try {
+      var channel = (ChannelExec) session().openChannel("exec");
+      channel.setCommand(line);
+      // JSch's own pipe breaks when the last thread that read from it ends.
+      var pipe = Pipe.open();
+      channel.setOutputStream(Channels.newOutputStream(pipe.sink()));
+      var errors = new ByteArrayOutputStream();
+      channel.setErrStream(errors);
+      return connect(channel, Channels.newInputStream(pipe.source()), errors);
+    } catch (JSchException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public Optional<Stream> forward(String socket) throws IOException {
+    try {
+      var channel =
+          (ChannelDirectStreamLocal) session().openChannel("direct-streamlocal@openssh.com");
+      channel.setSocketPath(socket);
+      return Optional.of(connect(channel, channel.getInputStream(), new ByteArrayOutputStream()));
+    } catch (JSchException e) {
+      if (!isConnected()) {
+        throw new IOException(e.getMessage(), e);
+      }
+      return Optional.empty();
+    }
+  }
+
+  private OpenChannel connect(Channel channel, InputStream in, ByteArrayOutputStream errors)
+      throws IOException, JSchException {
+    var open = new OpenChannel(session(), channel, in, channel.getOutputStream(), errors);
+    try {
+      channel.connect(CHANNEL_TIMEOUT_MS);
+      return open;
+    } catch (JSchException e) {
+      open.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public boolean isConnected() {
+    return session().isConnected();
+  }
+
+  @Override
+  public List<CheckedKey> keys() {
+    return hops.stream().map(JschTransport::key).toList();
+  }
+
+  private static CheckedKey key(SshConnector.Opened hop) {
+    var sight = hop.keys().sight().orElseThrow();
+    return new CheckedKey(hop.target().keyName(), sight.standing(), sight.fingerprint());
+  }
+
+  @Override
+  public void storeKeys() throws IOException {
+    for (var hop : hops) {
+      hop.keys().store();
+    }
+  }
+
+  @Override
+  public void close() {
+    session().disconnect();
+  }
+
+  private record OpenChannel(
+      Session session, Channel channel, InputStream in, OutputStream out, ByteArrayOutputStream err)
+      implements Command {
+    @Override
+    public int awaitExit() throws IOException, InterruptedException {
+      while (!channel.isClosed() && session.isConnected()) {
+        Thread.sleep(2);
+      }
+      if (channel.getExitStatus() < 0) {
+        Thread.sleep(200); // a session closes its channels just before it ends
+        if (!session.isConnected()) {
+          throw new IOException("the connection broke");
+        }
+      }
+      return channel.getExitStatus();
+    }
+
+    @Override
+    public String errors() {
+      return err.toString(UTF_8);
+    }
+
+    @Override
+    public void close() {
+      channel.disconnect();
+      try {
+        in.close();
+      } catch (IOException _) {
+        // Nothing more is read from it.
+      }
+    }
+  }
+}
