@@ -9,17 +9,25 @@ import java.util.List;
 /// @param causes reasons, for people; empty when it changes only what was asked for
 @Json
 public record DryRun(
-    @Json.Property("Changes") List<Change> changes, @Json.Property("Causes") List<String> causes) {
+    @Json.Property("Changes") List<Change> changes,
+    @Json.Property("Causes") List<String> causes,
+    @Json.Property("Warnings") List<String> warnings) {
+  /// Without warnings.
+  public DryRun(List<Change> changes, List<String> causes) {
+    this(changes, causes, List.of());
+  }
 
+  @Json.Creator
   public DryRun {
+    warnings = JsonDefaults.list(warnings);
     changes = JsonDefaults.list(changes);
     causes = JsonDefaults.list(causes);
   }
 
   /// One object that would change.
   ///
-  /// @param action create, update or remove
-  /// @param kind node, service, task or cluster
+  /// @param action create, update or remove; keep for a volume of a service that changes
+  /// @param kind node, service, task, volume or cluster
   /// @param detail the fields that would change, for people
   @Json
   public record Change(

@@ -139,6 +139,7 @@ public final class ComposeProject {
     tree = merged(paths, directory, known, new ArrayDeque<>());
     tree = wanted(tree, known);
     References.check(tree, faults);
+    VolumeLabels.check(tree, faults);
   }
 
   private SortedMap<String, String> dotEnv(String path, Variables client) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import skep.model.Volume;
 import skep.text.ByteSize;
 import skep.text.Cpus;
 import skep.text.GoDuration;
@@ -177,6 +178,8 @@ public final class ServiceParts {
       case "volume-driver" -> options.with("VolumeOptions.DriverConfig.Name", field.needed());
       case "volume-opt" -> pair(options, "VolumeOptions.DriverConfig.Options", field.needed());
       case "volume-label" -> pair(options, "VolumeOptions.Labels", field.needed());
+      case "volume-scratch" ->
+          pair(options, "VolumeOptions.Labels", Volume.SCRATCH_LABEL + "=" + field.isOn());
       case "volume-nocopy" -> options.with("VolumeOptions.NoCopy", field.isOn());
       case "volume-subpath" -> options.with("VolumeOptions.Subpath", field.needed());
       case "image-subpath" -> options.with("ImageOptions.Subpath", field.needed());

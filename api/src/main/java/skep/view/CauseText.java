@@ -22,7 +22,7 @@ public final class CauseText {
   /// Cause of what became of one task.
   public static String of(ServiceHealth row, TaskHealth task) {
     var error = task.error();
-    if (task.isWaiting()) {
+    if (task.isWaiting() || task.isHeld()) {
       return waiting(row, error);
     }
     int failures = task.task().attempt() + (task.isFailed() ? 1 : 0);

@@ -12,6 +12,7 @@ import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.Volume;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.SwarmObjects.ObjectChange;
 
@@ -57,6 +58,8 @@ public record EventLine(
           case Node node -> node(change, node, known.map(Node.class::cast));
           case Service service -> service(change, service, known.map(Service.class::cast));
           case Task task -> task(change, task, known.map(Task.class::cast));
+          case Volume volume when !change.isRemoval() ->
+              volume(volume, known.map(Volume.class::cast));
           case ClusterObject other -> other(change, other, known.isPresent());
         };
     var subject =
@@ -186,6 +189,26 @@ public record EventLine(
       parts.add("labels " + node.spec().labels());
     }
     return said(parts, tone);
+  }
+
+  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
+  private static Optional<Said> volume(Volume volume, Optional<Volume> before) {
+    var old = before.orElse(Volume.named(volume.name(), volume.createdAt()));
+    var parts = new ArrayList<String>();
+    if (before.isEmpty() || !old.spec().equals(volume.spec())) {
+      parts.add(volume.createdAt().equals(volume.updatedAt()) ? "created" : "updated");
+    }
+    if (!old.reason().equals(volume.reason())) {
+      parts.add(volume.homes().isEmpty() ? "has no home any more" : volume.reason());
+    }
+    var setAside =
+        volume.setAside().stream().filter(copy -> !old.isSetAsideOn(copy.nodeId())).toList();
+    setAside.forEach(copy -> parts.add("copy on %s set aside".formatted(copy.nodeName())));
+    old.setAside().stream()
+        .filter(
+            copy -> !volume.isSetAsideOn(copy.nodeId()) && volume.homeOn(copy.nodeId()).isEmpty())
+        .forEach(copy -> parts.add("copy on %s is gone".formatted(copy.nodeName())));
+    return said(parts, setAside.isEmpty() ? Tone.PLAIN : Tone.WARNING);
   }
 
   private static Said state(Node node) {

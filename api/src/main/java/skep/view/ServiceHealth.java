@@ -118,7 +118,10 @@ public record ServiceHealth(
     long desired =
         mode.isReplicated()
             ? mode.replicas()
-            : slots.stream().filter(slot -> slot.getFirst().task().isLive()).count();
+            : slots.stream()
+                .map(List::getFirst)
+                .filter(row -> row.task().isLive() && !row.isLost())
+                .count();
     if (running >= desired) {
       var looping =
           desired == 0
@@ -133,6 +136,11 @@ public record ServiceHealth(
           updated,
           looping.isPresent() ? ServiceState.FAILING : full(service, running, desired),
           looping);
+    }
+    var held = held(service, idle);
+    if (held.isPresent()) {
+      return new ServiceHealth(
+          service, tasks, running, desired, 0, updated, ServiceState.PENDING, held);
     }
     var failed = idle.stream().flatMap(slot -> failure(slot).stream()).findFirst();
     var waiting =
@@ -154,6 +162,15 @@ public record ServiceHealth(
         service, tasks, running, desired, 0, updated, state, failed.or(() -> waiting));
   }
 
+  /// A held task explains its slot better than earlier failures or an update do. A global service
+  /// wants no task on a node that is Down.
+  private static Optional<TaskHealth> held(Service service, List<List<TaskHealth>> idle) {
+    return idle.stream()
+        .map(List::getFirst)
+        .filter(row -> row.isHeld() && service.spec().mode().isReplicated())
+        .findFirst();
+  }
+
   private static ServiceHealth ofJob(Service service, List<TaskHealth> tasks) {
     var slots =
         slots(tasks).stream()
@@ -172,7 +189,7 @@ public record ServiceHealth(
     var waiting =
         idle.stream()
             .map(List::getFirst)
-            .filter(row -> row.isWaiting() && !row.error().isEmpty())
+            .filter(row -> row.isHeld() || (row.isWaiting() && !row.error().isEmpty()))
             .findFirst();
     ServiceState state;
     if (completed >= desired) {
@@ -220,7 +237,7 @@ public record ServiceHealth(
 
   private static long starting(List<TaskHealth> tasks) {
     return tasks.stream()
-        .filter(row -> row.isCurrent() && row.task().isLive() && !row.isRunning())
+        .filter(row -> row.isCurrent() && row.task().isLive() && !row.isRunning() && !row.isLost())
         .count();
   }
 
@@ -342,6 +359,11 @@ public record ServiceHealth(
   /// Whether all tasks run, but failed again and again before. This state ends with time alone.
   public boolean isCrashLoop() {
     return state == ServiceState.FAILING && running >= desired;
+  }
+
+  /// Whether a task waits for a volume or for its node, which no rollback changes.
+  public boolean isHeld() {
+    return trouble.filter(TaskHealth::isHeld).isPresent();
   }
 
   /// Whether a job has ended without completing: its restart policy allows no further task.

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.Volume;
 import skep.view.SwarmObjects.ObjectChange;
 
 /// Health of everything in a swarm, each list sorted by name.
@@ -59,6 +60,7 @@ public record SwarmHealth(
       switch (change.object()) {
         case Task task -> idsOf(task.serviceId(), ids).add(task.id());
         case Service service -> idsOf(service.id(), ids);
+        case Volume _ -> {}
         default -> {
           // A node may concern every service.
           return of(swarm, leader, now);

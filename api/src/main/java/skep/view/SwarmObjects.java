@@ -16,6 +16,7 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.Volume;
 
 /// The last known objects of a swarm, by kind and id.
 ///
@@ -139,6 +140,10 @@ public record SwarmObjects(
 
   public TreePMap<String, Certificate> certificates() {
     return typed(Certificate.KIND);
+  }
+
+  public TreePMap<String, Volume> volumes() {
+    return typed(Volume.KIND);
   }
 
   public TreePMap<String, Service> services() {

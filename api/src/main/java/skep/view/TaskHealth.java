@@ -123,6 +123,17 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
     return task.status().err().strip().replace('\n', ' ');
   }
 
+  /// Whether the task's node is Down and no other task replaces it, because it cannot move.
+  public boolean isStranded() {
+    return isLost && task.isLive() && !error().isEmpty();
+  }
+
+  /// Whether the task waits for a volume, or for the only node that can run it.
+  public boolean isHeld() {
+    return isStranded()
+        || (isWaiting() && task.isLive() && task.status().err().startsWith("volume "));
+  }
+
   /// How far its node is with the image: `downloading 12.3 of 45 MB (27%)`; empty when it downloads
   /// nothing.
   public String download() {

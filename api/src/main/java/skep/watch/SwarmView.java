@@ -42,7 +42,8 @@ public record SwarmView(
     List<EventLine> events,
     TreePMap<String, Instant> placed,
     SwarmUsage usage,
-    Instant asOf) {
+    Instant asOf,
+    SwarmData data) {
 
   /// Limit of the kept events.
   public static final int EVENTS_KEPT = 1000;
@@ -69,6 +70,34 @@ public record SwarmView(
     routes = List.copyOf(routes);
     problems = List.copyOf(problems);
     events = List.copyOf(events);
+  }
+
+  /// A view without volumes.
+  public SwarmView(
+      SwarmObjects objects,
+      SwarmHealth health,
+      Optional<SwarmStatus> status,
+      List<IngressPort> ports,
+      List<RouteInfo> routes,
+      List<NetworkProblem> problems,
+      DaemonConnection connection,
+      List<EventLine> events,
+      TreePMap<String, Instant> placed,
+      SwarmUsage usage,
+      Instant asOf) {
+    this(
+        objects,
+        health,
+        status,
+        ports,
+        routes,
+        problems,
+        connection,
+        events,
+        placed,
+        usage,
+        asOf,
+        SwarmData.NONE);
   }
 
   /// State of the connection to the daemon.
@@ -125,6 +154,8 @@ public record SwarmView(
 
     record Measured(UsageReport report) implements SwarmNews {}
 
+    record DataRead(SwarmData data) implements SwarmNews {}
+
     record Disconnected(DaemonConnection.Lost lost) implements SwarmNews {}
   }
 
@@ -152,6 +183,7 @@ public record SwarmView(
             case SwarmNews.Observed observed -> next.observed(observed, now);
             case SwarmNews.Measured(var report) ->
                 next.with(next.usage.after(report, next.ports), next.connection, next.asOf);
+            case SwarmNews.DataRead(var read) -> next.with(read);
             case SwarmNews.Disconnected(var lost) -> next.lost(lost);
           };
     }
@@ -217,7 +249,8 @@ public record SwarmView(
         next.events,
         young,
         usage,
-        now);
+        now,
+        data);
   }
 
   private SwarmView observed(SwarmNews.Observed observed, Instant now) {
@@ -243,7 +276,8 @@ public record SwarmView(
         next.events,
         placed,
         usage,
-        now);
+        now,
+        data);
   }
 
   private SwarmView lost(DaemonConnection.Lost lost) {
@@ -254,9 +288,36 @@ public record SwarmView(
     return with(objects, health, lines).with(usage, lost, asOf);
   }
 
+  private SwarmView with(SwarmData data) {
+    return new SwarmView(
+        objects,
+        health,
+        status,
+        ports,
+        routes,
+        problems,
+        connection,
+        events,
+        placed,
+        usage,
+        asOf,
+        data);
+  }
+
   private SwarmView with(SwarmUsage usage, DaemonConnection connection, Instant asOf) {
     return new SwarmView(
-        objects, health, status, ports, routes, problems, connection, events, placed, usage, asOf);
+        objects,
+        health,
+        status,
+        ports,
+        routes,
+        problems,
+        connection,
+        events,
+        placed,
+        usage,
+        asOf,
+        data);
   }
 
   private SwarmView with(SwarmObjects objects, SwarmHealth health, List<EventLine> lines) {
@@ -272,7 +333,8 @@ public record SwarmView(
           events,
           placed,
           usage,
-          asOf);
+          asOf,
+          data);
     }
     var all = new ArrayList<>(events);
     long number = events.isEmpty() ? 0 : events.getLast().number();
@@ -281,7 +343,18 @@ public record SwarmView(
     }
     var kept = all.subList(Math.max(0, all.size() - EVENTS_KEPT), all.size());
     return new SwarmView(
-        objects, health, status, ports, routes, problems, connection, kept, placed, usage, asOf);
+        objects,
+        health,
+        status,
+        ports,
+        routes,
+        problems,
+        connection,
+        kept,
+        placed,
+        usage,
+        asOf,
+        data);
   }
 
   private static EventLine line(Instant time, String kind, String text, Tone tone) {

@@ -25,6 +25,7 @@ import skep.model.ClusterObject.ObjectKind;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
+import skep.model.Volume;
 import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView.DaemonConnection;
@@ -57,6 +58,7 @@ public final class SwarmWatch implements AutoCloseable {
   private static final int NOT_FOUND = 404;
 
   private final ApiClient client;
+  private final VolumePoller volumePoller;
   private final boolean isDetailed;
   private final Consumer<SwarmView> listener;
 
@@ -79,6 +81,7 @@ public final class SwarmWatch implements AutoCloseable {
 
   private SwarmWatch(ApiClient client, boolean isDetailed, Consumer<SwarmView> listener) {
     this.client = client.withTimeout(PATIENCE);
+    this.volumePoller = new VolumePoller(this.client);
     this.isDetailed = isDetailed;
     this.listener = listener;
     this.asking = Thread.ofPlatform().daemon(true).name("skep-watch").unstarted(this::ask);
@@ -130,7 +133,20 @@ public final class SwarmWatch implements AutoCloseable {
             Math.min(revision, answer.header("Skep-Revision").map(Long::parseLong).orElse(1L));
       }
     }
+    objects.addAll(volumes(client));
     return SwarmObjects.of(revision, objects);
+  }
+
+  /// None from a daemon of a version without volumes.
+  private static List<Volume> volumes(ApiClient client) {
+    try {
+      return ModelJson.readList(Volume.class, client.get("/skep/volume-homes").bytes());
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return List.of();
+    }
   }
 
   /// Adds the swarm itself, for its name.
@@ -205,6 +221,10 @@ public final class SwarmWatch implements AutoCloseable {
       }
       if (isDetailed && turn % USAGE_EVERY == 0) {
         measure();
+        var data = volumePoller.poll();
+        if (data.isPresent()) {
+          news.put(new SwarmNews.DataRead(data.get()));
+        }
       }
       var wake = Optional.ofNullable(wakes.poll(SAMPLE.toMillis(), TimeUnit.MILLISECONDS));
       if (wake.filter(Wake::isOver).isPresent()) {

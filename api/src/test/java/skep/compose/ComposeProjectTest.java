@@ -56,6 +56,24 @@ class ComposeProjectTest {
   }
 
   @Test
+  void volume_labels_without_an_effect_are_reported() {
+    var warnings =
+        faults(
+            """
+    services:
+      db: {image: db, labels: [skep.volume-writers=many]}
+      web: {image: web, deploy: {labels: {skep.volume-writers: many}}}
+    volumes:
+      right: {labels: {skep.scratch: true}}
+      typo: {labels: {skep.scrach: true}}
+    """);
+
+    assertThat(warnings)
+        .hasLineCount(2)
+        .contains("under the service's deploy.labels", "did you mean skep.scratch?");
+  }
+
+  @Test
   void all_faults_are_said_at_once_with_the_nearest_right_key() {
     assertThat(
             faults(

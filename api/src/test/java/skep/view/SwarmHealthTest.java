@@ -60,7 +60,10 @@ class SwarmHealthTest {
     "2, rollback_started, 1:running 2:running~, UPDATING, 2/2",
     // a global service wants as many tasks as there are nodes with one
     "-1, '', 0:running, running, 1/1",
-    "-1, '', 0:running 0:running@n2, starting, 1/2",
+    "-1, '', 0:running 0:running?@n2, running, 1/1",
+    // a task that cannot leave a node that is down
+    "1, '', 1:running?@n2, PENDING, 0/1",
+    "1, updating, 1:failed! 1:running?@n2, PENDING, 0/1",
     "-1, '', '', stopped, 0/0",
   })
   void a_service_is_in_one_state(

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import skep.ca.CaException;
 import skep.ca.NextRoot;
 import skep.client.ApiClient;
@@ -47,11 +48,13 @@ import skep.model.ServiceSpec;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
+import skep.model.Volume;
 import skep.model.Webhook;
 import skep.seal.UnlockKey;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
 import skep.view.GroupView;
+import skep.volumes.VolumeWarnings;
 
 /// Changes of the swarm, on the leader: converts Docker's requests for the leader loop.
 record ClusterWrites(ManagerAccess manager) {
@@ -70,7 +73,23 @@ record ClusterWrites(ManagerAccess manager) {
     var request = new ControlRequest.CreateService(spec);
     var warnings = new ArrayList<>(RouteRules.warnings(manager.state(), spec));
     manager.state().socketAccess().warning(spec).ifPresent(warnings::add);
-    return submit(call, request, id -> ApiResponse.json(201, new ServiceCreated(id, warnings)));
+    var service = Service.created("new", manager.asOf(), spec, ClusterObject.Version.NONE);
+    return withDataWarnings(call, service, warnings)
+        .thenCompose(
+            all ->
+                submit(
+                    call, request, all, id -> ApiResponse.json(201, new ServiceCreated(id, all))));
+  }
+
+  /// Docker's clients get all warnings here; skep's commands ask for some when the tasks run.
+  private CompletableFuture<List<String>> withDataWarnings(
+      Call call, Service service, List<String> others) {
+    var warnings = new ArrayList<>(others);
+    warnings.addAll(VolumeWarnings.of(manager.state(), service.spec()));
+    return call.isForDocker()
+        ? DataWarnings.texts(manager, service)
+            .thenApply(more -> Stream.concat(warnings.stream(), more.stream()).toList())
+        : CompletableFuture.completedFuture(warnings);
   }
 
   CompletableFuture<ApiResponse> updateService(Call call) {
@@ -82,10 +101,10 @@ record ClusterWrites(ManagerAccess manager) {
             ? previousSpec(service, call.id())
             : withCredentials(call, call.body(ServiceSpec.class, Optional.of(service.spec())));
     var warnings = RouteRules.warnings(manager.state(), spec);
-    return submit(
-        call,
-        new ControlRequest.UpdateService(call.id(), version, spec, isRollback),
-        _ -> ApiResponse.json(200, new ServiceUpdated(warnings)));
+    var request = new ControlRequest.UpdateService(call.id(), version, spec, isRollback);
+    return withDataWarnings(call, service.withSpec(spec), warnings)
+        .thenCompose(
+            all -> submit(call, request, all, _ -> ApiResponse.json(200, new ServiceUpdated(all))));
   }
 
   CompletableFuture<ApiResponse> createFile(ObjectKind<? extends StoredFile> kind, Call call) {
@@ -112,11 +131,14 @@ record ClusterWrites(ManagerAccess manager) {
             List.copyOf(given.configs().values()),
             List.copyOf(given.services().values()),
             call.flag("prune"));
+    var before = manager.state();
     var changes =
         call.flag("dryRun")
-            ? manager.preview(request).thenApply(Preview::result)
-            : manager.submit(call.requestId(), request);
-    return limited(changes.thenApply(json -> ApiResponse.rawJson(200, json)));
+            ? manager.preview(request).thenApply(AffectedVolumes::ofStack)
+            : manager
+                .submit(call.requestId(), request)
+                .thenApply(json -> AffectedVolumes.ofStack(json, before, manager.state()));
+    return limited(changes.thenApply(result -> ApiResponse.json(200, result)));
   }
 
   CompletableFuture<ApiResponse> removeFile(ObjectKind<? extends StoredFile> kind, Call call) {
@@ -226,11 +248,20 @@ record ClusterWrites(ManagerAccess manager) {
   /// @param done makes the answer from the id of the created object
   CompletableFuture<ApiResponse> submit(
       Call call, ControlRequest request, Function<String, ApiResponse> done) {
+    return submit(call, request, List.of(), done);
+  }
+
+  /// @param warnings for a dry run
+  private CompletableFuture<ApiResponse> submit(
+      Call call,
+      ControlRequest request,
+      List<String> warnings,
+      Function<String, ApiResponse> done) {
     var answer =
         call.flag("dryRun")
             ? manager
                 .preview(request)
-                .thenApply(preview -> ApiResponse.json(200, DryRunView.of(preview)))
+                .thenApply(preview -> ApiResponse.json(200, DryRunView.of(preview, warnings)))
             : manager.submit(call.requestId(), request).thenApply(done);
     return limited(answer);
   }
@@ -398,10 +429,10 @@ record ClusterWrites(ManagerAccess manager) {
   static final class DryRunView {
     private DryRunView() {}
 
-    static DryRun of(Preview preview) {
+    static DryRun of(Preview preview, List<String> warnings) {
       var changes = new ArrayList<DryRun.Change>();
       for (var action : preview.batch().actions()) {
-        if (action.kind().access() == Access.HIDDEN) {
+        if (action.kind().access() == Access.HIDDEN || action.kind().equals(Volume.KIND)) {
           continue;
         }
         Optional<? extends ClusterObject> before =
@@ -415,7 +446,8 @@ record ClusterWrites(ManagerAccess manager) {
               before.ifPresent(gone -> changes.add(change("remove", gone, "")));
         }
       }
-      return new DryRun(changes, preview.causes());
+      changes.addAll(AffectedVolumes.of(preview));
+      return new DryRun(changes, preview.causes(), warnings);
     }
 
     private static DryRun.Change change(String action, ClusterObject object, String detail) {

@@ -12,6 +12,7 @@ import skep.api.ApiRequest.Origin;
 import skep.client.ApiClient;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.Volume;
 import skep.view.LeaderStatus;
 import skep.view.SwarmObjects;
 
@@ -51,7 +52,7 @@ final class LocalReads implements ReadAccess {
               var state = manager.state();
               var objects = TreePMap.<String, TreePMap<String, ClusterObject>>empty();
               for (var kind : ObjectKind.all()) {
-                if (kind.isReadable()) {
+                if (kind.isReadable() || kind.equals(Volume.KIND)) {
                   objects = objects.plus(kind.constant(), TreePMap.fromSortedMap(state.all(kind)));
                 }
               }

@@ -1,9 +1,13 @@
 package skep.api;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import skep.api.ApiRequest.Origin;
+import skep.model.ModelJson;
 
 /// Requests from managers to nodes, and the texts of their failures.
 final class NodeRequests {
@@ -15,6 +19,22 @@ final class NodeRequests {
 
   static ApiRequest post(String path, SortedMap<String, String> query, String body) {
     return of("POST", path, query, body);
+  }
+
+  static ApiRequest delete(String path, SortedMap<String, String> query) {
+    return of("DELETE", path, query, "");
+  }
+
+  /// The list with which a node responds; empty if it fails or does not respond in time.
+  static <T> CompletableFuture<List<T>> list(
+      ManagerAccess manager, String nodeId, ApiRequest request, Class<T> type, Duration timeout) {
+    return manager
+        .nodeCalls()
+        .call(nodeId, request, timeout)
+        .thenApply(
+            response ->
+                response.status() == 200 ? ModelJson.readList(type, response.text()) : List.<T>of())
+        .exceptionally(_ -> List.of());
   }
 
   private static ApiRequest of(

@@ -98,6 +98,7 @@ public final class SwarmApi {
     routes.addAll(files(Secret.KIND));
     routes.addAll(files(Config.KIND));
     routes.addAll(CertificateEndpoints.routes());
+    routes.addAll(VolumeEndpoints.routes());
     routes.add(new OutgoingEndpoint(peers, executor).route());
     ObjectKind.all().forEach(this::addGeneric);
   }

@@ -21,6 +21,7 @@ import skep.shell.stack.StackCommands;
 import skep.shell.swarm.SwarmCommands;
 import skep.shell.system.EventsCommand;
 import skep.shell.system.SystemCommands;
+import skep.shell.volume.VolumeCommands;
 
 /// The whole command line of the program.
 public final class Commands {
@@ -73,6 +74,7 @@ public final class Commands {
     nouns.put("service", "Manage Swarm services");
     nouns.put("stack", "Manage stacks: services from Compose files");
     nouns.put("swarm", "Manage Swarm");
+    nouns.put("volume", "Manage volumes: the data of services, on all nodes");
     return nouns;
   }
 
@@ -89,6 +91,7 @@ public final class Commands {
       case "service" -> ServiceCommands.all();
       case "stack" -> StackCommands.all();
       case "swarm" -> SwarmCommands.all();
+      case "volume" -> VolumeCommands.all();
       default -> throw new IllegalArgumentException(noun);
     };
   }

@@ -305,6 +305,9 @@ public final class Program {
         case "/skep/status" -> STATUS;
         case "/swarm" -> "{\"ID\":\"c1\"}";
         case "/skep/networks",
+            "/skep/volume-homes",
+            "/skep/volumes",
+            "/skep/data-warnings",
             "/secrets",
             "/configs",
             "/certificates",

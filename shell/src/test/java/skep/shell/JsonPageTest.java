@@ -80,7 +80,7 @@ final class JsonPageTest {
         }
         given.forEach(
             (name, field) -> {
-              var key = path.endsWith("Labels") ? "*" : name;
+              var key = path.endsWith("Labels") || path.equals("Options") ? "*" : name;
               collect(path.isEmpty() ? key : path + "." + key, field, fields);
             });
       }

@@ -11,6 +11,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import skep.client.ApiClient;
+import skep.shell.kit.Api;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
 import skep.shell.kit.Console;
@@ -27,6 +30,7 @@ public final class Run implements Pacer, NodeEntry {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private Instant now = START;
   private int exit;
+  private boolean isRealTime;
 
   private Run() {}
 
@@ -63,13 +67,20 @@ public final class Run implements Pacer, NodeEntry {
     return of(api, line, isTerminal, keyboard, Map.of("HOME", "/nowhere"));
   }
 
+  /// Against a real daemon; waiting takes real time.
+  public static Run live(ApiClient client, String line, String... typed) {
+    var keyboard = typed.length == 0 ? FakeKeyboard.NOBODY : new FakeKeyboard(typed);
+    return of(new ClientApi(client), line, false, keyboard, Map.of("HOME", "/nowhere"));
+  }
+
   private static Run of(
-      FakeApi api,
+      Api api,
       String line,
       boolean isTerminal,
       FakeKeyboard keyboard,
       Map<String, String> environment) {
     var run = new Run();
+    run.isRealTime = api instanceof ClientApi;
     var console =
         new Console(run.stream(run.out), run.stream(run.err), isTerminal, environment, keyboard);
     var session =
@@ -113,6 +124,9 @@ public final class Run implements Pacer, NodeEntry {
   @Override
   public void pause(Duration length) {
     now = now.plus(length);
+    if (isRealTime) {
+      LockSupport.parkNanos(length.toNanos());
+    }
   }
 
   @Override

@@ -36,6 +36,10 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
       new TreeMap<>(
           Map.ofEntries(
               Map.entry("DELETE /networks/app", ""),
+              Map.entry("DELETE /skep/volumes/pgdata", ""),
+              Map.entry("POST /skep/volumes/create", ""),
+              Map.entry("POST /skep/volumes/pgdata/home", ""),
+              Map.entry("POST /skep/volumes/pgdata/update", ""),
               Map.entry("POST /networks/create", "{\"Id\":\"app-id\"}"),
               Map.entry("POST /networks/prune", "{\"NetworksDeleted\":[\"app\"]}"),
               Map.entry("POST /nodes/m1-id/update", ""),
@@ -123,6 +127,22 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
          "Ports":[{"TargetPort":80,"PublishedPort":8080}]}}\
       """;
 
+  private static final String VOLUME =
+      """
+      {"Name":"pgdata","Driver":"local","Options":{"type":"ext4"},"Labels":{"backup":"weekly"},
+       "Type":"local","State":"ok","Services":["web"],"Copies":[
+        {"NodeID":"m1-id","Node":"m1","NodeState":"ready","Role":"home","Exists":true,"Generation":2,
+         "Tasks":["web.1"]},
+        {"NodeID":"w1-id","Node":"w1","NodeState":"ready","Role":"set-aside","Exists":true,
+         "Prunable":true,"Generation":1}]}
+      """;
+
+  private static final String VOLUME_SIZES =
+      """
+      [{"Name":"pgdata","NodeID":"m1-id","SizeBytes":41943040,"ChangedAt":"2026-01-01T11:59:00Z"},
+       {"Name":"pgdata","NodeID":"w1-id","SizeBytes":8192,"ChangedAt":"2026-01-01T09:00:00Z"}]
+      """;
+
   private static final String NETWORK =
       """
       {"Name":"app","Id":"5bn3k2xw1q8zr7t6y4u2i9opa","Created":"2026-01-01T00:00:00Z",
@@ -137,6 +157,12 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
       new FakeApi()
           .on("GET /networks", "[" + NETWORK + "]")
           .on("GET /networks/app", NETWORK)
+          .on("GET /skep/volumes", "[" + VOLUME + "]")
+          .on("GET /skep/volumes/pgdata", VOLUME)
+          .refuse("GET /skep/volumes/nothere", 404, "volume nothere not found")
+          .on("GET /skep/volume-sizes", VOLUME_SIZES)
+          .on("GET /skep/volume-homes", "[]")
+          .on("GET /skep/data-warnings", "[]")
           .refuse("GET /networks/nothere", 404, "network nothere not found")
           .on("GET /nodes", sent(List.copyOf(Views.managers(3).objects().nodes().values())))
           .on("GET /services", sent(List.of(ModelJson.read(Service.class, SERVICE))))

@@ -50,6 +50,7 @@ final class ShellFloorsTest {
                 "skep.shell.node",
                 "skep.shell.stack",
                 "skep.shell.swarm",
+                "skep.shell.volume",
                 "skep.shell.ingress",
                 "skep.shell.context",
                 "skep.shell.system",

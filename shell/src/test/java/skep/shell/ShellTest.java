@@ -76,6 +76,7 @@ class ShellTest {
               service       Manage Swarm services
               stack         Manage stacks: services from Compose files
               swarm         Manage Swarm
+              volume        Manage volumes: the data of services, on all nodes
 
             Commands:
               completion   Print a completion script for a shell
@@ -141,11 +142,11 @@ class ShellTest {
 
   @Test
   void what_docker_has_and_skep_has_not_is_said_to_be_missing() {
-    Run.of(new FakeApi(), "volume create data")
+    Run.of(new FakeApi(), "image ls")
         .exits(2)
         .complains(
             """
-            error: skep volume is not supported by skep yet
+            error: skep image is not supported by skep yet
             hint:  see 'skep --help' for what there is
             """);
   }

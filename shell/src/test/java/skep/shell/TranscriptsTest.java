@@ -46,7 +46,9 @@ class TranscriptsTest {
               Map.entry("service inspect", "web"),
               Map.entry("service ls", ""),
               Map.entry("service ps", "web"),
-              Map.entry("swarm status", "")));
+              Map.entry("swarm status", ""),
+              Map.entry("volume inspect", "pgdata"),
+              Map.entry("volume ls", "")));
 
   /// Lines of the commands that change the swarm. Each is run where it is done, and where it is
   /// refused: quorum is lost, or the node is where it cannot do it.
@@ -80,7 +82,12 @@ class TranscriptsTest {
               Map.entry("swarm leave", "--force --yes"),
               Map.entry("swarm transfer-leader", "m1"),
               Map.entry("swarm unlock-key", "--rotate"),
-              Map.entry("swarm update", "--task-history-limit 3")));
+              Map.entry("swarm update", "--task-history-limit 3"),
+              Map.entry("volume create", "--scratch cache"),
+              Map.entry("volume home", "pgdata m1"),
+              Map.entry("volume prune", "--yes"),
+              Map.entry("volume rm", "--confirm pgdata pgdata"),
+              Map.entry("volume update", "--label-add backup=daily pgdata")));
 
   /// Need files or a key, or are for when quorum is lost.
   private static final List<String> OF_FILES =

@@ -21,6 +21,7 @@ import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.view.NodeData;
 import skep.view.Quorum;
 
 /// `skep bootstrap rm`: drains a host, removes its node, uninstalls skep and forgets the host. The
@@ -217,6 +218,8 @@ final class RemoveCommand {
             .map(why -> "  changes nothing on the host: " + why)
             .orElse("  undoes what bootstrap did on the host; its volumes stay there"));
     say("  deletes it from the saved inventory and the context");
+    node.ifPresent(
+        row -> HostData.warn(session, manager, row.id(), host.name(), NodeData::removalEffects));
   }
 
   private void removeNode(RemoteHost manager, NodeRow node, RunLines lines) throws HostException {

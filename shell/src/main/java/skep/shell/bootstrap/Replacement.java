@@ -15,6 +15,7 @@ import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.view.NodeData;
 
 /// Puts a new host in the place of another one. The order keeps the managers' quorum: an old host
 /// that lives stays until the new one has joined; a dead one is removed first, since a manager more
@@ -53,6 +54,7 @@ final class Replacement {
                 .formatted(newcomer.name(), old.name())
             : "the node that %s was is removed, then %s joins"
                 .formatted(old.name(), newcomer.name()));
+    warnOfData();
     var apply =
         new ApplyCommand(session, bootstrap, old.name(), isMember ? () -> {} : this::forget);
     var exit = apply.run(isDry);
@@ -73,6 +75,22 @@ final class Replacement {
     }
     say(newcomer.name() + " is in the place of " + (isInPlace ? "its old self" : old.name()));
     return exit;
+  }
+
+  /// The new host gets none of the old one's data.
+  private void warnOfData() {
+    try {
+      var member = membership(sight(old)).map(SwarmMembership::node);
+      var nodeId = member.isPresent() ? member : deadNode().map(NodeRow::id);
+      var manager =
+          managers().isEmpty() && member.isPresent()
+              ? bootstrap.looking().host(old.name())
+              : manager();
+      nodeId.ifPresent(
+          id -> HostData.warn(session, manager, id, old.name(), NodeData::removalEffects));
+    } catch (HostException | UserError _) {
+      // The removal meets the same obstacle, and reports it before it changes anything.
+    }
   }
 
   /// To people.

@@ -3,8 +3,10 @@ package skep.shell.bootstrap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory.Role;
@@ -16,6 +18,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.view.NodeData;
 
 /// `skep bootstrap reset`: takes back what bootstrap has done on hosts, and only that.
 final class ResetCommand {
@@ -130,6 +133,7 @@ final class ResetCommand {
     session.line(
         "Resets %s: leaves the swarm, stops its containers, removes skep and its state"
             .formatted(names(chosen)));
+    warnOfData(chosen);
     if (arguments.text("--confirm").equals(cluster)) {
       return;
     }
@@ -146,6 +150,36 @@ final class ResetCommand {
         .equals(cluster)) {
       throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "");
     }
+  }
+
+  private void warnOfData(List<HostEntry> chosen) {
+    var manager =
+        bootstrap.inventory().hosts().stream()
+            .filter(host -> membership(host).filter(SwarmMembership::isManager).isPresent())
+            .findFirst();
+    boolean isWholeSwarm = chosen.size() == bootstrap.inventory().hosts().size();
+    for (var host : chosen) {
+      var membership = membership(host);
+      if (manager.isPresent() && membership.isPresent()) {
+        HostData.warn(
+            session,
+            bootstrap.looking().host(manager.get().name()),
+            membership.get().node(),
+            host.name(),
+            isWholeSwarm ? HostData::keptVolumes : NodeData::removalEffects);
+      } else if (membership.isPresent()) {
+        session.warn(
+            "warning: no manager can list the volumes on %s; they stay on the host"
+                .formatted(host.name()));
+      }
+    }
+  }
+
+  private Optional<SwarmMembership> membership(HostEntry host) {
+    return sight(host)
+        .facts()
+        .flatMap(facts -> facts.skep().membership())
+        .filter(SwarmMembership::isMember);
   }
 
   private static String names(List<HostEntry> hosts) {

@@ -13,7 +13,8 @@ final class TroubledCells {
     return switch (header) {
       case "STATUS" -> cell.matches("(Down|Disconnected).*");
       case "MANAGER STATUS" -> cell.equals("Unreachable");
-      case "CURRENT STATE" -> cell.matches("(Failed|Rejected|Orphaned) .*");
+      case "CURRENT STATE" -> cell.matches("(Failed|Rejected|Orphaned|Lost) .*");
+      case "STATE" -> cell.matches("WAITING|UNAVAILABLE|MISSING");
       case "ERROR" -> !cell.isEmpty();
       case "REPLICAS" -> isShort(cell) || cell.endsWith("(failing)");
       default -> false;

@@ -91,6 +91,7 @@ public final class DryRunFlag {
   /// @param answer of the daemon to the change with `dryRun=1`
   public static void show(CommandContext session, String answer) {
     var dry = ModelJson.read(DryRun.class, answer);
+    dry.warnings().forEach(session::warn);
     if (dry.changes().isEmpty()) {
       session.line("nothing would change");
       return;

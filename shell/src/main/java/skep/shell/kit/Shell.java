@@ -26,7 +26,7 @@ public final class Shell {
           Option.flag("--ascii", "", "Use only ASCII in the interactive shell"));
 
   /// What Docker has under these is not there yet.
-  private static final List<String> DOCKERS_NOUNS = List.of("image", "volume");
+  private static final List<String> DOCKERS_NOUNS = List.of("image");
 
   private final CommandTable table;
   private final CommandContext session;

@@ -15,6 +15,7 @@ import skep.client.ApiPath;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Command.Option;
@@ -122,6 +123,10 @@ public final class TaskRows {
   }
 
   private static String currentState(Task task, Instant now) {
+    if (task.state() == TaskState.RUNNING && task.isLive() && !task.status().err().isEmpty()) {
+      // Its node is Down, and it cannot move.
+      return "Lost (started " + since(task.status().timestamp(), now) + ")";
+    }
     return OutputFlags.capital(task.state().wire()) + " " + since(task.status().timestamp(), now);
   }
 

@@ -305,9 +305,9 @@ public final class Completer {
           case "self" -> found.add(Candidate.of("self", "the node that is asked", "nodes"));
           case "NODE" -> found.addAll(names(Names.Kind.NODE, names));
           case "SERVICE" -> found.addAll(services(isScale, names));
-          case "NETWORK" -> {
+          case "NETWORK", "VOLUME" -> {
             if (!command.path().getLast().equals("create")) {
-              found.addAll(names(Names.Kind.NETWORK, names));
+              found.addAll(names(Names.Kind.valueOf(word), names));
             }
           }
           case "STACK" -> found.addAll(names(Names.Kind.STACK, names));
@@ -365,6 +365,8 @@ public final class Completer {
         case "--label-rm" ->
             keys(isNode(command) ? Names.Kind.NODE_LABEL : Names.Kind.SERVICE_LABEL, "", "", names);
         case "--network", "--network-add", "--network-rm" -> plain(Names.Kind.NETWORK, "", names);
+        case "--node" -> plain(Names.Kind.NODE, "", names);
+        case "--service" -> plain(Names.Kind.SERVICE, "", names);
         case "--publish-rm" -> plain(Names.Kind.PORT, "", names);
         case "--format" ->
             List.of(
@@ -393,8 +395,9 @@ public final class Completer {
       return switch (current.substring(0, equals)) {
         case "name" -> plain(ofNoun(command), start, names);
         case "node" -> plain(Names.Kind.NODE, start, names);
+        case "service" -> plain(Names.Kind.SERVICE, start, names);
         case "label" ->
-            ofNoun(command) == Names.Kind.NETWORK
+            ofNoun(command) == Names.Kind.NETWORK || ofNoun(command) == Names.Kind.VOLUME
                 ? List.of()
                 : keys(
                     isNode(command) ? Names.Kind.NODE_LABEL : Names.Kind.SERVICE_LABEL,
@@ -414,6 +417,7 @@ public final class Completer {
     private static List<String> keys(Command command) {
       return switch (String.join(" ", command.path())) {
         case "network ls" -> List.of("dangling", "driver", "id", "label", "name", "scope", "type");
+        case "volume ls" -> List.of("dangling", "driver", "label", "name", "node", "service");
         case "node ls" -> List.of("id", "label", "membership", "name", "node.label", "role");
         case "node ps" -> List.of("desired-state", "id", "label", "name");
         case "service ls" -> List.of("id", "label", "mode", "name");
@@ -468,6 +472,7 @@ public final class Completer {
       return switch (command.path().getFirst()) {
         case "node" -> Names.Kind.NODE;
         case "network" -> Names.Kind.NETWORK;
+        case "volume" -> Names.Kind.VOLUME;
         case String _ -> Names.Kind.SERVICE;
       };
     }

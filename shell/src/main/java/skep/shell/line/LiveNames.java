@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import skep.model.RouteLabels;
+import skep.spec.DataMounts;
 import skep.view.NetworkHealth;
 import skep.view.ServiceHealth;
 import skep.view.StackHealth;
@@ -49,6 +50,7 @@ public final class LiveNames {
       case SERVICE -> services();
       case NETWORK -> networks(swarm, health().services());
       case STACK -> stacks(health().services());
+      case VOLUME -> volumes(swarm);
       case TASK -> tasks();
       case ROUTE -> routes(swarm);
       case PORT -> ports(swarm);
@@ -113,6 +115,18 @@ public final class LiveNames {
     for (var network : swarm.networks().values()) {
       var row = NetworkHealth.of(network, all);
       names.put(network.name(), row.subnets() + ", " + services(row.services().size()));
+    }
+    return names;
+  }
+
+  /// Volumes that the swarm has stored or that a service mounts.
+  private static SequencedMap<String, String> volumes(SwarmObjects swarm) {
+    var names = new TreeMap<String, String>();
+    swarm.volumes().forEach((name, volume) -> names.put(name, volume.reason()));
+    for (var service : swarm.services().values()) {
+      DataMounts.volumes(service, 1).stream()
+          .filter(use -> !use.name().contains("{{"))
+          .forEach(use -> names.putIfAbsent(use.name(), "used by " + service.name()));
     }
     return names;
   }

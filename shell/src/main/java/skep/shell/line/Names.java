@@ -22,6 +22,7 @@ public record Names(Function<Kind, SequencedMap<String, String>> source) {
     SERVICE("services"),
     NETWORK("networks"),
     STACK("stacks"),
+    VOLUME("volumes"),
     TASK("tasks"),
     /// Host names, perhaps with a path, that services answer.
     ROUTE("routes"),

@@ -23,12 +23,14 @@ import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.UserError;
+import skep.shell.volume.VolumeClient;
 import skep.spec.ServiceParts;
 import skep.text.ByteSize;
 import skep.text.Cpus;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
+import skep.view.NodeData;
 import skep.view.NodeHealth;
 
 /// `skep node ...`.
@@ -140,6 +142,9 @@ public final class NodeCommands {
     var change = new RoleChange(session);
     boolean isNewRole = !role.equals(before);
     var effect = isNewRole ? change.effect(node, role) : "";
+    if (arguments.text("--availability").equalsIgnoreCase("drain")) {
+      new VolumeClient(session).warn(dataOn(session, node).drainEffects());
+    }
     update(session, name, spec -> edited(spec, arguments));
     session.line(name);
     if (isNewRole) {
@@ -206,9 +211,21 @@ public final class NodeCommands {
         session.console(),
         arguments.positionals(),
         name -> {
+          warnOfRemoval(session, name);
           session.api().delete(ApiPath.of("nodes", name).with("force", force));
           session.line(name);
         });
+  }
+
+  private static void warnOfRemoval(CommandContext session, String name) {
+    var volumes = new VolumeClient(session);
+    volumes
+        .nodeToRemove(name)
+        .ifPresent(node -> volumes.warn(volumes.onNode(node.id(), node.name()).removalEffects()));
+  }
+
+  static NodeData dataOn(CommandContext session, Value node) {
+    return new VolumeClient(session).onNode(node.get("ID").text(), NodeRows.hostname(node));
   }
 
   /// A node changes by itself too, as when it comes and goes: then the edit is made on what it has

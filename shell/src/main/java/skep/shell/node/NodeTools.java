@@ -23,9 +23,11 @@ import skep.shell.kit.Failure;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
+import skep.shell.volume.VolumeClient;
 import skep.text.GoDuration;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.view.NodeData;
 
 /// The commands of `skep node` that Docker has no words for.
 public final class NodeTools {
@@ -45,7 +47,10 @@ public final class NodeTools {
                     "--deadline",
                     "duration",
                     "Longest wait; then exit code 5, the work goes on (default 5m0s)"),
-                flag("--wait", "", "Wait until the tasks have stopped there and run elsewhere"))
+                flag(
+                    "--wait",
+                    "",
+                    "Wait until the tasks run elsewhere; refuses if a volume holds one there"))
             .examples("skep node drain n1 --wait", "skep node drain n1 n2 --wait --deadline 10m")
             .dryRunEach()
             .runs(NodeTools::runDrain),
@@ -91,6 +96,11 @@ public final class NodeTools {
             session.console(),
             arguments.positionals(),
             name -> {
+              var data = NodeCommands.dataOn(session, NodeCommands.fetch(session, name));
+              if (arguments.isOn("--wait")) {
+                refuseHeldTasks(data);
+              }
+              new VolumeClient(session).warn(data.drainEffects());
               drained.put(name, setAvailability(session, name, "drain"));
               session.line(name);
             });
@@ -106,6 +116,22 @@ public final class NodeTools {
     var waited =
         new DrainWait(session, drained, arguments.duration("--deadline").orElse(DEADLINE)).run();
     return waited == Exit.OK ? exit : waited;
+  }
+
+  /// A drain that cannot finish is refused before it stops a database.
+  private static void refuseHeldTasks(NodeData data) {
+    if (!data.heldTasks().isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s cannot move: %s is the home of volume %s; the node was not changed"
+              .formatted(
+                  String.join(", ", data.heldTasks()),
+                  data.node(),
+                  String.join(", ", data.holdingVolumes())),
+          ("to stop these tasks until the node is active again: `skep node drain %1$s`, then"
+                  + " `skep node wait %1$s --for empty`")
+              .formatted(data.node()));
+    }
   }
 
   /// @return the node's id

@@ -20,6 +20,7 @@ import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
+import skep.shell.volume.VolumeClient;
 import skep.text.GoDuration;
 import skep.view.SafeText;
 import skep.view.ServiceHealth;
@@ -85,8 +86,19 @@ public final class ConvergenceWait {
     var wait = new ConvergenceWait(session, id, screen);
     var farewell =
         "Operation continuing in background.\nUse `skep service ps " + id + "` to check progress.";
-    return asLongAs(session, arguments)
-        .until(session, farewell, wait::look, () -> wait.late(name, timeout(arguments)));
+    var exit =
+        asLongAs(session, arguments)
+            .until(session, farewell, wait::look, () -> wait.late(name, timeout(arguments)));
+    if (exit == Exit.OK) {
+      wait.warnOfData();
+    }
+    return exit;
+  }
+
+  /// Prints the risks to the service's data that show only once its tasks run.
+  public void warnOfData() {
+    var volumes = new VolumeClient(session);
+    volumes.warn(volumes.warnings(id));
   }
 
   private Exit late(String name, Duration timeout) {
@@ -112,7 +124,7 @@ public final class ConvergenceWait {
 
   private static String waysOn(ServiceHealth health) {
     var why = "`skep service why %s` tells more".formatted(health.name());
-    return health.service().previousSpec().isPresent()
+    return health.service().previousSpec().isPresent() && !health.isHeld()
         ? why + ", `skep service rollback %s` undoes the last change".formatted(health.name())
         : why;
   }
@@ -227,7 +239,10 @@ public final class ConvergenceWait {
   }
 
   private static List<TaskHealth> current(ServiceHealth health) {
-    return health.tasks().stream().filter(row -> row.isCurrent() && !row.isLost()).toList();
+    boolean isReplicated = health.service().spec().mode().isReplicated();
+    return health.tasks().stream()
+        .filter(row -> row.isCurrent() && (!row.isLost() || (isReplicated && row.isStranded())))
+        .toList();
   }
 
   /// Display of a wait's progress.
@@ -345,8 +360,8 @@ public final class ConvergenceWait {
       if (!row.download().isEmpty()) {
         return task.state().wire() + " on " + row.node() + ": " + row.download();
       }
-      if (!task.status().err().isEmpty()) {
-        return task.status().err();
+      if (!row.error().isEmpty()) {
+        return row.error();
       }
       if (task.desiredState().isTerminal() || task.state().isTerminal()) {
         return "";

@@ -34,9 +34,11 @@ import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.TaskRows.TaskNames;
 import skep.shell.kit.UserError;
+import skep.shell.volume.VolumeClient;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
+import skep.view.VolumeText;
 
 /// `skep service ...`.
 public final class ServiceCommands {
@@ -402,8 +404,13 @@ public final class ServiceCommands {
         session.console(),
         arguments.positionals(),
         name -> {
+          var volumes = new VolumeClient(session).ofService(name);
           session.api().delete(ApiPath.of("services", name));
           session.line(name);
+          for (var volume : volumes) {
+            session.warn(
+                "volume %s stays: %s".formatted(volume.name(), VolumeText.location(volume)));
+          }
         });
   }
 
@@ -586,6 +593,7 @@ public final class ServiceCommands {
         --no-healthcheck  Disable any container-specified HEALTHCHECK
         --no-resolve-image  Use the tag of the image, without asking its registry for the digest
         --replicas uint  Number of tasks
+        --volume-writers string  Tasks that may write a volume during an update (one, many; default one)
         --with-registry-auth  Send registry authentication details to swarm agents
         """;
 

@@ -48,6 +48,7 @@ public final class ServiceRun {
 
   private final CommandContext session;
   private final String id;
+  private String reportedWait = "";
 
   private ServiceRun(CommandContext session, String id) {
     this.session = session;
@@ -79,7 +80,10 @@ public final class ServiceRun {
     var service = session.get("services", words.getFirst());
     var command = ServiceExec.command(words);
     var spec =
-        spec(service.get("Spec"), isAttached ? List.of() : command, arguments.texts("--env"));
+        spec(
+            RunVolumes.spec(session, service),
+            isAttached ? List.of() : command,
+            arguments.texts("--env"));
     if (arguments.isOn("--with-registry-auth")) {
       var image = spec.at(CONTAINER + ".Image").text();
       spec =
@@ -89,6 +93,7 @@ public final class ServiceRun {
     }
     var created = session.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
     var run = new ServiceRun(session, JsonText.read(created).get("ID").text());
+    JsonText.read(created).get("Warnings").texts().forEach(session::warn);
     try (var _ = session.pacer().onInterrupt(run::remove)) {
       var task = run.started(ConvergenceWait.timeout(arguments));
       return isAttached
@@ -165,11 +170,23 @@ public final class ServiceRun {
   private Task started(Duration limit) throws InterruptedException {
     return new Wait(session.pacer(), limit, POLL)
         .found(
-            () -> task().filter(task -> task.state().compareTo(TaskState.RUNNING) >= 0),
+            () -> {
+              var task = task();
+              task.ifPresent(this::reportWait);
+              return task.filter(known -> known.state().compareTo(TaskState.RUNNING) >= 0);
+            },
             () -> {
               var why = task().map(Task::reason).orElse("no task was made");
               throw new UserError(Exit.TIMED_OUT, "the container has not started: " + why, "");
             });
+  }
+
+  private void reportWait(Task task) {
+    var reason = task.status().err();
+    if (task.state() == TaskState.PENDING && !reason.isEmpty() && !reason.equals(reportedWait)) {
+      reportedWait = reason;
+      session.warn("waiting: " + reason);
+    }
   }
 
   private Optional<Task> task() {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import skep.model.Volume;
 import skep.shell.flags.Environment;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Exit;
@@ -61,7 +62,7 @@ public final class ServiceSpecEdit {
       var flag = "--" + list.stem();
       spec = list.edit(spec, arguments, flag, added(list, flag));
     }
-    return common(spec, image);
+    return common(withVolumeWriters(spec), image);
   }
 
   /// `before` with what `service update` asks for.
@@ -94,7 +95,23 @@ public final class ServiceSpecEdit {
       var flag = "--" + list.stem() + "-add";
       spec = list.edit(spec, arguments, flag, added(list, flag));
     }
-    return common(spec, image);
+    return common(withVolumeWriters(spec), image);
+  }
+
+  /// `--volume-writers` is a label of the service, so that Docker's client can set it too.
+  private Value withVolumeWriters(Value spec) {
+    if (!arguments.has("--volume-writers")) {
+      return spec;
+    }
+    var labels = new LinkedHashMap<>(spec.get("Labels").fields());
+    switch (arguments.text("--volume-writers")) {
+      case "many" -> labels.put(Volume.WRITERS_LABEL, Value.of("many"));
+      case "one" -> labels.remove(Volume.WRITERS_LABEL);
+      case String other ->
+          throw UserError.usage(
+              "invalid value \"%s\" for --volume-writers".formatted(other), "use one or many");
+    }
+    return spec.with("Labels", new Value.Fields(labels));
   }
 
   /// The spec with another number of tasks.

@@ -28,12 +28,14 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.volume.VolumeClient;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
+import skep.view.VolumeText;
 
 /// `skep service why`: why a service is not what it should be, from what the swarm knows: where its
 /// tasks cannot go, what they said when they failed, which nodes are missing.
@@ -103,9 +105,30 @@ public final class ServiceWhy {
     if (isBroken && service.previousSpec().isPresent()) {
       line("the version before comes back with: skep service rollback " + health.name());
     }
+    explainData();
     new Names().explain();
     session.console().out().flush();
     return Exit.OK;
+  }
+
+  /// Where the service's data is and, for a volume that needs a decision, its copies.
+  private void explainData() {
+    var client = new VolumeClient(session);
+    var warnings = new ArrayList<>(client.warnings(health.service().id()));
+    for (var volume : client.ofService(health.service().id())) {
+      var warning = VolumeText.warning(volume);
+      if (warning.isEmpty()) {
+        line("volume %s is %s".formatted(volume.name(), VolumeText.location(volume)));
+      } else {
+        warnings.remove(warning.get());
+        line(
+            volume.problem().isEmpty()
+                ? VolumeText.leftovers(volume).orElseThrow()
+                : volume.problem());
+        VolumeText.details(client.withSizes(List.of(volume)).getFirst(), now).forEach(this::line);
+      }
+    }
+    warnings.forEach(warning -> line("warning: " + warning));
   }
 
   private void slot(List<TaskHealth> slot) {
@@ -113,6 +136,10 @@ public final class ServiceWhy {
     var task = current.task();
     var failed = slot.stream().filter(TaskHealth::isFailed).toList();
     if (current.isRunning() && failed.isEmpty()) {
+      return;
+    }
+    if (current.isStranded()) {
+      line(current.name() + "  lost: " + current.error());
       return;
     }
     var why = why(task);

@@ -96,6 +96,9 @@ final class StackWait {
                               String.join(", ", wait.names(false))),
                       "they continue in background; see why: " + look);
                 });
+    if (exit == Exit.OK) {
+      wait.rows.values().forEach(row -> row.wait.warnOfData());
+    }
     var failed = wait.names(true);
     if (!failed.isEmpty()) {
       throw new UserError(Exit.FAILED, "failed: " + String.join(", ", failed), "see " + look);

@@ -45,6 +45,7 @@ import skep.shell.kit.UserError;
 import skep.shell.system.Finding.Grade;
 import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
+import skep.shell.volume.VolumeClient;
 import skep.text.JsonText;
 import skep.view.NetworkWarnings;
 
@@ -168,6 +169,8 @@ final class DoctorCommand {
     var problems = ApiPath.of("skep", "networks", "problems");
     asked("networks", () -> SwarmFindings.networks(list(NetworkProblem.class, problems)));
     asked("networks", this::networkWarnings);
+    var volumes = new VolumeClient(session);
+    asked(VolumeFindings.CHECK, () -> VolumeFindings.of(volumes.all(), volumes.recentWarnings()));
     var sockets = ApiPath.of("skep", "engine-sockets");
     asked("sockets", () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
     var outgoing = ApiPath.of("skep", "outgoing");

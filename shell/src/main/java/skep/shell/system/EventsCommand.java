@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.model.ModelJson;
+import skep.model.Volume;
 import skep.shell.flags.TimeFlag;
 import skep.shell.kit.Api.LineFeed;
 import skep.shell.kit.Arguments;
@@ -214,6 +216,15 @@ public final class EventsCommand {
         attributes.put("state", object.at("Status.State").text());
         attributes.put("availability", object.at("Spec.Availability").text());
         attributes.put("role", object.at("Spec.Role").text());
+      }
+      case "volume" -> {
+        var volume = ModelJson.read(Volume.class, JsonText.write(object));
+        attributes.put("name", volume.name());
+        attributes.put(
+            "node", String.join(" ", volume.homes().stream().map(Volume.Home::nodeName).toList()));
+        attributes.put(
+            "set-aside",
+            String.join(" ", volume.setAside().stream().map(Volume.SetAside::nodeName).toList()));
       }
       case "service" -> {
         attributes.put("name", object.at("Spec.Name").text());

@@ -17,7 +17,7 @@ class NodeToolsTest {
   private static final String TASK =
       """
       [{"ID":"t1","ServiceID":"s1","ServiceName":"web","Slot":1,"NodeID":"n3",\
-      "Status":{"State":"running"}}]\
+      "Spec":{"ContainerSpec":{"Image":"web"}},"Status":{"State":"running"}}]\
       """;
 
   private static FakeApi node() {
@@ -41,6 +41,7 @@ class NodeToolsTest {
   void draining_is_waited_for_until_the_tasks_run_elsewhere() {
     var api =
         node()
+            .on("GET /tasks", TASK)
             .on("GET /tasks", TASK)
             .on("GET /tasks", "[]")
             .on("GET /services", services(2))

@@ -195,7 +195,8 @@ class ServiceToolsTest {
   void a_service_goes_back_to_what_it_was() {
     var api = web().on("POST /services/s1/update", "{\"Warnings\":[]}");
     Run.of(api, "service rollback -d web").exits(0).prints("web\n");
-    assertThat(api.calls.getLast()).contains("rollback=previous").contains("version=5");
+    assertThat(api.calls)
+        .anySatisfy(call -> assertThat(call).contains("rollback=previous", "version=5"));
   }
 
   private static FakeApi runs(String state, int code) {

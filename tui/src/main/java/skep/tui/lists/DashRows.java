@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.model.Network;
 import skep.view.NetworkHealth;
+import skep.view.NodeData;
 import skep.view.NodeHealth;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
@@ -80,6 +81,14 @@ public record DashRows(SwarmView swarm, Clock clock, SortedMap<String, String> l
 
   public List<NodeHealth> nodes() {
     return health().nodes();
+  }
+
+  public NodeData dataOn(NodeHealth node) {
+    return new NodeData(
+        node.node().id(),
+        node.name(),
+        swarm.data().volumes(),
+        List.copyOf(swarm.objects().tasks().values()));
   }
 
   public Instant now() {

@@ -13,6 +13,7 @@ import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
+import skep.view.VolumeText;
 
 /// Description of one object, in lines.
 public final class Describe {
@@ -34,6 +35,7 @@ public final class Describe {
       case SERVICE -> swarm.service(ref.id()).ifPresent(describe::service);
       case TASK -> swarm.task(ref.id()).ifPresent(describe::task);
       case NETWORK -> sight.network(ref.id()).ifPresent(describe::network);
+      case VOLUME -> describe.volume(ref.id());
       case STACK -> describe.stack(sight.servicesOfStack(ref.id()));
       case PORT, ROUTE, CERTIFICATE, MANAGER, EVENT, JOB, SEARCH, WAY_OUT, LINE -> {}
     }
@@ -42,6 +44,15 @@ public final class Describe {
 
   /// As the API has it.
   public static List<String> yaml(DashRows sight, Ref ref) {
+    if (ref.kind() == Ref.Kind.VOLUME) {
+      return sight
+          .swarm()
+          .data()
+          .volume(ref.id())
+          .map(ModelJson::write)
+          .map(Yaml::of)
+          .orElse(List.of("It no longer exists."));
+    }
     if (ref.kind() == Ref.Kind.STACK) {
       return sight.servicesOfStack(ref.id()).stream()
           .flatMap(row -> Stream.concat(Stream.of("---"), yaml(sight, Ref.of(row)).stream()))
@@ -67,6 +78,7 @@ public final class Describe {
           sight
               .network(ref.id())
               .ifPresent(row -> describe.lines.addAll(sight.problems(row.network())));
+      case VOLUME -> describe.volume(ref.id());
       case STACK -> sight.servicesOfStack(ref.id()).forEach(row -> describe.whyTasks(row.tasks()));
       case PORT, ROUTE, CERTIFICATE, MANAGER, EVENT, JOB, SEARCH, WAY_OUT, LINE -> {}
     }
@@ -98,6 +110,11 @@ public final class Describe {
     add("Memory", Amounts.bytes(description.resources().memoryBytes()));
     labels("Labels", node.spec().labels());
     labels("Engine labels", description.engine().labels());
+    for (var volume : sight.swarm().data().volumes()) {
+      volume
+          .copyOn(node.id())
+          .ifPresent(copy -> add("Volume", volume.name() + ", " + copy.role().wire()));
+    }
     add("In the swarm", "for " + sight.age(node.createdAt()));
     tasks(sight.health().tasksOnNode(node.id()).stream().filter(TaskHealth::isCurrent).toList());
   }
@@ -116,6 +133,9 @@ public final class Describe {
     add("Mode", mode.word() + (mode.isReplicated() ? ", " + mode.replicas() : ""));
     add("Image", template.containerSpec().image());
     add("Ports", row.map(ServiceHealth::ports).orElse(""));
+    for (var volume : sight.swarm().data().volumesOf(spec.name())) {
+      add("Volume", volume.name() + ", " + VolumeText.location(volume));
+    }
     add("Constraints", String.join(", ", template.placement().constraints()));
     add("Max per node", positive(template.placement().maxReplicas()));
     spec.updateConfig()
@@ -165,6 +185,14 @@ public final class Describe {
                   service.address(),
                   String.join(" ", service.names().subList(1, service.names().size()))));
     }
+  }
+
+  private void volume(String name) {
+    sight
+        .swarm()
+        .data()
+        .volume(name)
+        .ifPresent(volume -> lines.addAll(VolumeText.description(volume, sight.now())));
   }
 
   private void stack(List<ServiceHealth> services) {

@@ -19,6 +19,7 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     PORT,
     NETWORK,
     STACK,
+    VOLUME,
     ROUTE,
     CERTIFICATE,
     MANAGER,
@@ -40,6 +41,10 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
 
   public static Ref task(String id) {
     return new Ref(Kind.TASK, id);
+  }
+
+  public static Ref volume(String name) {
+    return new Ref(Kind.VOLUME, name);
   }
 
   public static Ref network(String id) {
@@ -75,6 +80,7 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
       case "service" -> service(line.id());
       case "task" -> task(line.id());
       case "network" -> network(line.id());
+      case "volume" -> volume(line.id());
       default -> new Ref(Kind.LINE, line.kind());
     };
   }

@@ -105,6 +105,7 @@ public final class TroubleTable {
               Action.Look.DESCRIBE,
               "describe"));
     }
+    rows.addAll(VolumeTable.troubles(sight));
     // The sort is stable.
     rows.sort(Comparator.comparingInt(row -> row.tone() == Tone.BAD ? 0 : 1));
     return rows;
@@ -119,7 +120,7 @@ public final class TroubleTable {
     if (!isWrong) {
       return Optional.empty();
     }
-    boolean isUndone = row.service().previousSpec().isPresent();
+    boolean isUndone = row.service().previousSpec().isPresent() && !row.isHeld();
     boolean isFailing = row.state() == ServiceState.FAILING;
     var help =
         isUndone ? Action.Do.ROLL_BACK : isFailing ? Action.Look.SERVICE_LOGS : Action.Look.WHY;

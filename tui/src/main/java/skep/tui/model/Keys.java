@@ -353,6 +353,7 @@ final class Keys {
       Optional<List<String>> explaining =
           switch (ref.kind()) {
             case ROUTE -> Optional.of(List.of("route", "inspect", "--pretty", ref.id()));
+            case VOLUME -> Optional.of(List.of("volume", "inspect", "--pretty", ref.id()));
             case CERTIFICATE -> Optional.of(List.of("certificate", "inspect", ref.id()));
             default ->
                 subject(sight, ref)
@@ -415,7 +416,7 @@ final class Keys {
     /// What can be acted on: a task's service, a manager's node, the object of an event.
     static Optional<Ref> subject(DashRows sight, Ref ref) {
       return switch (ref.kind()) {
-        case NODE, SERVICE, MANAGER, NETWORK, STACK -> Optional.of(ref);
+        case NODE, SERVICE, MANAGER, NETWORK, STACK, VOLUME -> Optional.of(ref);
         case TASK -> ProposedActions.serviceOf(sight, ref);
         case EVENT -> event(sight, ref).flatMap(about -> subject(sight, about));
         case PORT ->
@@ -439,6 +440,7 @@ final class Keys {
             Optional.of(Place.of(isUpdating(sight, ref) ? View.ROLLOUT : View.SERVICE, ref));
         case TASK -> Optional.of(Place.of(View.LOGS, ref));
         case NETWORK -> Optional.of(Place.of(View.NETWORK, ref));
+        case VOLUME -> Optional.of(Place.of(View.DESCRIBE, ref));
         case STACK -> Optional.of(Place.of(View.STACK, ref));
         case PORT -> Optional.of(Place.of(View.PORT, ref));
         case ROUTE -> subject(sight, ref).flatMap(service -> place(sight, service));
@@ -467,6 +469,7 @@ final class Keys {
             TASK,
             NETWORK,
             STACK,
+            VOLUME,
             ROUTE,
             CERTIFICATE,
             PORT,

@@ -17,6 +17,7 @@ import skep.tui.lists.StackTable;
 import skep.tui.lists.Table;
 import skep.tui.lists.TaskTable;
 import skep.tui.lists.TroubleTable;
+import skep.tui.lists.VolumeTable;
 import skep.view.TaskHealth;
 
 /// Contents of a view's panes.
@@ -73,6 +74,7 @@ public final class Panes {
           sight.network(id).<Table<?>>map(NetworkTables::services).orElse(nothing());
       case TASKS_IN_NETWORK ->
           sight.network(id).<Table<?>>map(NetworkTables::tasks).orElse(nothing());
+      case VOLUMES -> VolumeTable.of(sight);
       case STACKS -> StackTable.of(sight);
       case ROUTES -> RouteTables.routes(sight);
       case SERVICES_OF_STACK -> ServiceTable.of(sight, sight.servicesOfStack(id));
@@ -146,6 +148,7 @@ public final class Panes {
     SERVICES_IN_NETWORK("Services, as they are found by name"),
     TASKS_IN_NETWORK("Tasks and their addresses"),
     STACKS("Stacks"),
+    VOLUMES("Volumes"),
     ROUTES("HTTP routes"),
     SERVICES_OF_STACK("Services"),
     TASKS_OF_NODE("Tasks"),

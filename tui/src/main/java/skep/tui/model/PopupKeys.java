@@ -180,6 +180,9 @@ final class PopupKeys {
           REMOVE_SERVICE,
           REMOVE_STACK,
           REMOVE_NETWORK,
+          HOME_VOLUME,
+          PRUNE_VOLUME,
+          REMOVE_VOLUME,
           LEAD ->
           "";
       case DIFF_STACK, DEPLOY_STACK -> files(model.history(), id);

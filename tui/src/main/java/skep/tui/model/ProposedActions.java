@@ -17,6 +17,7 @@ import skep.view.NodeHealth;
 import skep.view.Quorum;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
+import skep.view.VolumeText;
 import skep.watch.SwarmView.DaemonConnection;
 
 /// Entries of the actions menu: their effects, and the commands that they run.
@@ -56,6 +57,7 @@ public final class ProposedActions {
       case ACTIVATE -> all(targets, Availability.ACTIVE) ? "is active" : "";
       case LEAD -> leads(targets) ? "is the leader" : "";
       case REMOVE_NETWORK -> used(targets);
+      case HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME -> VolumeActions.refusal(sight, verb, targets);
       case ROLL_BACK ->
           services(targets).stream().allMatch(row -> row.service().previousSpec().isPresent())
               ? ""
@@ -145,6 +147,9 @@ public final class ProposedActions {
               List.of("no service and no task is in it"),
               List.of("network rm " + list),
               names.getFirst());
+      case HOME_VOLUME -> VolumeActions.home(sight, names.getFirst(), typed);
+      case PRUNE_VOLUME -> VolumeActions.prune(sight, names.getFirst());
+      case REMOVE_VOLUME -> VolumeActions.remove(sight, names.getFirst());
       case LEAD ->
           plain(
               "make " + list + " the leader",
@@ -175,7 +180,17 @@ public final class ProposedActions {
                           .orElse(ref.id());
                   case NETWORK ->
                       sight.network(ref.id()).map(row -> row.network().name()).orElse(ref.id());
-                  case STACK, ROUTE, CERTIFICATE, TASK, PORT, EVENT, JOB, SEARCH, WAY_OUT, LINE ->
+                  case STACK,
+                      VOLUME,
+                      ROUTE,
+                      CERTIFICATE,
+                      TASK,
+                      PORT,
+                      EVENT,
+                      JOB,
+                      SEARCH,
+                      WAY_OUT,
+                      LINE ->
                       ref.id();
                 })
         .toList();
@@ -204,10 +219,21 @@ public final class ProposedActions {
 
   private List<String> drain(List<Ref> targets) {
     var effects = new ArrayList<String>();
-    int moving = nodes(targets).stream().mapToInt(row -> row.running() + row.others()).sum();
+    var data = nodes(targets).stream().map(sight::dataOn).toList();
+    data.forEach(each -> effects.addAll(each.drainEffects()));
+    var held = data.stream().flatMap(each -> each.heldTasks().stream()).toList();
+    long moving =
+        targets.stream()
+            .flatMap(node -> sight.health().tasksOnNode(node.id()).stream())
+            .filter(
+                row ->
+                    row.isCurrent()
+                        && !row.task().state().isTerminal()
+                        && !held.contains(row.name()))
+            .count();
     effects.add(
         "%d task%s move%s".formatted(moving, moving == 1 ? "" : "s", moving == 1 ? "s" : ""));
-    var short_ = shortServices(targets);
+    var short_ = shortServices(targets, held);
     if (!short_.isEmpty()) {
       effects.add("have fewer tasks during the move: " + String.join(", ", short_));
     }
@@ -224,9 +250,11 @@ public final class ProposedActions {
   }
 
   /// Services with tasks on these nodes.
-  private List<String> shortServices(List<Ref> nodes) {
+  private List<String> shortServices(List<Ref> nodes, List<String> heldTasks) {
     return sight.health().currentTasks().stream()
-        .filter(row -> row.task().isLive() && row.task().number() > 0)
+        .filter(
+            row ->
+                row.task().isLive() && row.task().number() > 0 && !heldTasks.contains(row.name()))
         .filter(row -> row.task().nodeId().map(Ref::node).filter(nodes::contains).isPresent())
         .map(row -> row.task().serviceName())
         .distinct()
@@ -294,6 +322,7 @@ public final class ProposedActions {
                   row.word(),
                   row.running(),
                   row.running() == 1 ? "" : "s"));
+      effects.addAll(sight.dataOn(row).removalEffects());
       if (!isDown) {
         effects.add("it is not down: its certificate is refused from then on (--force)");
       }
@@ -407,12 +436,15 @@ public final class ProposedActions {
     return effects;
   }
 
-  private static List<String> removeServices(List<ServiceHealth> services) {
+  private List<String> removeServices(List<ServiceHealth> services) {
     var effects = new ArrayList<String>();
     for (var row : services) {
       effects.add(
           "%s: %d task%s"
               .formatted(row.name(), row.running(), row.running() == 1 ? " stops" : "s stop"));
+      for (var volume : sight.swarm().data().volumesOf(row.name())) {
+        effects.add("volume %s stays: %s".formatted(volume.name(), VolumeText.location(volume)));
+      }
       if (!row.ports().isEmpty()) {
         effects.add("nobody answers %s any more".formatted(row.ports()));
       }

@@ -32,6 +32,7 @@ public final class Texts {
           JOBS,
           MAP,
           NETWORKS,
+          VOLUMES,
           STACKS,
           ROUTES,
           NETWORK,
@@ -62,7 +63,7 @@ public final class Texts {
           case TASK -> swarm.task(ref.id()).map(swarm::taskName);
           case NETWORK ->
               Optional.ofNullable(swarm.networks().get(ref.id())).map(network -> network.name());
-          case STACK, ROUTE, CERTIFICATE, PORT, MANAGER, EVENT, JOB, WAY_OUT, LINE ->
+          case STACK, VOLUME, ROUTE, CERTIFICATE, PORT, MANAGER, EVENT, JOB, WAY_OUT, LINE ->
               Optional.of(ref.id());
           case SEARCH -> Optional.of("of all tasks: " + ref.id());
         };

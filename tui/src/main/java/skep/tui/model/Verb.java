@@ -22,6 +22,9 @@ public enum Verb {
   DEPLOY_STACK('u', "deploy again ...", Ref.Kind.STACK),
   REMOVE_STACK('r', "remove", Ref.Kind.STACK),
   REMOVE_NETWORK('r', "remove", Ref.Kind.NETWORK),
+  HOME_VOLUME('h', "choose its home ...", Ref.Kind.VOLUME),
+  PRUNE_VOLUME('p', "delete the copies set aside", Ref.Kind.VOLUME),
+  REMOVE_VOLUME('r', "delete with its data", Ref.Kind.VOLUME),
   LEAD('t', "make it the leader", Ref.Kind.MANAGER);
 
   private final char letter;
@@ -53,6 +56,7 @@ public enum Verb {
     return switch (this) {
       case SCALE -> "replicas";
       case IMAGE -> "image";
+      case HOME_VOLUME -> "node with the right copy";
       case LABEL -> "label key=value";
       case DIFF_STACK, DEPLOY_STACK -> "compose files";
       default -> "";
@@ -64,6 +68,7 @@ public enum Verb {
     return switch (this) {
       case SCALE -> typed.matches("\\d{1,6}") ? "" : "a number, please";
       case IMAGE -> typed.matches("\\S+") ? "" : "type an image";
+      case HOME_VOLUME -> typed.matches("\\w[\\w.-]*") ? "" : "type the name of a node";
       case LABEL -> typed.matches("[^\\s=]+=\\S*") ? "" : "type key=value";
       case DIFF_STACK, DEPLOY_STACK -> typed.isEmpty() ? "a file, please" : "";
       default -> "";

@@ -18,6 +18,7 @@ public enum View {
   NETWORKS("networks", "net network networks"),
   STACKS("stacks", "stack stacks"),
   ROUTES("routes", "route routes"),
+  VOLUMES("volumes", "vol volume volumes"),
   /// A node's tasks.
   NODE("node", ""),
   /// A service's tasks.
@@ -69,6 +70,7 @@ public enum View {
       case NETWORKS -> List.of(Pane.NETWORKS);
       case STACKS -> List.of(Pane.STACKS);
       case ROUTES -> List.of(Pane.ROUTES);
+      case VOLUMES -> List.of(Pane.VOLUMES);
       case NODE -> List.of(Pane.TASKS_OF_NODE);
       case SERVICE -> List.of(Pane.TASKS_OF_SERVICE);
       case ROLLOUT -> List.of(Pane.OLD_TASKS, Pane.NEW_TASKS);

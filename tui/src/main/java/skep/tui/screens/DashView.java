@@ -90,6 +90,7 @@ public final class DashView {
           MANAGERS,
           JOBS,
           NETWORKS,
+          VOLUMES,
           SERVICES_IN_NETWORK,
           TASKS_IN_NETWORK,
           STACKS,

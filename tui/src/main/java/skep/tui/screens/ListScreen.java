@@ -246,6 +246,7 @@ final class ListScreen {
           JOBS,
           MAP,
           NETWORKS,
+          VOLUMES,
           STACKS,
           ROUTES,
           PORT,

@@ -166,7 +166,8 @@ final class Popups {
     lines.add(Line.EMPTY);
     lines.add(
         Line.of("  Shift+letter      ", Style.KEY).plus("sort by the column that begins with it"));
-    lines.add(Line.of("  :net :stack       ", Style.KEY).plus("networks, stacks; :q leaves"));
+    lines.add(
+        Line.of("  :net :stack :vol  ", Style.KEY).plus("networks, stacks, volumes; :q leaves"));
     lines.removeFirst();
     var box = area.centred(Math.min(area.width(), WIDE + 4), area.height());
     int rows = box.height() - 2;

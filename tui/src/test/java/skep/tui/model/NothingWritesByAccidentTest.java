@@ -52,6 +52,7 @@ final class NothingWritesByAccidentTest {
                     JOBS,
                     MAP,
                     NETWORKS,
+                    VOLUMES,
                     STACKS,
                     ROUTES,
                     OUTPUT ->

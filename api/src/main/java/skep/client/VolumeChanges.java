@@ -1,0 +1,60 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Bodies of the requests that change the swarm's volumes.
+public final class VolumeChanges {
+  private VolumeChanges() {}
+
+  /// Body of `POST /skep/volumes/create`.
+  ///
+  /// @param node its home; empty: where its first task runs
+  @Json
+  public record VolumeCreation(
+      @Json.Property("Name") String name,
+      @Json.Property("Driver") String driver,
+      @Json.Property("DriverOpts") SortedMap<String, String> options,
+      @Json.Property("Labels") SortedMap<String, String> labels,
+      @Json.Property("Node") String node) {
+    public VolumeCreation {
+      name = JsonDefaults.text(name);
+      driver = JsonDefaults.text(driver);
+      options = JsonDefaults.or(options, new TreeMap<>());
+      labels = JsonDefaults.or(labels, new TreeMap<>());
+      node = JsonDefaults.text(node);
+    }
+  }
+
+  /// Body of `POST /skep/volumes/{name}/update`.
+  @Json
+  public record VolumeUpdate(
+      @Json.Property("AddLabels") SortedMap<String, String> addLabels,
+      @Json.Property("RemoveLabels") List<String> removeLabels) {
+    public VolumeUpdate {
+      addLabels = JsonDefaults.or(addLabels, new TreeMap<>());
+      removeLabels = JsonDefaults.list(removeLabels);
+    }
+  }
+
+  /// Body of status 202 for `DELETE /skep/volumes/{name}`: the request has to be repeated.
+  @Json
+  public record VolumeDeleting(@Json.Property("Deleting") boolean isDeleting) {}
+
+  /// Body of `POST /skep/volumes/{name}/home`.
+  ///
+  /// @param service whose home changes, if the volume has several; else empty
+  /// @param mayBeEmpty whether the node may create the volume if it has no copy
+  @Json
+  public record HomeChoice(
+      @Json.Property("Node") String node,
+      @Json.Property("Service") String service,
+      @Json.Property("Empty") boolean mayBeEmpty) {
+    public HomeChoice {
+      node = JsonDefaults.text(node);
+      service = JsonDefaults.text(service);
+    }
+  }
+}

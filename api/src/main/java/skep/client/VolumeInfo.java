@@ -1,0 +1,162 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// A named volume across all nodes: the response to `GET /skep/volumes/{name}`.
+///
+/// @param options of the driver, without values that may be secret
+/// @param problem why tasks cannot use the volume; empty if they can
+/// @param services names of the services that mount it
+/// @param copies one for each node that has the volume or is its home, homes first
+@Json
+public record VolumeInfo(
+    @Json.Property("Name") String name,
+    @Json.Property("Driver") String driver,
+    @Json.Property("Options") SortedMap<String, String> options,
+    @Json.Property("Labels") SortedMap<String, String> labels,
+    @Json.Property("Type") VolumeType type,
+    @Json.Property("State") VolumeState state,
+    @Json.Property("Problem") String problem,
+    @Json.Property("Services") List<String> services,
+    @Json.Property("Copies") List<CopyInfo> copies) {
+  public VolumeInfo {
+    driver = JsonDefaults.text(driver);
+    options = JsonDefaults.or(options, new TreeMap<>());
+    labels = JsonDefaults.or(labels, new TreeMap<>());
+    problem = JsonDefaults.text(problem);
+    services = JsonDefaults.list(services);
+    copies = JsonDefaults.list(copies);
+  }
+
+  public List<CopyInfo> copies(CopyRole role) {
+    return copies.stream().filter(copy -> copy.role() == role).toList();
+  }
+
+  public Optional<CopyInfo> copyOn(String nodeId) {
+    return copies.stream().filter(copy -> copy.nodeId().equals(nodeId)).findFirst();
+  }
+
+  /// The same volume with the sizes and times of its copies, and the driver that they really have.
+  public VolumeInfo withSizes(List<CopySize> sizes) {
+    var own = sizes.stream().filter(size -> size.name().equals(name)).toList();
+    var measured = copies.stream().map(copy -> copy.withSize(own)).toList();
+    var actual = own.stream().map(CopySize::driver).filter(each -> !each.isEmpty()).findFirst();
+    return new VolumeInfo(
+        name, actual.orElse(driver), options, labels, type, state, problem, services, measured);
+  }
+
+  /// How a volume affects the placement of tasks.
+  public enum VolumeType {
+    /// Tasks run on its home. It gets one with its first task.
+    LOCAL,
+    /// Each node has its own data: the service is global or has several replicas.
+    PER_NODE,
+    SHARED,
+    SCRATCH;
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// Whether tasks can use a volume.
+  public enum VolumeState {
+    OK,
+    /// No service mounts it.
+    UNUSED,
+    /// A task waits for a decision, or for a node's report.
+    WAITING,
+    /// Its home is down, drained or removed.
+    UNAVAILABLE,
+    /// Its home no longer has the data.
+    MISSING;
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// What a node's copy is to the swarm.
+  public enum CopyRole {
+    HOME,
+    /// A copy of a volume that has no home.
+    COPY,
+    /// A copy besides the home that nobody has decided about. It may have the real data.
+    LEFTOVER,
+    /// A copy that a decision has replaced.
+    SET_ASIDE;
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// A volume on one node.
+  ///
+  /// @param nodeState `ready`, `drained`, `paused`, `removed`, or the state of a node that is not
+  ///   ready
+  /// @param exists whether the node had the volume at its last report; true without a report
+  /// @param isPrunable whether `skep volume prune` may delete it
+  /// @param tasks names of the tasks that use this copy or wait for it
+  /// @param sizeBytes empty if it was not measured; likewise `changedAt`
+  @Json
+  public record CopyInfo(
+      @Json.Property("NodeID") String nodeId,
+      @Json.Property("Node") String node,
+      @Json.Property("NodeState") String nodeState,
+      @Json.Property("Role") CopyRole role,
+      @Json.Property("Exists") boolean exists,
+      @Json.Property("Prunable") boolean isPrunable,
+      @Json.Property("Generation") Optional<Long> generation,
+      @Json.Property("Tasks") List<String> tasks,
+      @Json.Property("SizeBytes") Optional<Long> sizeBytes,
+      @Json.Property("ChangedAt") Optional<Instant> changedAt) {
+    public static final String READY = "ready";
+
+    public CopyInfo {
+      generation = JsonDefaults.option(generation);
+      tasks = JsonDefaults.list(tasks);
+      sizeBytes = JsonDefaults.option(sizeBytes);
+      changedAt = JsonDefaults.option(changedAt);
+    }
+
+    private CopyInfo withSize(List<CopySize> sizes) {
+      var size = sizes.stream().filter(each -> exists && each.nodeId().equals(nodeId)).findFirst();
+      return new CopyInfo(
+          nodeId,
+          node,
+          nodeState,
+          role,
+          exists,
+          isPrunable,
+          generation,
+          tasks,
+          size.flatMap(CopySize::sizeBytes),
+          size.flatMap(CopySize::changedAt));
+    }
+  }
+
+  /// A node's measurement of a volume: an item of `GET /skep/volume-sizes`.
+  @Json
+  public record CopySize(
+      @Json.Property("Name") String name,
+      @Json.Property("NodeID") String nodeId,
+      @Json.Property("Driver") String driver,
+      @Json.Property("SizeBytes") Optional<Long> sizeBytes,
+      @Json.Property("ChangedAt") Optional<Instant> changedAt) {
+    public CopySize {
+      driver = JsonDefaults.text(driver);
+      sizeBytes = JsonDefaults.option(sizeBytes);
+      changedAt = JsonDefaults.option(changedAt);
+    }
+  }
+}

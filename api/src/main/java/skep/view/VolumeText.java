@@ -1,0 +1,202 @@
+package skep.view;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import skep.client.VolumeInfo;
+import skep.client.VolumeInfo.CopyInfo;
+import skep.client.VolumeInfo.CopyRole;
+import skep.client.VolumeInfo.VolumeState;
+import skep.client.VolumeInfo.VolumeType;
+import skep.text.ByteSize;
+
+/// Descriptions of a volume, the same in every interface.
+public final class VolumeText {
+  private static final int NODES_SHOWN = 3;
+
+  private VolumeText() {}
+
+  /// The state, in capitals if it needs attention.
+  public static String state(VolumeInfo volume) {
+    return volume.problem().isEmpty() ? volume.state().wire() : volume.state().name();
+  }
+
+  public static Tone tone(VolumeInfo volume) {
+    return switch (volume.state()) {
+      case OK -> volume.copies(CopyRole.LEFTOVER).isEmpty() ? Tone.GOOD : Tone.WARNING;
+      case UNUSED -> Tone.FAINT;
+      case WAITING -> Tone.WARNING;
+      case UNAVAILABLE, MISSING -> volume.services().isEmpty() ? Tone.WARNING : Tone.BAD;
+    };
+  }
+
+  /// Names of the home nodes; empty without one.
+  public static String homes(VolumeInfo volume) {
+    return nodes(volume.copies(CopyRole.HOME));
+  }
+
+  /// `n2 (leftover), n3 (set-aside)`
+  public static String otherCopies(VolumeInfo volume) {
+    var parts = new ArrayList<String>();
+    for (var role : List.of(CopyRole.COPY, CopyRole.LEFTOVER, CopyRole.SET_ASIDE)) {
+      var copies = volume.copies(role);
+      if (!copies.isEmpty()) {
+        var nodes = copies.size() > NODES_SHOWN ? copies.size() + " nodes" : nodes(copies);
+        parts.add(role == CopyRole.COPY ? nodes : "%s (%s)".formatted(nodes, role.wire()));
+      }
+    }
+    return String.join(", ", parts);
+  }
+
+  public static String nodes(List<CopyInfo> copies) {
+    return String.join(", ", copies.stream().map(CopyInfo::node).toList());
+  }
+
+  /// Size of the homes or, without a home, of all copies; empty unless all were measured.
+  public static Optional<Long> sizeBytes(VolumeInfo volume) {
+    var homes = volume.copies(CopyRole.HOME);
+    var copies = homes.isEmpty() ? volume.copies() : homes;
+    var sizes = copies.stream().flatMap(copy -> copy.sizeBytes().stream()).toList();
+    if (volume.type() == VolumeType.SHARED) {
+      return sizes.stream().findFirst();
+    }
+    return sizes.size() < copies.size() ? Optional.empty() : sizes.stream().reduce(Long::sum);
+  }
+
+  public static String size(VolumeInfo volume) {
+    return sizeBytes(volume).map(ByteSize::format).orElse("");
+  }
+
+  /// Where the data is: `on n1`, `on shared storage`.
+  public static String location(VolumeInfo volume) {
+    var nodes = nodes(volume.copies());
+    return switch (volume.type()) {
+      case SHARED -> "on shared storage";
+      case SCRATCH -> "scratch data, without a home";
+      case PER_NODE -> "separate on each node" + (nodes.isEmpty() ? "" : " (" + nodes + ")");
+      case LOCAL -> {
+        if (!homes(volume).isEmpty()) {
+          yield "on " + homes(volume);
+        }
+        yield nodes.isEmpty() ? "on no node yet" : "on " + nodes + ", without a home";
+      }
+    };
+  }
+
+  /// `n1: home, 41MiB, changed 3m ago`
+  public static String copy(CopyInfo copy, Instant now) {
+    var parts = new ArrayList<String>();
+    parts.add(copy.role().wire());
+    if (!copy.nodeState().equals(CopyInfo.READY)) {
+      parts.add("node " + copy.nodeState());
+    } else if (!copy.exists()) {
+      parts.add("no data");
+    }
+    if (copy.exists()) {
+      parts.add(copy.sizeBytes().map(ByteSize::format).orElse("size unknown"));
+    }
+    copy.changedAt()
+        .map(at -> Duration.between(at, now))
+        .map(age -> age.toSeconds() < 1 ? "just now" : QuorumText.age(age) + " ago")
+        .ifPresent(age -> parts.add("changed " + age));
+    return copy.node() + ": " + String.join(", ", parts);
+  }
+
+  /// A warning of copies that may have the real data.
+  public static Optional<String> leftovers(VolumeInfo volume) {
+    var copies = volume.copies(CopyRole.LEFTOVER);
+    return copies.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "volume %s is on %s, but a leftover copy on %s may have other data"
+                .formatted(volume.name(), homes(volume), nodes(copies)));
+  }
+
+  /// The volume's problem or its leftover copies, with the command that says more.
+  public static Optional<String> warning(VolumeInfo volume) {
+    return (volume.problem().isEmpty() ? leftovers(volume) : Optional.of(volume.problem()))
+        .map(text -> "%s; see `skep volume inspect --pretty %s`".formatted(text, volume.name()));
+  }
+
+  /// `a=1,b=2`
+  public static String pairs(SortedMap<String, String> pairs) {
+    return String.join(
+        ",", pairs.entrySet().stream().map(pair -> pair.getKey() + "=" + pair.getValue()).toList());
+  }
+
+  /// Everything about a volume, in lines.
+  public static List<String> description(VolumeInfo volume, Instant now) {
+    var fields = new LinkedHashMap<String, String>();
+    fields.put("Name:", volume.name());
+    fields.put("Type:", volume.type().wire());
+    fields.put("Home:", homes(volume));
+    fields.put("State:", state(volume));
+    fields.put("Problem:", volume.problem());
+    fields.put("Warning:", leftovers(volume).orElse(""));
+    fields.put("Used by:", String.join(", ", volume.services()));
+    fields.put("Driver:", volume.driver());
+    fields.put("Options:", pairs(volume.options()));
+    fields.put("Labels:", pairs(volume.labels()));
+    fields.values().removeIf(String::isEmpty);
+    var lines = new ArrayList<String>();
+    fields.forEach((label, text) -> lines.add("%-10s%s".formatted(label, text)));
+    lines.add(volume.copies().isEmpty() ? "Copies:   none yet" : "Copies:");
+    lines.addAll(details(volume, now));
+    return lines;
+  }
+
+  /// The commands that solve the volume's problem, safest first, each with its effect.
+  private static List<String> remedies(VolumeInfo volume) {
+    var lines = new ArrayList<String>();
+    var command = "skep volume home " + volume.name() + " ";
+    var homes = volume.copies(CopyRole.HOME);
+    var service = homes.size() > 1 ? " --service SERVICE" : "";
+    if (volume.problem().isEmpty()) {
+      if (leftovers(volume).isPresent()) {
+        lines.add(
+            "choose the right copy, which sets the others aside: " + command + "NODE" + service);
+      }
+      return lines;
+    }
+    for (var home : homes) {
+      switch (home.nodeState()) {
+        case CopyInfo.READY -> {
+          if (volume.state() == VolumeState.MISSING) {
+            lines.add(
+                "restore the volume on %s, then: %s"
+                    .formatted(home.node(), command + home.node() + service));
+          }
+        }
+        case "drained", "paused" ->
+            lines.add("run tasks there again: skep node activate " + home.node());
+        case "removed" -> lines.add("let the host %s join the swarm again".formatted(home.node()));
+        default -> lines.add("bring %s back; its tasks then continue".formatted(home.node()));
+      }
+    }
+    for (var copy : volume.copies()) {
+      if (copy.role() != CopyRole.HOME && copy.exists()) {
+        lines.add(
+            "continue from the copy on %s: %s"
+                .formatted(copy.node(), command + copy.node() + service));
+      }
+    }
+    lines.add("start without the data: " + command + "NODE --empty" + service);
+    return lines;
+  }
+
+  /// The copies of a volume and what to do about them, as indented lines.
+  public static List<String> details(VolumeInfo volume, Instant now) {
+    var lines = new ArrayList<String>();
+    volume.copies().forEach(copy -> lines.add("    " + copy(copy, now)));
+    var remedies = remedies(volume);
+    if (!remedies.isEmpty()) {
+      lines.add("What you can do:");
+      remedies.forEach(remedy -> lines.add("    " + remedy));
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,67 @@
+package skep.watch;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.DataWarning;
+import skep.client.UnreachableException;
+import skep.client.VolumeInfo;
+import skep.client.VolumeInfo.CopyInfo;
+import skep.client.VolumeInfo.CopySize;
+import skep.model.ModelJson;
+
+/// Reads the volumes for a [SwarmWatch]. A node walks a volume's files to measure it, so sizes are
+/// requested rarely and in the background. Used by one thread.
+final class VolumePoller {
+  private static final Duration SIZE_INTERVAL = Duration.ofMinutes(5);
+
+  /// While no node has answered for some volume.
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(20);
+
+  private final ApiClient client;
+  private volatile List<CopySize> sizes = List.of();
+  private Instant measuredAt = Instant.EPOCH;
+
+  VolumePoller(ApiClient client) {
+    this.client = client;
+  }
+
+  /// Empty if the daemon refuses, or is of a version without volumes.
+  Optional<SwarmData> poll() {
+    try {
+      var volumes =
+          list(VolumeInfo.class, "/skep/volumes").stream()
+              .map(volume -> volume.withSizes(sizes))
+              .toList();
+      var interval = volumes.stream().allMatch(this::isMeasured) ? SIZE_INTERVAL : RETRY_INTERVAL;
+      if (!volumes.isEmpty() && Instant.now().isAfter(measuredAt.plus(interval))) {
+        measuredAt = Instant.now();
+        Thread.ofPlatform().daemon(true).name("skep-volume-sizes").start(this::measure);
+      }
+      return Optional.of(new SwarmData(volumes, list(DataWarning.class, "/skep/data-warnings")));
+    } catch (ApiException _) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean isMeasured(VolumeInfo volume) {
+    return volume.copies().stream()
+            .noneMatch(copy -> copy.exists() && copy.nodeState().equals(CopyInfo.READY))
+        || sizes.stream().anyMatch(size -> size.name().equals(volume.name()));
+  }
+
+  private void measure() {
+    try {
+      sizes = list(CopySize.class, "/skep/volume-sizes");
+    } catch (ApiException | UnreachableException | IllegalArgumentException _) {
+      // The last sizes stay; the watch itself reports a lost daemon.
+    }
+  }
+
+  private <T> List<T> list(Class<T> type, String path) {
+    return ModelJson.readList(type, client.get(path).bytes());
+  }
+}

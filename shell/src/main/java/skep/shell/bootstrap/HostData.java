@@ -1,0 +1,60 @@
+package skep.shell.bootstrap;
+
+import java.util.List;
+import java.util.function.Function;
+import skep.bootstrap.host.RemoteHost;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.UnreachableException;
+import skep.client.VolumeInfo;
+import skep.client.VolumeInfo.CopyInfo;
+import skep.model.ModelJson;
+import skep.model.Task;
+import skep.shell.context.RemoteDaemon.ApiOverSsh;
+import skep.shell.kit.CommandContext;
+import skep.shell.volume.VolumeClient;
+import skep.view.NodeData;
+
+/// Names the data on a host that is about to leave the swarm.
+final class HostData {
+  private HostData() {}
+
+  /// Warns on stderr. A swarm that cannot tell does not keep a host from being removed.
+  ///
+  /// @param effects the lines to print
+  static void warn(
+      CommandContext session,
+      RemoteHost manager,
+      String nodeId,
+      String host,
+      Function<NodeData, List<String>> effects) {
+    var api = ApiOverSsh.client("its socket", manager);
+    List<String> lines;
+    try {
+      var volumes = api.get(ApiPath.of("skep", "volumes").filter("node", nodeId).toString());
+      var tasks = api.get(ApiPath.of("tasks").filter("node", nodeId).toString());
+      lines =
+          effects.apply(
+              new NodeData(
+                  nodeId,
+                  host,
+                  ModelJson.readList(VolumeInfo.class, volumes.bytes()),
+                  ModelJson.readList(Task.class, tasks.bytes())));
+    } catch (ApiException | UnreachableException _) {
+      lines =
+          List.of("the swarm cannot list the volumes on %s; they stay on the host".formatted(host));
+    }
+    session.console().out().flush();
+    new VolumeClient(session).warn(lines);
+  }
+
+  /// The effects when the whole swarm ends.
+  static List<String> keptVolumes(NodeData data) {
+    return data.volumes().stream()
+        .filter(volume -> volume.copyOn(data.nodeId()).filter(CopyInfo::exists).isPresent())
+        .map(
+            volume ->
+                "volume %s stays in the Docker Engine of %s".formatted(volume.name(), data.node()))
+        .toList();
+  }
+}

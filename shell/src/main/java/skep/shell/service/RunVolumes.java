@@ -1,0 +1,102 @@
+package skep.shell.service;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import skep.client.ApiPath;
+import skep.client.VolumeInfo;
+import skep.client.VolumeInfo.CopyRole;
+import skep.client.VolumeInfo.VolumeType;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Volume;
+import skep.shell.kit.CommandContext;
+import skep.shell.volume.VolumeClient;
+import skep.spec.DataMounts;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// Gives the job of `skep run` the data that its service has.
+final class RunVolumes {
+  private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
+  private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
+  private static final String LABELS = "VolumeOptions.Labels";
+
+  private RunVolumes() {}
+
+  /// The service's spec with the volume names of its first task: in the job, a template such as
+  /// `{{.Service.Name}}` would name another, empty volume. Data without a home gets none from the
+  /// job, which runs beside that task instead.
+  static Value spec(CommandContext session, Value document) {
+    var spec = document.get("Spec");
+    var mounts = new ArrayList<>(spec.at(MOUNTS).items());
+    if (mounts.isEmpty()) {
+      return spec;
+    }
+    var service = ModelJson.read(Service.class, JsonText.write(document));
+    var container = service.spec().taskTemplate().containerSpec();
+    var task = firstRunningTask(session, service);
+    var volumes = new VolumeClient(session).ofService(service.id());
+    var perNode =
+        volumes.stream()
+            .filter(
+                volume ->
+                    volume.type() == VolumeType.PER_NODE && volume.copies(CopyRole.HOME).isEmpty())
+            .map(VolumeInfo::name)
+            .toList();
+    for (int i = 0; i < mounts.size(); i++) {
+      var single =
+          service
+              .spec()
+              .taskTemplate()
+              .withContainerSpec(container.withMounts(List.of(container.mounts().get(i))));
+      for (var use :
+          DataMounts.volumes(
+              service.withSpec(service.spec().withTaskTemplate(single)),
+              task.map(Task::number).orElse(service.spec().mode().isReplicated() ? 1 : 0))) {
+        var mount = mounts.get(i).with("Source", use.name());
+        mounts.set(i, perNode.contains(use.name()) ? asScratch(mount) : mount);
+      }
+    }
+    spec = spec.with(MOUNTS, new Value.Items(mounts));
+    boolean hasHome = volumes.stream().anyMatch(volume -> !volume.copies(CopyRole.HOME).isEmpty());
+    boolean hasData = !perNode.isEmpty() || !DataMounts.writableBinds(container).isEmpty();
+    if (hasHome || !hasData || task.isEmpty()) {
+      return spec;
+    }
+    var constraints = new ArrayList<>(spec.at(CONSTRAINTS).texts());
+    constraints.add("node.id==" + task.get().nodeId().orElseThrow());
+    return spec.with(CONSTRAINTS, Value.ofTexts(constraints));
+  }
+
+  private static Optional<Task> firstRunningTask(CommandContext session, Service service) {
+    var active =
+        session.list(Node.class, ApiPath.of("nodes")).stream()
+            .filter(
+                node ->
+                    node.status().state() == NodeState.READY
+                        && node.spec().availability() == Availability.ACTIVE)
+            .map(Node::id)
+            .toList();
+    return session.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+        .filter(
+            task ->
+                task.isLive()
+                    && task.state() == TaskState.RUNNING
+                    && active.contains(task.nodeId().orElse("")))
+        .min(Comparator.comparingInt(Task::number));
+  }
+
+  private static Value asScratch(Value mount) {
+    var labels = new LinkedHashMap<>(mount.at(LABELS).fields());
+    labels.put(Volume.SCRATCH_LABEL, Value.of("true"));
+    return mount.with(LABELS, new Value.Fields(labels));
+  }
+}

@@ -1,0 +1,272 @@
+package skep.shell.volume;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.many;
+import static skep.shell.kit.Command.Option.value;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.VolumeChanges.HomeChoice;
+import skep.client.VolumeChanges.VolumeCreation;
+import skep.client.VolumeChanges.VolumeUpdate;
+import skep.client.VolumeInfo;
+import skep.client.VolumeInfo.CopyInfo;
+import skep.client.VolumeInfo.CopyRole;
+import skep.client.VolumeInfo.VolumeType;
+import skep.model.ModelJson;
+import skep.model.Volume;
+import skep.shell.flags.Environment;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
+import skep.shell.kit.Exit;
+import skep.shell.kit.OutputFlags;
+import skep.shell.kit.UserError;
+import skep.text.JsonText;
+import skep.view.SafeText;
+import skep.view.VolumeText;
+
+/// `skep volume ...`: the named volumes of all nodes.
+public final class VolumeCommands {
+  private static final List<String> FILTERS =
+      List.of("dangling", "driver", "label", "name", "node", "service");
+
+  private VolumeCommands() {}
+
+  public static List<Command> all() {
+    return List.of(
+        Command.of("volume create", "Create a volume for services")
+            .takes(Positionals.one("VOLUME"))
+            .flags(
+                value("--driver", "-d", "string", "Volume driver (default local)"),
+                many("--label", "Set metadata on the volume"),
+                value(
+                    "--node", "string", "Home of the volume (default: where its first task runs)"),
+                many("--opt", "-o", "Set driver options"),
+                flag("--scratch", "", "The data may be lost: tasks run on any node"))
+            .lacks(
+                "--availability --group --limit-bytes --required-bytes --scope --secret --sharing"
+                    + " --topology-preferred --topology-required --type")
+            .examples("skep volume create --node n2 pgdata", "skep volume create --scratch cache")
+            .dryRun()
+            .runs(supported(VolumeCommands::runCreate)),
+        Command.of("volume home", "Choose the node whose copy is a volume's data")
+            .takes(new Positionals("VOLUME NODE", 2, 2, false))
+            .flags(
+                Confirmation.confirm("volume"),
+                flag(
+                    "--empty", "", "Start without the data on a node that has no copy; asks first"),
+                value("--service", "string", "Whose home changes, if the volume has several"),
+                Confirmation.YES)
+            .examples("skep volume home pgdata n2", "skep volume home pgdata n3 --empty")
+            .dryRun()
+            .runs(supported(VolumeCommands::runHome)),
+        Command.of("volume inspect", "Display one or more volumes with their copies on all nodes")
+            .takes(Positionals.some("VOLUME [VOLUME...]"))
+            .flags(OutputFlags.INSPECT_FORMAT, OutputFlags.PRETTY)
+            .examples("skep volume inspect --pretty pgdata")
+            .reads()
+            .runs(supported(VolumeCommands::runInspect)),
+        Command.of("volume ls", "List the named volumes of all nodes")
+            .flags(
+                OutputFlags.FILTER,
+                OutputFlags.FORMAT,
+                flag("--quiet", "-q", "Only display volume names"))
+            .lacks("--cluster!")
+            .examples("skep volume ls", "skep volume ls --filter node=n2")
+            .reads()
+            .runs(supported(VolumeCommands::runLs)),
+        Command.of("volume prune", "Delete the copies that were set aside; asks first")
+            .takes(Positionals.any("[VOLUME...]"))
+            .flags(flag("--force", "-f", "The same as --yes"), Confirmation.YES)
+            .lacks("--all! --filter")
+            .examples("skep volume prune --dry-run", "skep volume prune pgdata")
+            .dryRun()
+            .runs(supported(VolumeDeletion::prune)),
+        Command.of(
+                "volume rm", "Delete one or more volumes and their data on all nodes; asks first")
+            .takes(Positionals.some("VOLUME [VOLUME...]"))
+            .flags(
+                Confirmation.confirm("volume"),
+                flag("--force", "-f", "Do not error if the volume does not exist"),
+                value(
+                    "--node", "string", "Delete only this node's copy, which must not be the home"),
+                Confirmation.YES)
+            .examples("skep volume rm pgdata", "skep volume rm --node n3 --confirm pgdata pgdata")
+            .dryRunEach()
+            .runs(supported(VolumeDeletion::remove)),
+        Command.of("volume update", "Change the labels of a volume, or mark it as scratch")
+            .takes(Positionals.one("VOLUME"))
+            .flags(
+                many("--label-add", "Add or update a label (key=value)"),
+                many("--label-rm", "Remove a label"),
+                flag(
+                    "--scratch",
+                    "",
+                    "The data may be lost: tasks run on any node; undo with =false"))
+            .lacks("--availability")
+            .examples(
+                "skep volume update --scratch cache",
+                "skep volume update --label-add backup=daily pgdata")
+            .dryRun()
+            .runs(supported(VolumeCommands::runUpdate)));
+  }
+
+  /// An older daemon answers 404, which must not read as "no such volume".
+  private static Command.Handler supported(Command.Handler handler) {
+    return (session, arguments) -> {
+      try {
+        session.api().get(ApiPath.of("skep", "volume-homes"));
+      } catch (ApiException e) {
+        if (e.status() == 404) {
+          throw new UserError(
+              Exit.FAILED,
+              "the swarm's version of skep does not manage volumes",
+              "upgrade it with `skep bootstrap apply`");
+        }
+        throw e;
+      }
+      return handler.run(session, arguments);
+    };
+  }
+
+  private static Exit runLs(CommandContext session, Arguments arguments) {
+    var client = new VolumeClient(session);
+    var volumes =
+        session.list(
+            VolumeInfo.class, OutputFlags.filtered(VolumeClient.path(), arguments, FILTERS));
+    boolean isQuiet = arguments.isOn("--quiet");
+    var listing =
+        Listing.of(isQuiet ? volumes : client.withSizes(volumes))
+            .column("Name", VolumeInfo::name)
+            .column("Type", volume -> volume.type().wire())
+            .column("Home", VolumeText::homes)
+            .column("Size", VolumeText::size)
+            .column("UsedBy", volume -> String.join(", ", volume.services()))
+            .column("State", VolumeText::state)
+            .column("OtherCopies", VolumeText::otherCopies)
+            .wide("Driver", VolumeInfo::driver)
+            .wide("Labels", volume -> VolumeText.pairs(volume.labels()))
+            .wide("Problem", VolumeInfo::problem);
+    OutputFlags.list(session, arguments, listing);
+    if (!isQuiet && !arguments.has("--format")) {
+      client.warn(volumes.stream().flatMap(volume -> VolumeText.warning(volume).stream()).toList());
+    }
+    return Exit.OK;
+  }
+
+  private static Exit runInspect(CommandContext session, Arguments arguments) {
+    return OutputFlags.inspect(
+        session,
+        arguments,
+        name -> JsonText.read(ModelJson.write(new VolumeClient(session).getWithSizes(name))),
+        document -> {
+          var volume = ModelJson.read(VolumeInfo.class, JsonText.write(document));
+          return VolumeText.description(volume, session.pacer().now()).stream()
+              .map(line -> SafeText.line(line) + "\n")
+              .collect(Collectors.joining());
+        });
+  }
+
+  private static Exit runCreate(CommandContext session, Arguments arguments) {
+    var name = arguments.positional(0);
+    var creation =
+        new VolumeCreation(
+            name,
+            arguments.text("--driver"),
+            new TreeMap<>(Environment.toMap(arguments.texts("--opt"))),
+            labels(arguments, "--label"),
+            arguments.text("--node"));
+    session.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(creation));
+    session.line(name);
+    return Exit.OK;
+  }
+
+  private static SortedMap<String, String> labels(Arguments arguments, String flag) {
+    var labels = new TreeMap<>(Environment.toMap(arguments.texts(flag)));
+    if (arguments.has("--scratch")) {
+      labels.put(Volume.SCRATCH_LABEL, arguments.text("--scratch"));
+    }
+    return labels;
+  }
+
+  private static Exit runUpdate(CommandContext session, Arguments arguments) {
+    var update = new VolumeUpdate(labels(arguments, "--label-add"), arguments.texts("--label-rm"));
+    if (update.addLabels().isEmpty() && update.removeLabels().isEmpty()) {
+      throw UserError.usage("nothing to update", "use --scratch, --label-add or --label-rm");
+    }
+    var client = new VolumeClient(session);
+    var volume = client.get(arguments.positional(0));
+    var name = volume.name();
+    for (var key : update.removeLabels()) {
+      if (!volume.labels().containsKey(key)) {
+        throw new UserError(
+            Exit.FAILED,
+            "volume %s has no label %s".formatted(name, key),
+            "see `skep volume inspect %s`".formatted(name));
+      }
+    }
+    session.api().post(ApiPath.of("skep", "volumes", name, "update"), ModelJson.write(update));
+    if (!volume.copies(CopyRole.HOME).isEmpty() && client.get(name).type() == VolumeType.SCRATCH) {
+      client.warn(
+          List.of(
+              "volume %s has no home now: a task that moves starts without its data"
+                  .formatted(name)));
+    }
+    session.line(name);
+    return Exit.OK;
+  }
+
+  private static Exit runHome(CommandContext session, Arguments arguments) {
+    var client = new VolumeClient(session);
+    var volume = client.getWithSizes(arguments.positional(0));
+    var name = volume.name();
+    var node = client.node(arguments.positional(1));
+    var copy = volume.copyOn(node.id()).filter(CopyInfo::exists);
+    boolean hasEmptyCopy =
+        copy.flatMap(CopyInfo::sizeBytes).filter(bytes -> bytes == 0).isPresent();
+    boolean mayBeEmpty = arguments.isOn("--empty");
+    if (mayBeEmpty && copy.isPresent() && !hasEmptyCopy) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s has a copy of volume %s, so it would not start empty; nothing was changed"
+              .formatted(node.name(), name),
+          "leave out --empty to continue from that copy, or choose another node");
+    }
+    var choice =
+        ModelJson.write(new HomeChoice(node.id(), arguments.text("--service"), mayBeEmpty));
+    boolean isInUse =
+        volume.problem().isEmpty() && copy.filter(own -> own.role() == CopyRole.HOME).isPresent();
+    if (mayBeEmpty || (hasEmptyCopy && !isInUse)) {
+      // A refusal comes before the question.
+      session.api().post(homePath(name).with("dryRun", "1"), choice);
+      session.warn(
+          "Volume %s starts EMPTY on %s. Other copies are set aside, not deleted:"
+              .formatted(name, node.name()));
+      volume
+          .copies()
+          .forEach(each -> session.warn("    " + VolumeText.copy(each, session.pacer().now())));
+      Confirmation.severe(session, arguments, "volume", name);
+    }
+    session.api().post(homePath(name), choice);
+    session.line("%s has its home on %s".formatted(name, node.name()));
+    var setAside = client.get(name).copies(CopyRole.SET_ASIDE);
+    if (!setAside.isEmpty()) {
+      session.warn(
+          "The data on %s is set aside; `skep volume prune %s` deletes it."
+              .formatted(VolumeText.nodes(setAside), name));
+    }
+    return Exit.OK;
+  }
+
+  private static ApiPath homePath(String name) {
+    return ApiPath.of("skep", "volumes", name, "home");
+  }
+}

@@ -1,0 +1,30 @@
+package skep.shell;
+
+import java.util.UUID;
+import skep.client.ApiClient;
+import skep.client.ApiPath;
+import skep.shell.kit.Api;
+
+/// A real daemon for commands under test. A stream is read whole, so it has to end.
+record ClientApi(ApiClient client) implements Api {
+  @Override
+  public String get(ApiPath path) {
+    return client.get(path.toString()).body();
+  }
+
+  @Override
+  public String post(ApiPath path, String json) {
+    return client.post(path.toString(), json, UUID.randomUUID().toString()).body();
+  }
+
+  @Override
+  public String delete(ApiPath path) {
+    return client.delete(path.toString(), UUID.randomUUID().toString()).body();
+  }
+
+  @Override
+  public Api.LineFeed stream(ApiPath path) {
+    return new FakeApi()
+        .on("GET /lines", get(path).replaceAll("(?m)^\n", "")).stream(ApiPath.of("lines"));
+  }
+}

@@ -1,0 +1,144 @@
+package skep.shell.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.api.CommandHandler;
+import skep.client.ApiClient;
+import skep.node.Demo;
+import skep.shell.Run;
+
+/// What users see of volumes, in a swarm of five nodes in this process.
+final class VolumeCommandsTest {
+  private static Optional<Demo> demo = Optional.empty();
+
+  @BeforeAll
+  static void start() throws IOException {
+    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
+    skep("node wait node1 node2 node3 node4 node5").exits(0);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    demo.orElseThrow().close();
+  }
+
+  private static Run skep(String line, String... typed) {
+    return Run.live(ApiClient.unix(demo.orElseThrow().socket()), line, typed);
+  }
+
+  private static String field(String volume, String field) {
+    return skep("volume ls --filter name=%s --format {{.%s}}".formatted(volume, field))
+        .exits(0)
+        .out()
+        .strip();
+  }
+
+  /// A service with a volume of the same name.
+  private static void database(String name, String node) {
+    skep("volume create --node %s %s".formatted(node, name)).exits(0);
+    skep("service create --no-resolve-image --name %1$s --mount src=%1$s,dst=/data db"
+            .formatted(name))
+        .exits(0);
+  }
+
+  @Test
+  void a_drain_names_the_data_and_nothing_succeeds_while_the_task_waits() {
+    database("held", "node4");
+    assertThat(skep("node drain node4 --wait").exits(4).err()).contains("held.1", "cannot move");
+    assertThat(skep("node drain node4 --dry-run").exits(0).err())
+        .contains("volume held stays on node4");
+    assertThat(field("held", "State")).isEqualTo("ok");
+
+    assertThat(skep("node drain node4").exits(0).err()).contains("held.1 cannot run until");
+
+    assertThat(field("held", "State")).isEqualTo("UNAVAILABLE");
+    assertThat(skep("service wait held --timeout 1s").exits(5).err())
+        .contains("volume held is on node4");
+    assertThat(skep("service why held").out()).contains("skep node activate node4", "--empty");
+    assertThat(skep("run --timeout 1s held true").exits(5).err())
+        .contains("waiting: volume held is on node4");
+    assertThat(skep("node rm --force --dry-run node4").err())
+        .contains("volume held stays on node4");
+    skep("node activate node4").exits(0);
+    skep("service wait held").exits(0);
+  }
+
+  @Test
+  void starting_empty_and_deleting_need_a_confirmation() {
+    database("moved", "node5");
+    skep("volume home moved node3").exits(4);
+    skep("volume home moved node3 --empty").exits(9);
+    skep("volume home moved node3 --empty", "y").exits(9);
+    assertThat(field("moved", "Home")).isEqualTo("node5");
+
+    skep("volume home moved node3 --empty", "moved").exits(0);
+    skep("service wait moved").exits(0);
+    skep("volume prune moved").exits(9);
+    skep("volume prune moved --dry-run --yes").exits(0);
+    assertThat(field("moved", "OtherCopies")).isEqualTo("node5 (set-aside)");
+    assertThat(skep("volume prune moved", "delete").exits(0).out())
+        .contains("deleted moved on node5");
+
+    assertThat(skep("volume rm moved --yes").exits(4).err()).contains("in use by service moved");
+    skep("service rm moved").exits(0).complains("volume moved stays: on node3\n");
+    skep("volume prune --yes moved").exits(0).prints("nothing to delete\n");
+    assertThat(skep("events --filter type=volume --filter name=moved").out())
+        .contains("node=node3, set-aside=node5");
+  }
+
+  @Test
+  void only_a_confirmed_rm_removes_a_volume() {
+    skep("volume create --node node1 doomed").exits(0);
+    skep("volume rm doomed").exits(9);
+    skep("volume rm --force doomed").exits(9);
+    skep("volume rm --confirm other doomed").exits(9);
+    skep("volume rm --yes --dry-run doomed").exits(0);
+    skep("volume rm --yes --node '' doomed").exits(2);
+
+    skep("volume rm doomed", "doomed").exits(0).prints("doomed\n");
+
+    skep("volume inspect doomed").exits(3);
+    skep("volume rm --force doomed").exits(0);
+  }
+
+  @Test
+  void warnings_come_with_dry_runs_and_flags_answer_them() {
+    var create = "service create --dry-run --no-resolve-image --name app --mount src=files,dst=/f";
+
+    assertThat(skep(create + " --replicas 2 app").exits(0).err())
+        .contains("each node has its own volume files");
+    skep(create + ",volume-scratch --replicas 2 app").exits(0).complains("");
+    assertThat(skep(create + " --update-order start-first app").exits(0).err())
+        .contains("stop-first");
+    skep(create + " --update-order start-first --volume-writers many app").exits(0).complains("");
+    skep(create + " --volume-writers two app").exits(2);
+  }
+
+  @Test
+  void a_stack_names_the_volumes_that_it_would_start_or_leave(@TempDir Path directory)
+      throws IOException {
+    var text = "services: {db: {image: db, volumes: ['old:/data']}}\nvolumes: {old: {}}\n";
+    var file = Files.writeString(directory.resolve("stack.yml"), text);
+    var words = " --resolve-image never -c " + file + " shop";
+    skep("stack deploy" + words).exits(0);
+    skep("stack diff --exit-code" + words).exits(0);
+    var home = field("shop_old", "Home");
+
+    Files.writeString(file, text.replace("old", "renamed"));
+
+    assertThat(skep("stack diff" + words).exits(0).out())
+        .containsPattern("keep +volume +shop_old +on " + home + "; no service mounts it")
+        .containsPattern("create +volume +shop_renamed .*starts empty");
+    assertThat(skep("stack rm shop").exits(0).err()).contains("volume shop_old stays: on " + home);
+    skep("volume rm --yes shop_old").exits(0);
+    assertThat(field("shop_old", "Name")).isEmpty();
+  }
+}

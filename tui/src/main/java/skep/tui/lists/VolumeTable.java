@@ -1,0 +1,83 @@
+package skep.tui.lists;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.client.VolumeInfo;
+import skep.client.VolumeInfo.CopyRole;
+import skep.client.VolumeInfo.VolumeType;
+import skep.tui.cells.Style;
+import skep.tui.keys.Action;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.tui.lists.TroubleTable.Trouble;
+import skep.view.ServiceHealth;
+import skep.view.Tone;
+import skep.view.VolumeText;
+
+/// The named volumes of all nodes.
+public final class VolumeTable {
+  private VolumeTable() {}
+
+  public static Table<VolumeInfo> of(DashRows rows) {
+    List<Column<VolumeInfo>> columns =
+        List.of(
+            Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
+            Column.text("HOME", 6, 0, VolumeTable::home),
+            Column.number(
+                "SIZE",
+                6,
+                1,
+                row -> Cell.of(VolumeText.sizeBytes(row).map(Amounts::bytes).orElse("-")),
+                row -> (double) VolumeText.sizeBytes(row).orElse(-1L)),
+            Column.text(
+                "STATE",
+                7,
+                0,
+                row -> new Cell(VolumeText.state(row), Style.of(VolumeText.tone(row)))),
+            Column.text("USED BY", 8, 2, row -> Cell.of(String.join(" ", row.services()))),
+            Column.wide("OTHER COPIES", 12, 0, VolumeTable::otherCopies));
+    return Table.of(columns, rows.swarm().data().volumes(), row -> Ref.volume(row.name()))
+        .labelled(VolumeInfo::labels);
+  }
+
+  private static Cell home(VolumeInfo volume) {
+    var homes = VolumeText.homes(volume);
+    return homes.isEmpty()
+        ? Cell.dim(volume.type() == VolumeType.LOCAL ? "-" : volume.type().wire())
+        : Cell.of(homes);
+  }
+
+  private static Cell otherCopies(VolumeInfo volume) {
+    return new Cell(
+        VolumeText.otherCopies(volume),
+        volume.copies(CopyRole.LEFTOVER).isEmpty() ? Style.DIM : Style.WARN);
+  }
+
+  /// Rows for the list of problems. A volume that holds a task back is in its service's row.
+  static List<Trouble> troubles(DashRows rows) {
+    var troubles = new ArrayList<Trouble>();
+    var unsettled =
+        rows.services().stream()
+            .filter(row -> row.trouble().isPresent())
+            .map(ServiceHealth::name)
+            .toList();
+    for (var volume : rows.swarm().data().volumes()) {
+      Optional.of(volume.problem())
+          .filter(
+              problem ->
+                  !problem.isEmpty() && volume.services().stream().noneMatch(unsettled::contains))
+          .or(() -> VolumeText.leftovers(volume))
+          .ifPresent(
+              cause -> troubles.add(warning(Ref.volume(volume.name()), volume.name(), cause)));
+    }
+    for (var warning : rows.swarm().data().warnings()) {
+      troubles.add(warning(Ref.service(warning.serviceId()), warning.service(), warning.text()));
+    }
+    return troubles;
+  }
+
+  private static Trouble warning(Ref about, String name, String cause) {
+    return new Trouble(about, Tone.WARNING, name, "", cause, "", Action.Look.WHY, "why");
+  }
+}

@@ -1,0 +1,74 @@
+package skep.tui.model;
+
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.client.VolumeInfo;
+import skep.client.VolumeInfo.CopyInfo;
+import skep.client.VolumeInfo.VolumeType;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.model.ProposedActions.ProposedAction;
+import skep.view.VolumeText;
+
+/// Entries of the actions menu for a volume. Each needs the volume's name typed.
+final class VolumeActions {
+  private VolumeActions() {}
+
+  /// Why the action is not possible; empty if it is.
+  static String refusal(DashRows rows, Verb verb, List<Ref> targets) {
+    if (targets.size() > 1) {
+      return "one volume at a time";
+    }
+    var found = rows.swarm().data().volume(targets.getFirst().id());
+    if (found.isEmpty()) {
+      return "no longer exists";
+    }
+    var volume = found.get();
+    return switch (verb) {
+      case REMOVE_VOLUME ->
+          volume.services().isEmpty() ? "" : "in use by " + volume.services().getFirst();
+      case PRUNE_VOLUME ->
+          volume.copies().stream().anyMatch(CopyInfo::isPrunable) ? "" : "none to delete";
+      default -> volume.type() == VolumeType.LOCAL ? "" : "is " + volume.type().wire();
+    };
+  }
+
+  static ProposedAction home(DashRows rows, String name, String node) {
+    return new ProposedAction(
+        "make %s the home of %s".formatted(node, name),
+        effects(rows, name, "tasks continue from its copy; the others are set aside", _ -> true),
+        List.of("volume home %s %s".formatted(quoted(name), node)),
+        name);
+  }
+
+  static ProposedAction prune(DashRows rows, String name) {
+    return new ProposedAction(
+        "prune " + name,
+        effects(rows, name, "these copies are deleted for good", CopyInfo::isPrunable),
+        List.of("volume prune --yes " + quoted(name)),
+        name);
+  }
+
+  static ProposedAction remove(DashRows rows, String name) {
+    return new ProposedAction(
+        "delete " + name,
+        effects(rows, name, "its data is deleted for good, on all nodes", _ -> true),
+        List.of("volume rm --yes " + quoted(name)),
+        name);
+  }
+
+  /// Names come from the nodes, and a plugin's may contain any character.
+  private static String quoted(String name) {
+    return name.matches("\\w[\\w.-]*") ? name : "-- '" + name.replace("'", "'\\\\''") + "'";
+  }
+
+  private static List<String> effects(
+      DashRows rows, String name, String first, Predicate<CopyInfo> isAffected) {
+    var copies = rows.swarm().data().volume(name).map(VolumeInfo::copies).orElse(List.of());
+    return Stream.concat(
+            Stream.of(first),
+            copies.stream().filter(isAffected).map(copy -> VolumeText.copy(copy, rows.now())))
+        .toList();
+  }
+}

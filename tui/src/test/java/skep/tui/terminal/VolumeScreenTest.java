@@ -1,0 +1,53 @@
+package skep.tui.terminal;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.client.DataWarning;
+import skep.client.VolumeInfo;
+import skep.model.ModelJson;
+import skep.tui.SampleSwarm;
+import skep.tui.cells.Area.Size;
+import skep.tui.keys.Key;
+import skep.tui.model.DashEvent;
+import skep.watch.SwarmData;
+import skep.watch.SwarmView.SwarmNews;
+
+/// The view `:vol`, and volumes in the list of problems and in confirmations.
+final class VolumeScreenTest {
+  private static final SwarmData DATA =
+      new SwarmData(
+          ModelJson.readList(
+              VolumeInfo.class,
+              """
+          [{"Name":"archive","Type":"local","State":"unavailable",
+            "Problem":"volume archive is on n9, which was removed","Copies":[
+             {"NodeID":"n9","Node":"n9","NodeState":"removed","Role":"home","Exists":true},
+             {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"set-aside","Exists":true,
+              "SizeBytes":8192,"ChangedAt":"2026-01-01T11:00:00Z"}]},
+           {"Name":"cache","Type":"scratch","State":"ok","Services":["web"]},
+           {"Name":"pgdata","Type":"local","State":"ok","Services":["db"],"Copies":[
+             {"NodeID":"m3","Node":"m3","NodeState":"ready","Role":"home","Exists":true,
+              "SizeBytes":41943040,"Tasks":["db.1"]},
+             {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"leftover","Exists":true}]}]
+          """),
+          List.of(new DataWarning("s-api", "api", "api.1 moved from m1 to m2")));
+
+  @ParameterizedTest
+  @CsvSource({
+    "volumes, : v o l Enter",
+    "volume, : v o l Enter Enter",
+    "volume-delete, : v o l Enter a r",
+    "volume-problems, 1",
+    "volume-drain, 2 Down Down a d",
+  })
+  void the_screen_names_the_data(String name, String keys) {
+    var model =
+        SampleSwarm.heard(SampleSwarm.dashboard(new Size(80, 24)), new SwarmNews.DataRead(DATA));
+    for (var key : keys.split(" ", -1)) {
+      model = SampleSwarm.after(model, new DashEvent.Pressed(new Key(key)));
+    }
+
+    Golden.check(name + "-80x24", model);
+  }
+}
