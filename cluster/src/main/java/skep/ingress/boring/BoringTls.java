@@ -98,6 +98,7 @@ public final class BoringTls implements TlsLibrary {
       text = memory(chainPem);
       chain = SSL.parseX509Chain(text);
       SSL.freeBIO(text);
+      text = 0; // The next line may throw.
       text = memory(keyPem);
       var contexts = new Contexts(Optional.of(new TicketKeys(keyPem)));
       var certificate = new Certificate(chain, SSL.parsePrivateKey(text, null), contexts);
