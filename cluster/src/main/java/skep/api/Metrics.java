@@ -166,6 +166,7 @@ record Metrics(
               : "+Inf";
       times.add("_bucket" + value(labels + "," + label("le", limit), within));
     }
+    route.totalMicros().ifPresent(micros -> times.add("_sum" + value(labels, micros / 1e6)));
     times.add("_count" + value(labels, within));
     return List.of(
         answers,

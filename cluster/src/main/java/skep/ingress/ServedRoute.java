@@ -2,6 +2,7 @@ package skep.ingress;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import skep.ingress.DataPath.DataPathSettings;
@@ -19,6 +20,7 @@ public final class ServedRoute {
 
   private final AtomicLong[] answers = zeros(5);
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
+  private final AtomicLong totalMicros = new AtomicLong();
   private volatile HttpRoute route;
 
   public ServedRoute(HttpRoute route, DataPathSettings settings) {
@@ -60,6 +62,7 @@ public final class ServedRoute {
       group++;
     }
     times[group].incrementAndGet();
+    totalMicros.addAndGet(nanos / 1_000);
   }
 
   RouteCounters counters() {
@@ -71,7 +74,8 @@ public final class ServedRoute {
         traffic.refused(),
         traffic.bytesIn(),
         traffic.bytesOut(),
-        values(times));
+        values(times),
+        Optional.of(totalMicros.get()));
   }
 
   private static AtomicLong[] zeros(int count) {

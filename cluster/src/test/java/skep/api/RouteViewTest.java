@@ -57,7 +57,14 @@ class RouteViewTest {
 
   private static RouteCounters counters(long fine, long failed, long unanswered) {
     return new RouteCounters(
-        MATCH, 3, List.of(0L, fine, 0L, 0L, failed), unanswered, 10, 20, List.of(fine, 0L, failed));
+        MATCH,
+        3,
+        List.of(0L, fine, 0L, 0L, failed),
+        unanswered,
+        10,
+        20,
+        List.of(fine, 0L, failed),
+        Optional.of(1_500_000L));
   }
 
   private static IngressFacts facts() {
@@ -204,6 +211,7 @@ class RouteViewTest {
             "skep_route_answer_seconds_bucket{node=\"host-n1\",route=\"a.test\",le=\"0.005\"} 1000\n",
             "skep_node_cpu_ratio{node=\"host-n1\"} 0.125\n# HELP",
             "skep_task_memory_bytes{node=\"host-n1\",service=\"web\",task=\"web.1\"} 7\n",
+            "skep_route_answer_seconds_sum{node=\"host-n1\",route=\"a.test\"} 1.5\n",
             "skep_route_answer_seconds_count{node=\"host-n1\",route=\"a.test\"} 1000\n");
   }
 

@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -65,6 +66,7 @@ public record IngressFacts(long version, SortedMap<String, NodeFacts> nodes) {
   /// @param answers number of answers by the first digit of their status, from 1 to 5
   /// @param unanswered requests that no task answered
   /// @param times number of answers that began within each of {@link #LIMITS_MILLIS}, and later
+  /// @param totalMicros sum of these times; absent from nodes with an older version
   @Json
   public record RouteCounters(
       @Json.Property("Match") Match match,
@@ -73,7 +75,8 @@ public record IngressFacts(long version, SortedMap<String, NodeFacts> nodes) {
       @Json.Property("Unanswered") long unanswered,
       @Json.Property("BytesIn") long bytesIn,
       @Json.Property("BytesOut") long bytesOut,
-      @Json.Property("Times") List<Long> times) {
+      @Json.Property("Times") List<Long> times,
+      @Json.Property("TotalMicros") Optional<Long> totalMicros) {
     /// Limits of the groups of {@link #times}.
     public static final List<Integer> LIMITS_MILLIS =
         List.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000);
@@ -82,11 +85,12 @@ public record IngressFacts(long version, SortedMap<String, NodeFacts> nodes) {
       match = Fields.need(match, "Match");
       answers = Fields.list(answers);
       times = Fields.list(times);
+      totalMicros = Fields.option(totalMicros);
     }
 
     /// The counters of a route that has not answered yet.
     public static RouteCounters none(RouteCounters route) {
-      return new RouteCounters(route.match, 0, List.of(), 0, 0, 0, List.of());
+      return new RouteCounters(route.match, 0, List.of(), 0, 0, 0, List.of(), Optional.empty());
     }
 
     /// What was counted since `before`; everything when the counters began again.
@@ -101,7 +105,8 @@ public record IngressFacts(long version, SortedMap<String, NodeFacts> nodes) {
               unanswered - before.unanswered,
               bytesIn - before.bytesIn,
               bytesOut - before.bytesOut,
-              less(times, before.times));
+              less(times, before.times),
+              totalMicros.map(total -> total - before.totalMicros.orElse(0L)));
     }
 
     private static List<Long> less(List<Long> now, List<Long> before) {
