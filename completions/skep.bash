@@ -454,8 +454,8 @@ _skep() {
     flags='--dry-run --quiet -q --rotate --help'
     ;;
   'swarm update')
-    flags='--acme-ca --acme-email --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --help'
-    takes=' --acme-ca --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
+    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --help'
+    takes=' --acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
     ;;
   'swarm recover')
     flags='--confirm --dry-run --from --yes --help'

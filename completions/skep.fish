@@ -782,6 +782,8 @@ complete -c skep -n '__skep_typed swarm unlock-key' -l dry-run -d 'Check and sho
 complete -c skep -n '__skep_typed swarm unlock-key' -s q -l quiet -d 'Only display the key'
 complete -c skep -n '__skep_typed swarm unlock-key' -l rotate -d 'Rotate the key'
 complete -c skep -n '__skep_typed swarm update' -l acme-ca -x -d 'CA certificate of the ACME server, if nobody else trusts it (\'\' for none)'
+complete -c skep -n '__skep_typed swarm update' -l acme-eab-key -x -d 'File with the HMAC key for --acme-eab-kid (\'-\' reads it unseen)'
+complete -c skep -n '__skep_typed swarm update' -l acme-eab-kid -x -d 'Key ID of an ACME external account binding (\'\' for none)'
 complete -c skep -n '__skep_typed swarm update' -l acme-email -x -d 'Address that the ACME server gets (\'\' for none)'
 complete -c skep -n '__skep_typed swarm update' -l acme-url -x -d 'ACME server for certificates of HTTPS hosts (\'\' for Let\'s Encrypt)'
 complete -c skep -n '__skep_typed swarm update' -l autolock -d 'Require an unlock key to start a manager again (true|false)'

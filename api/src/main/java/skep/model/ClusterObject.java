@@ -183,6 +183,7 @@ final class KnownKinds {
           StoredFile.FileVersion.KIND,
           Certificate.KIND,
           AcmeAccount.KIND,
+          AcmeBinding.KIND,
           WebAuthority.KIND,
           Webhook.KIND,
           Volume.KIND,

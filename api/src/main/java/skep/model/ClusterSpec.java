@@ -98,7 +98,7 @@ public record ClusterSpec(
   /// An older manager would ignore the limit and give workers full access.
   Feature feature() {
     if (acme.isPresent()) {
-      return Certificate.FEATURE;
+      return acme.get().externalAccount().isPresent() ? Feature.ACME_BINDING : Certificate.FEATURE;
     }
     if (socketAccess.isPresent()) {
       return Feature.SOCKET_ACCESS;
@@ -306,23 +306,54 @@ public record ClusterSpec(
   /// @param url of its directory; empty: Let's Encrypt
   /// @param caPem trusted for connections to the authority, for one that nobody trusts; empty: the
   ///   usual ones
+  /// @param externalAccount for a CA that requires an external account binding
   @Json
   public record AcmeConfig(
       @Json.Property("Email") String email,
       @Json.Property("URL") String url,
-      @Json.Property("CA") String caPem) {
+      @Json.Property("CA") String caPem,
+      @Json.Property("ExternalAccount") Optional<ExternalAccount> externalAccount) {
     public static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 
     public static final AcmeConfig DEFAULTS = new AcmeConfig("", "", "");
 
+    @Json.Creator
     public AcmeConfig {
       email = Fields.text(email);
       url = Fields.text(url);
       caPem = Fields.text(caPem);
+      externalAccount =
+          Fields.option(externalAccount)
+              .filter(given -> !given.keyId().isEmpty() || !given.hmacKey().isEmpty());
+    }
+
+    public AcmeConfig(String email, String url, String caPem) {
+      this(email, url, caPem, Optional.empty());
+    }
+
+    public AcmeConfig withExternalAccount(Optional<ExternalAccount> account) {
+      return new AcmeConfig(email, url, caPem, account);
     }
 
     public String directory() {
       return url.isEmpty() ? LETS_ENCRYPT : url;
+    }
+  }
+
+  /// Credentials of an external account binding (RFC 8555, 7.3.4).
+  ///
+  /// @param hmacKey base64url; in requests only, and stored as an {@link AcmeBinding}
+  @Json
+  public record ExternalAccount(
+      @Json.Property("KeyID") String keyId, @Json.Property("HMACKey") String hmacKey) {
+    public ExternalAccount {
+      keyId = Fields.text(keyId);
+      hmacKey = Fields.text(hmacKey);
+    }
+
+    @Override
+    public String toString() {
+      return "ExternalAccount[" + keyId + "]";
     }
   }
 

@@ -18,7 +18,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import skep.model.ClusterSpec.ExternalAccount;
 import skep.outgoing.OutgoingHttp;
 import skep.outgoing.RetryAfter;
 import skep.text.JsonText;
@@ -81,14 +85,42 @@ final class AcmeClient implements AutoCloseable {
   ///
   /// @param email empty: none
   /// @return its URL
-  String register(String email) throws IOException, InterruptedException {
+  String register(String email, Optional<ExternalAccount> external)
+      throws IOException, InterruptedException {
     account = "";
     var wanted = Value.noFields().with("termsOfServiceAgreed", true);
     if (!email.isEmpty()) {
       wanted = wanted.with("contact", contact(email));
     }
+    if (external.isPresent()) {
+      wanted = wanted.with("externalAccountBinding", binding(external.get()));
+    } else if (directory.at("meta.externalAccountRequired").isTrue()) {
+      throw new IOException(
+          "this CA requires an external account binding: skep swarm update --acme-eab-kid ID"
+              + " --acme-eab-key FILE");
+    }
     account = post(url("newAccount"), wanted).location();
     return account;
+  }
+
+  /// The account's public key, signed with the CA's HMAC key (RFC 8555, 7.3.4).
+  private Value binding(ExternalAccount external) {
+    var head =
+        Value.noFields()
+            .with("alg", "HS256")
+            .with("kid", external.keyId())
+            .with("url", url("newAccount"));
+    return jws(head, JsonText.write(publicKey()), text -> hmac(external.hmacKey(), text));
+  }
+
+  private static byte[] hmac(String key, String text) {
+    try {
+      var mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(Base64.getUrlDecoder().decode(key), "HmacSHA256"));
+      return mac.doFinal(text.getBytes(UTF_8));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has HMAC-SHA256", e);
+    }
   }
 
   /// Replaces the account's address.
@@ -208,13 +240,16 @@ final class AcmeClient implements AutoCloseable {
     var head = Value.noFields().with("alg", "ES256").with("nonce", nonce).with("url", url);
     nonce = "";
     head = account.isEmpty() ? head.with("jwk", publicKey()) : head.with("kid", account);
+    return JsonText.write(jws(head, payload, this::sign));
+  }
+
+  private static Value jws(Value head, String payload, Function<String, byte[]> signer) {
     var protectedHead = base64(JsonText.write(head).getBytes(UTF_8));
     var body = base64(payload.getBytes(UTF_8));
-    return JsonText.write(
-        Value.noFields()
-            .with("protected", protectedHead)
-            .with("payload", body)
-            .with("signature", base64(sign(protectedHead + "." + body))));
+    return Value.noFields()
+        .with("protected", protectedHead)
+        .with("payload", body)
+        .with("signature", base64(signer.apply(protectedHead + "." + body)));
   }
 
   private byte[] sign(String text) {

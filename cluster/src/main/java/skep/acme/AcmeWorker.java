@@ -22,6 +22,7 @@ import skep.certificates.CertificateReconciler;
 import skep.certificates.CertificateStep;
 import skep.manager.CertificateIssuer.CertificateWorker;
 import skep.model.AcmeAccount;
+import skep.model.AcmeBinding;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Certificate.Challenge;
@@ -29,6 +30,7 @@ import skep.model.Certificate.Order;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterSpec.AcmeConfig;
+import skep.model.ClusterSpec.ExternalAccount;
 import skep.model.WebAuthority;
 import skep.store.ClusterState;
 import skep.text.Value;
@@ -222,7 +224,7 @@ public final class AcmeWorker implements CertificateWorker {
         }
       }
       try (var client = client()) {
-        if (state.object(AcmeAccount.KIND, config.directory()).isEmpty()) {
+        if (CertificateReconciler.usableAccount(state).isEmpty()) {
           return certificate; // The new account goes into the log first.
         }
         var wanted =
@@ -409,28 +411,40 @@ public final class AcmeWorker implements CertificateWorker {
 
     /// A client with the swarm's account; the first use of an authority makes one.
     private AcmeClient client() throws IOException, InterruptedException, CaException {
-      var known = state.object(AcmeAccount.KIND, config.directory());
+      var known = CertificateReconciler.usableAccount(state);
       KeyPair key = known.isPresent() ? keys.pair(known.get().keyPem()) : keys.generate();
       var client = new AcmeClient(config.directory(), config.caPem(), key);
       try {
         if (known.isPresent()) {
           client.use(known.get().url());
         } else {
-          var url = client.register(config.email());
-          LOG.log(
-              Level.INFO,
-              () ->
-                  "account %s at %s; terms of service: %s"
-                      .formatted(url, config.directory(), client.terms()));
-          results.add(
-              AcmeAccount.of(config.directory(), clock.instant(), url, Pem.write(key.getPrivate()))
-                  .withEmail(config.email(), clock.instant()));
+          register(client, key);
         }
         return client;
       } catch (IOException | InterruptedException | RuntimeException e) {
         client.close();
         throw e;
       }
+    }
+
+    private void register(AcmeClient client, KeyPair key) throws IOException, InterruptedException {
+      var binding = CertificateReconciler.pendingBinding(state);
+      var keyId = config.externalAccount().map(ExternalAccount::keyId).orElse("");
+      var url =
+          client.register(
+              config.email(),
+              binding.map(pending -> new ExternalAccount(keyId, pending.hmacKey())));
+      LOG.log(
+          Level.INFO,
+          () ->
+              "account %s at %s; terms of service: %s"
+                  .formatted(url, config.directory(), client.terms()));
+      var replaced = state.object(AcmeAccount.KIND, config.directory());
+      binding.map(AcmeBinding::redacted).ifPresent(results::add);
+      results.add(
+          AcmeAccount.of(config.directory(), clock.instant(), url, Pem.write(key.getPrivate()))
+              .withEmail(config.email(), clock.instant())
+              .withVersion(replaced.map(AcmeAccount::version).orElse(ClusterObject.Version.NONE)));
     }
 
     /// A client for an order that was begun.

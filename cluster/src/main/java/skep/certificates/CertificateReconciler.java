@@ -14,6 +14,7 @@ import skep.certificates.CertificateStep.PlaceOrder;
 import skep.certificates.CertificateStep.UpdateAccount;
 import skep.ingress.table.IngressRouter;
 import skep.model.AcmeAccount;
+import skep.model.AcmeBinding;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.CertificateChoice;
@@ -114,6 +115,18 @@ public final class CertificateReconciler {
         .orElse(AcmeConfig.DEFAULTS);
   }
 
+  /// The account at the swarm's CA. Empty if one must be registered first, also to replace an
+  /// account that is older than the external account binding.
+  public static Optional<AcmeAccount> usableAccount(ClusterState state) {
+    return state
+        .object(AcmeAccount.KIND, config(state).directory())
+        .filter(_ -> pendingBinding(state).isEmpty());
+  }
+
+  public static Optional<AcmeBinding> pendingBinding(ClusterState state) {
+    return state.object(AcmeBinding.KIND, AcmeBinding.ID).filter(AcmeBinding::isPending);
+  }
+
   /// Whether the operator has chosen a CA, or the swarm needs the default one and has already
   /// contacted it.
   public static boolean isCaInUse(ClusterState state) {
@@ -205,8 +218,7 @@ public final class CertificateReconciler {
 
   private void account() {
     var config = config(state);
-    state
-        .object(AcmeAccount.KIND, config.directory())
+    usableAccount(state)
         .filter(account -> !account.email().equals(Optional.of(config.email())))
         .ifPresent(account -> schedule(new UpdateAccount(account), account.nextTry().orElse(now)));
   }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import skep.certificates.CertificateReconciler;
 import skep.certificates.CertificateStep;
 import skep.loop.EventLoop;
-import skep.model.AcmeAccount;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
@@ -129,8 +128,7 @@ public final class CertificateIssuer implements Store.Listener {
     if (step instanceof CertificateStep.Issue) {
       return !state.all(WebAuthority.KIND).isEmpty();
     }
-    var directory = CertificateReconciler.config(state).directory();
-    return state.object(AcmeAccount.KIND, directory).isPresent();
+    return CertificateReconciler.usableAccount(state).isPresent();
   }
 
   private void carryOut(CertificateStep step) {

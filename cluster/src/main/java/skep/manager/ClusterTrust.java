@@ -21,13 +21,18 @@ record ClusterTrust(Draft draft, Instant now) {
   /// @throws ControlException when a setting is invalid; the draft is unchanged
   Cluster updated(Cluster cluster, ClusterSpec given, ClusterSecrets secrets) {
     check(cluster.spec(), given);
+    var acme = new AcmeSettings(draft, now);
+    given.acme().ifPresent(acme::check);
     var old = cluster.joinTokens().orElse(new JoinTokens("", ""));
     var tokens =
         new JoinTokens(
             secrets.workerToken().orElse(old.worker()),
             secrets.managerToken().orElse(old.manager()));
     draft.state().rootKey().ifPresent(key -> keep(key, cluster.spec(), given, secrets));
-    var spec = given.withCaConfig(given.caConfig().withoutSigningRoot());
+    var spec =
+        given
+            .withCaConfig(given.caConfig().withoutSigningRoot())
+            .withAcme(given.acme().map(acme::apply));
     var changed = cluster.withSpec(spec).withJoinTokens(Optional.of(tokens)).withUpdatedAt(now);
     return secrets.rotation().map(begun -> changed.rotatingTo(begun.tlsInfo())).orElse(changed);
   }

@@ -32,6 +32,7 @@ import skep.certificates.CertificateReconciler;
 import skep.certificates.CertificateStep;
 import skep.ingress.tls.HostCertificates;
 import skep.model.AcmeAccount;
+import skep.model.AcmeBinding;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Cluster;
@@ -39,6 +40,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.AcmeConfig;
+import skep.model.ClusterSpec.ExternalAccount;
 import skep.model.ModelJson;
 import skep.reconcile.World;
 import skep.text.Value;
@@ -320,5 +322,37 @@ class AcmeWorkerTest {
     configure(new AcmeConfig("no address", pebble.config().url(), pebble.config().caPem()));
     settle();
     assertThat(account().nextTry()).isPresent();
+  }
+
+  @Test
+  void a_ca_that_requires_a_binding_takes_orders_only_with_the_right_key(@TempDir Path files)
+      throws Exception {
+    try (var strict = Pebble.start(files, true)) {
+      configure(strict.config());
+      assertThat(order("a.example.com").problem()).contains("--acme-eab-kid");
+
+      bind(strict, "first", Pebble.HMAC_KEY);
+      assertThat(order("b.example.com").order()).isPresent();
+      assertThat(CertificateReconciler.pendingBinding(world.state())).as("key erased").isEmpty();
+      var first = CertificateReconciler.usableAccount(world.state()).orElseThrow();
+
+      bind(strict, "second", "b".repeat(64));
+      assertThat(order("c.example.com").problem()).containsIgnoringCase("external account binding");
+      assertThat(world.state().all(AcmeAccount.KIND).values()).containsExactly(first);
+
+      bind(strict, "second", Pebble.HMAC_KEY);
+      assertThat(order("d.example.com").order()).isPresent();
+      assertThat(CertificateReconciler.usableAccount(world.state()).orElseThrow().url())
+          .isNotEqualTo(first.url());
+    }
+  }
+
+  private Certificate order(String host) throws Exception {
+    return step(new CertificateStep.PlaceOrder(host, Optional.empty()));
+  }
+
+  private void bind(Pebble ca, String keyId, String hmacKey) {
+    configure(ca.config().withExternalAccount(Optional.of(new ExternalAccount(keyId, ""))));
+    world.put(new AcmeBinding(AcmeBinding.ID, Version.NONE, world.now(), hmacKey));
   }
 }

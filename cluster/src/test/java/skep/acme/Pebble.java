@@ -22,8 +22,15 @@ record Pebble(Process dns, Process server, Path log, AcmeConfig config, int http
     implements AutoCloseable {
   static final Path PROGRAM = Path.of("/usr/bin/pebble");
 
+  /// The HMAC key of the external accounts `first` and `second`.
+  static final String HMAC_KEY = "-_" + "a".repeat(62);
+
   /// @param directory for its files
   static Pebble start(Path directory) throws Exception {
+    return start(directory, false);
+  }
+
+  static Pebble start(Path directory, boolean requiresBinding) throws Exception {
     var ports = freePorts(6);
     var keys = new WebKey(new SecureRandom());
     var root = keys.authority("pebble", Instant.now());
@@ -34,7 +41,8 @@ record Pebble(Process dns, Process server, Path log, AcmeConfig config, int http
         """
         {"pebble": {"listenAddress": "127.0.0.1:%d", "managementListenAddress": "127.0.0.1:%d",
           "certificate": "%s", "privateKey": "%s", "httpPort": %d, "tlsPort": %d,
-          "ocspResponderURL": "", "externalAccountBindingRequired": false}}
+          "ocspResponderURL": "", "externalAccountBindingRequired": %b,
+          "externalAccountMACKeys": {"first": "%s", "second": "%s"}}}
         """
             .formatted(
                 ports.get(0),
@@ -42,7 +50,10 @@ record Pebble(Process dns, Process server, Path log, AcmeConfig config, int http
                 directory.resolve("pebble.pem"),
                 directory.resolve("pebble.key"),
                 ports.get(2),
-                ports.get(3));
+                ports.get(3),
+                requiresBinding,
+                HMAC_KEY,
+                HMAC_KEY);
     Files.writeString(directory.resolve("pebble.json"), config);
     var log = directory.resolve("pebble.log");
     var dns =

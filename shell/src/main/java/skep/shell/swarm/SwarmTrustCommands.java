@@ -100,6 +100,8 @@ public final class SwarmTrustCommands {
                     "--acme-ca",
                     "pem-file",
                     "CA certificate of the ACME server, if nobody else trusts it ('' for none)"),
+                ExternalAccountFlags.KEY,
+                ExternalAccountFlags.KID,
                 value("--acme-email", "string", "Address that the ACME server gets ('' for none)"),
                 value(
                     "--acme-url",
@@ -208,7 +210,7 @@ public final class SwarmTrustCommands {
   }
 
   /// Typed unseen, or the first line of standard input.
-  private static String secret(Keyboard keyboard, String what) {
+  static String secret(Keyboard keyboard, String what) {
     var prompt = "Enter " + what + ": ";
     return (keyboard.isAttended() ? new String(keyboard.secret(prompt)) : keyboard.piped()).strip();
   }
@@ -255,6 +257,7 @@ public final class SwarmTrustCommands {
     var swarm = swarm(session);
     boolean wasLocking = swarm.at("Spec.EncryptionConfig.AutoLockManagers").isTrue();
     var spec = settings(swarm.get("Spec"), arguments);
+    spec = ExternalAccountFlags.edit(session, spec, arguments);
     if (arguments.has(WEBHOOK)) {
       var url = arguments.text(WEBHOOK);
       spec =
@@ -263,6 +266,7 @@ public final class SwarmTrustCommands {
     }
     session.api().post(PoolFlags.addTo(updatePath(swarm), arguments), JsonText.write(spec));
     PoolFlags.verify(session, arguments);
+    ExternalAccountFlags.verify(session, arguments);
     session.line("Swarm updated.");
     if (!spec.get("SkepWebhook").text().isEmpty() && arguments.has(WEBHOOK)) {
       session.line("It gets a first notice now; `skep swarm status` says if that fails.");
@@ -359,7 +363,8 @@ public final class SwarmTrustCommands {
       spec = spec.with("SkepAcme.URL", arguments.text("--acme-url"));
     }
     if (arguments.has("--acme-ca")) {
-      spec = spec.with("SkepAcme.CA", file(arguments, "--acme-ca"));
+      boolean isNone = arguments.text("--acme-ca").isEmpty();
+      spec = spec.with("SkepAcme.CA", isNone ? "" : file(arguments, "--acme-ca"));
     }
     var history = arguments.parsed("--task-history-limit", Long::valueOf);
     return history.isPresent()
@@ -414,7 +419,7 @@ public final class SwarmTrustCommands {
     session.api().post(path, JsonText.write(spec));
   }
 
-  private static String file(Arguments arguments, String flag) {
+  static String file(Arguments arguments, String flag) {
     if (!arguments.has(flag)) {
       return "";
     }

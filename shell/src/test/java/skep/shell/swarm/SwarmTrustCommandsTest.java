@@ -278,4 +278,27 @@ class SwarmTrustCommandsTest {
     assertThat(api.body("POST /swarm/update"))
         .contains("\"SigningCACert\":\"certificate\",\"SigningCAKey\":\"key\"");
   }
+
+  @Test
+  void update_reads_the_hmac_key_from_a_file_and_notices_a_leader_that_ignores_it(
+      @TempDir Path files) throws IOException {
+    var key = Files.writeString(files.resolve("key"), "a2V5\n");
+    var api = unlocked();
+
+    Run.of(api, "swarm update --acme-eab-kid kid").exits(2);
+    Run.of(api, "swarm update --acme-eab-key " + key).exits(2);
+    assertThat(Run.of(api, "swarm update --acme-eab-kid kid --acme-eab-key a2V5").exits(2).err())
+        .doesNotContain("a2V5");
+    assertThat(Run.of(api, "swarm update --acme-eab-kid kid --acme-eab-key " + key).exits(1).err())
+        .contains("the leader runs an older version");
+
+    assertThat(api.body("POST /swarm/update")).contains("{\"KeyID\":\"kid\",\"HMACKey\":\"a2V5\"}");
+  }
+
+  @Test
+  void update_removes_the_acme_ca() {
+    var api = unlocked();
+    Run.of(api, "swarm update --acme-ca=").exits(0);
+    assertThat(api.body("POST /swarm/update")).contains("\"CA\":\"\"");
+  }
 }
