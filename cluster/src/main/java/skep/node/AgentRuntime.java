@@ -147,6 +147,12 @@ final class AgentRuntime implements AutoCloseable {
         : desk.answer(call);
   }
 
+  /// Whether skep opens its ports in the host's firewall, or does not know yet.
+  boolean mayOpenFirewall() {
+    var firewall = means.ingress().firewall();
+    return firewall.isManaged() || !firewall.isRead();
+  }
+
   Overlay overlay() {
     return means.overlay();
   }

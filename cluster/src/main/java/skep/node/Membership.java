@@ -290,14 +290,17 @@ final class Membership {
                 + " the background. Use the \"skep info\" command to see the current swarm status"
                 + " of your node.");
       }
-      manager()
-          .ifPresent(
-              own ->
-                  own.awaitVote(
-                      ACTIVE_SECONDS, () -> role.map(AgentMessage.Role::message).orElse("")));
+      manager().ifPresent(own -> own.awaitVote(ACTIVE_SECONDS, this::obstacleToVote));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// A failed dial-back is not final while this node opens its firewall.
+  private String obstacleToVote() {
+    return parts.filter(own -> own.agent().mayOpenFirewall()).isPresent()
+        ? ""
+        : role.map(AgentMessage.Role::message).orElse("");
   }
 
   /// Starts the parts of a member that has its files, or none of them.

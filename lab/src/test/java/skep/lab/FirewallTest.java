@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A manager with ufw and a worker with firewalld, behind 1:1 NAT, under the hardened unit and
-/// without ping. `-Dskep.firewalld` names a directory with firewalld's Debian packages.
+/// A manager with ufw and one with firewalld, behind 1:1 NAT, under the hardened unit and without
+/// ping. `-Dskep.firewalld` names a directory with firewalld's Debian packages.
 @Tag("slow")
 class FirewallTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -47,6 +47,8 @@ class FirewallTest {
         """
         ufw disable
         for package in /root/*.deb; do dpkg --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C /; done
+        cd /usr/share/polkit-1/actions
+        ln -sf org.fedoraproject.FirewallD1.server.policy.choice org.fedoraproject.FirewallD1.policy
         systemctl daemon-reload
         systemctl start dbus firewalld
         until firewall-cmd --state; do sleep 1; done
@@ -118,7 +120,7 @@ class FirewallTest {
 
   private void portsAreOpenedForLaterNodesAndServices() {
     skep("bootstrap apply --yes --open-firewall").ok();
-    skep("bootstrap add --yes root@" + firewalld.publicAddress()).ok();
+    skep("bootstrap add --yes --role manager --allow-even root@" + firewalld.publicAddress()).ok();
     assertThat(skep("service update --publish-add 8082:80 web").stderr()).doesNotContain("blocks");
     for (var host : lab.hosts()) {
       for (int port : new int[] {80, 8080, 8081, 8082}) {
@@ -126,7 +128,7 @@ class FirewallTest {
       }
     }
     assertThat(isOpen(ufw, 7800)).isFalse();
-    assertThat(skep("bootstrap apply --yes").ok()).contains("0 changes");
+    assertThat(skep("bootstrap apply --yes --allow-even").ok()).contains("0 changes");
     assertThat(skep("doctor").ok())
         .contains(
             "full-size packets pass",
@@ -163,7 +165,7 @@ class FirewallTest {
   }
 
   private void firewalldReportsWhatItBlocks() {
-    skep("bootstrap apply --yes --open-firewall=false").ok();
+    skep("bootstrap apply --yes --allow-even --open-firewall=false").ok();
     var file =
         operator.write(
             "stack.yml",

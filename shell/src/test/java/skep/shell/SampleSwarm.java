@@ -181,6 +181,7 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
           .on("GET /skep/engine-sockets", "[]")
           .on("GET /skep/blocked-ports", "[]")
           .on("GET /skep/probes", "")
+          .on("GET /skep/networks", "[]")
           .on("GET /skep/outgoing", "[]")
           .on("GET /version", "{\"Version\":\"9\",\"ApiVersion\":\"1.43\"}")
           .on(

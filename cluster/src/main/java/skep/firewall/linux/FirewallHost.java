@@ -23,7 +23,7 @@ interface FirewallHost {
   /// Ports of overlay networks, tunnels and tasks.
   List<PortRange> dataPorts();
 
-  /// Leaves out the addresses of this host.
+  /// Leaves out the addresses of this host, and those that it cannot receive from.
   List<String> others(List<String> addresses) throws IOException;
 
   /// Tells a bootstrap that waits for the rules: `ok`, or what went wrong.

@@ -163,7 +163,10 @@ final class LinuxFirewallHost implements FirewallHost {
         .flatMap(NetworkInterface::inetAddresses)
         .map(InetAddress::getHostAddress)
         .forEach(address -> IpRange.parse(address.replaceFirst("%.*", "")).ifPresent(own::add));
+    // On a kernel without IPv6, ufw refuses such rules whatever its configuration says.
+    boolean hasIpv6 = Files.exists(Path.of("/proc/sys/net/ipv6"));
     return addresses.stream()
+        .filter(address -> hasIpv6 || !address.contains(":"))
         .filter(address -> IpRange.parse(address).filter(own::contains).isEmpty())
         .toList();
   }

@@ -31,6 +31,14 @@ class RulesTest {
           new Port(PublishedPort.udp(53), List.of(new Destination("10.0.0.12", 30002, false))));
 
   @Test
+  void a_port_that_the_hosts_firewall_filters_is_left_to_the_proxy() {
+    var acceleration = new Acceleration(PORTS, List.of()).within(WEB::equals);
+
+    assertThat(acceleration.ports()).containsExactly(PORTS.getFirst());
+    assertThat(acceleration.problems().getFirst().text()).endsWith("bypass the host's firewall");
+  }
+
+  @Test
   void rules_replace_the_table_and_send_what_opens_a_connection_on() {
     assertThat(Rules.ingress(PORTS, Set.of("docker0"), 7))
         .isEqualTo(

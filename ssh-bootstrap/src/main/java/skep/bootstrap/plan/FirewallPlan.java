@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.BootstrapPlan.Stage;
 import skep.bootstrap.plan.Preflight.HostProblem;
@@ -89,7 +90,8 @@ public record FirewallPlan(
       } else if (!isAtWork(host)) {
         notes.add(
             HostProblem.note(
-                host.name(), runs + ": skep will open its ports there; they are not tested yet"));
+                host.name(),
+                runs + ": skep will open its ports there; test them afterwards with skep doctor"));
       }
     }
     return notes;
@@ -143,16 +145,37 @@ public record FirewallPlan(
             .toList();
     stages.add(new Stage("open the firewalls", true, members));
     for (var stage : plan.stages().subList(before.size(), plan.stages().size())) {
-      var steps = new ArrayList<BootstrapStep>();
-      for (var step : stage.steps()) {
-        steps.add(step);
-        host(hosts, step.host())
-            .filter(host -> joins(step) && !isMember(host) && isAwaited(host))
-            .ifPresent(host -> steps.add(await(host)));
-      }
+      var steps = stage.steps().stream().flatMap(step -> withOpening(step).stream()).toList();
       stages.add(new Stage(stage.title(), stage.isParallel(), steps));
     }
     return new BootstrapPlan(stages.stream().filter(stage -> !stage.steps().isEmpty()).toList());
+  }
+
+  /// A manager must be reachable when it joins, but firewalls are opened for members. So it joins
+  /// as a worker, which needs no open port, and is promoted afterwards.
+  private List<BootstrapStep> withOpening(BootstrapStep step) {
+    var steps = new ArrayList<>(List.of(step));
+    host(hosts, step.host())
+        .filter(host -> joins(step) && !isMember(host) && isAwaited(host))
+        .ifPresent(host -> steps.add(await(host)));
+    if (step.work() instanceof Work.Join join
+        && join.role() == Role.MANAGER
+        && hosts.stream().anyMatch(host -> hasFirewall(host) && willManage(host))) {
+      var asWorker = new Work.Join(Role.WORKER, join.advertise(), join.port());
+      steps.set(
+          0,
+          new BootstrapStep(
+              step.host(), step.id(), "join as worker", step.cause(), asWorker, step.undo()));
+      steps.add(
+          new BootstrapStep(
+              step.host(),
+              "node.promote",
+              "promote to manager",
+              "its ports are open",
+              new Work.Promote(),
+              ""));
+    }
+    return steps;
   }
 
   private static boolean joins(BootstrapStep step) {

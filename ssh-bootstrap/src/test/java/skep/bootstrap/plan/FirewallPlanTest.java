@@ -49,8 +49,11 @@ class FirewallPlanTest {
 
   /// Of a run in which h2 joins.
   private static List<String> steps(FirewallPlan plan) {
-    var join =
-        new BootstrapStep("h2", "swarm.join", "", "", new Work.Join(Role.WORKER, "", 2377), "");
+    return steps(plan, Role.WORKER);
+  }
+
+  private static List<String> steps(FirewallPlan plan, Role role) {
+    var join = new BootstrapStep("h2", "swarm.join", "", "", new Work.Join(role, "", 2377), "");
     return plan
         .addedTo(new BootstrapPlan(List.of(new Stage("", true, List.of(join)))))
         .steps()
@@ -90,6 +93,14 @@ class FirewallPlanTest {
             "h1 firewall.open",
             "h2 swarm.join",
             "h2 firewall.open");
+  }
+
+  @Test
+  void a_new_manager_is_promoted_once_its_ports_are_open() throws InventoryException {
+    assertThat(steps(plan(Optional.empty(), OPENED, UFW), Role.MANAGER))
+        .endsWith("h2 swarm.join", "h2 firewall.open", "h2 node.promote");
+    assertThat(steps(plan(Optional.empty(), MEMBER, UFW), Role.MANAGER))
+        .containsExactly("h2 swarm.join");
   }
 
   @Test
