@@ -83,12 +83,13 @@ public final class Daemon implements AutoCloseable {
   ///
   /// @param isHostStopping the node's tasks are replaced at once; else another daemon begins soon,
   ///   and they stay
-  void announceStop(boolean isHostStopping) {
+  /// @return why a restart could not be announced
+  Optional<String> announceStop(boolean isHostStopping) {
     if (isHostStopping) {
       node.announceEnd();
-    } else {
-      node.announceRestart(downtime());
+      return Optional.empty();
     }
+    return node.announceRestart(downtime());
   }
 
   /// Without systemd a shutdown of the host looks like a restart, and its tasks would be missing

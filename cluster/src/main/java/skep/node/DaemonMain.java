@@ -104,7 +104,9 @@ public final class DaemonMain {
                           .join()
                           .ifPresent(
                               daemon -> {
-                                daemon.announceStop(isHostStopping());
+                                daemon
+                                    .announceStop(isHostStopping())
+                                    .ifPresent(DaemonMain::warnUnannounced);
                                 close(daemon);
                               });
                       stopped.complete("");
@@ -195,6 +197,12 @@ public final class DaemonMain {
       Thread.currentThread().interrupt();
       return false;
     }
+  }
+
+  private static void warnUnannounced(String why) {
+    DaemonLog.toStandardError(); // The JDK's own shutdown hook has removed the log handlers.
+    System.getLogger(DaemonMain.class.getName())
+        .log(Level.WARNING, () -> "this restart is not announced, so tasks may move: " + why);
   }
 
   private static void close(Daemon daemon) {

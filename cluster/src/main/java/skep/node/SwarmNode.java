@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import skep.api.ApiRequest;
@@ -47,9 +45,6 @@ final class SwarmNode implements NodeControl, AutoCloseable {
 
   private static final Duration RESIGN_LIMIT = Duration.ofSeconds(10);
   private static final Duration RESIGN_POLL = Duration.ofMillis(20);
-
-  /// On a slow host the first request to a manager takes many seconds, and the first attempts fail.
-  private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration ANNOUNCE_RETRY = Duration.ofMillis(250);
 
@@ -276,29 +271,17 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   }
 
   /// Announces that this node's daemon ends and another begins soon: the node's tasks are not
-  /// replaced meanwhile. Retries while the agent has a session, which shows that there is a leader.
-  void announceRestart(Duration downtime) {
+  /// replaced meanwhile. Returns why that failed.
+  Optional<String> announceRestart(Duration downtime) {
     var parts = member.parts();
     if (parts.isEmpty()) {
-      return;
+      return Optional.empty();
     }
     var path = "/skep/nodes/" + parts.get().identity().nodeId() + "/await";
     var query = new TreeMap<>(Map.of("seconds", String.valueOf(downtime.toSeconds())));
-    long deadline = System.nanoTime() + ANNOUNCE_TIMEOUT.toNanos();
-    while (true) {
-      var response =
-          ask("POST", path, query, "")
-              .completeOnTimeout(ApiResponse.error(504, "no response"), 2, TimeUnit.SECONDS)
-              .join();
-      if (response.status() == 200) {
-        return;
-      }
-      if (response.status() < 500 || !member.hasSession() || System.nanoTime() - deadline > 0) {
-        LOG.log(Level.WARNING, () -> "this restart is not announced: " + response.text());
-        return;
-      }
-      LockSupport.parkNanos(ANNOUNCE_RETRY.toNanos());
-    }
+    return new RestartAnnouncement(
+            () -> ask("POST", path, query, ""), member::hasSession, ANNOUNCE_RETRY)
+        .send();
   }
 
   @Override
