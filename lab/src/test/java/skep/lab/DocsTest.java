@@ -28,7 +28,7 @@ final class DocsTest {
           echo 'services: {web: {image: nginx}}' | tee stack.yml a.yml b.yml site.conf
           echo old | skep config create site -
           """,
-          "operate.md",
+          "networks.md",
           "docker run -d --name old-database postgres",
           "routes.md",
           "skep service create --name api nginx");
