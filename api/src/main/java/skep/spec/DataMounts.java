@@ -44,6 +44,8 @@ public final class DataMounts {
           "/etc/machine-id",
           "/usr/share/zoneinfo");
 
+  private static final String SLOT = "{{.Task.Slot}}";
+
   private DataMounts() {}
 
   /// Which tasks expect the same data in a volume.
@@ -118,7 +120,12 @@ public final class DataMounts {
     var mode = service.map(known -> known.spec().mode()).orElse(ServiceMode.replicated(1));
     var name = mount.source();
     var scope = mode.isJob() || mode.replicas() <= 1 ? Scope.SERVICE : Scope.NODE;
-    if (name.contains("{{")) {
+    var bySlot = name.replace(SLOT, String.valueOf(task.slot()));
+    if (name.contains(SLOT) && !bySlot.contains("{{") && task.slot() > 0) {
+      // The usual template needs no interpreter; each pass classifies the mounts of its tasks.
+      name = bySlot;
+      scope = Scope.SLOT;
+    } else if (name.contains("{{")) {
       var labelled =
           task.withServiceLabels(service.map(Service::labels).orElse(task.serviceLabels()));
       var expanded = expand(name, labelled, "a");

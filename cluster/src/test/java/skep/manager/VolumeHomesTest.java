@@ -200,7 +200,7 @@ class VolumeHomesTest {
 
   @Test
   void each_slot_has_a_home_that_survives_scaling() {
-    var three = spec("kv", 3, "kv-{{.Task.Slot}}");
+    var three = spec("kv", 3, "{{.Service.Name}}-{{ .Task.Slot }}");
     swarm.deploy(three);
     assertThat(swarm.places("kv")).isEqualTo("n1 n2 n3");
     swarm.set("n1", Availability.DRAIN);
