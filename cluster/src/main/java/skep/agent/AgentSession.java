@@ -182,6 +182,7 @@ public final class AgentSession {
     private boolean isWelcome;
     private Duration period = Duration.ZERO;
     private long lastAssignments;
+    private long lastHomes;
     private long heardNanos;
     private Epoch epoch = Epoch.FIRST;
     private boolean isManagerBeating;
@@ -275,7 +276,12 @@ public final class AgentSession {
         }
         case AgentMessage.Certificates certificates -> owner.certificates(certificates);
         case AgentMessage.NodeAddresses(var addresses) -> owner.nodeAddresses(addresses);
-        case AgentMessage.VolumeHomes(var claims) -> owner.volumeHomes(claims);
+        case AgentMessage.VolumeHomes(var number, var claims) -> {
+          if (number > lastHomes) {
+            lastHomes = number;
+            owner.volumeHomes(claims);
+          }
+        }
         case AgentMessage.ReportTaken(var number) -> owner.reportTaken(number);
         case AgentMessage.HeartbeatTaken _ -> isManagerBeating = true;
         case AgentMessage.Role role -> listener.role(role);

@@ -47,6 +47,7 @@ final class VolumeTracker {
   private Optional<SortedMap<String, VolumeCopy>> reported = Optional.empty();
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private Optional<AutoCloseable> watch = Optional.empty();
+  private long reportsSent;
   private boolean isReporting;
   private boolean isScanning;
   private boolean isFailing;
@@ -227,7 +228,7 @@ final class VolumeTracker {
     }
     if (isReporting && !reported.equals(Optional.of(copies))) {
       reported = Optional.of(copies);
-      sender.accept(new AgentMessage.Volumes(copies));
+      sender.accept(new AgentMessage.Volumes(++reportsSent, copies));
     }
     callers.forEach(caller -> caller.complete(copies));
   }

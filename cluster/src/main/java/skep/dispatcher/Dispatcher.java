@@ -156,9 +156,10 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         link.close();
       }
       case AgentMessage.IngressServed version -> ingress.served(nodeId, version);
-      case AgentMessage.Volumes(var copies) -> {
-        session.volumes(copies);
-        leader.volumesSeen(nodeId, copies);
+      case AgentMessage.Volumes report -> {
+        if (session.accept(report)) {
+          leader.volumesSeen(nodeId, report.copies());
+        }
       }
       case AgentMessage.CertificatesServed served -> ingress.certificates(nodeId, served);
       case AgentMessage.OverlayServed served -> ingress.overlay(nodeId, served);

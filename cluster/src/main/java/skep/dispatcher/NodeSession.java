@@ -33,7 +33,8 @@ final class NodeSession {
   private Optional<Long> engineGoneNanos = Optional.empty();
   private boolean isCalledDown;
   private NodeDescription description;
-  private Optional<SortedMap<String, VolumeCopy>> volumes = Optional.empty();
+  private long claimsSent;
+  private Optional<AgentMessage.Volumes> volumes = Optional.empty();
   private Optional<List<VolumeClaim>> claims = Optional.empty();
 
   /// An agent enforces a withdrawn claim until it gets the assignments that follow from that.
@@ -66,11 +67,16 @@ final class NodeSession {
 
   /// The list of volumes that the agent last sent.
   Optional<SortedMap<String, VolumeCopy>> volumes() {
-    return volumes;
+    return volumes.map(AgentMessage.Volumes::copies);
   }
 
-  void volumes(SortedMap<String, VolumeCopy> copies) {
-    volumes = Optional.of(copies);
+  /// @return whether the list is newer than the last one
+  boolean accept(AgentMessage.Volumes report) {
+    if (volumes.filter(last -> last.number() >= report.number()).isPresent()) {
+      return false;
+    }
+    volumes = Optional.of(report);
+    return true;
   }
 
   /// Tells the node whose home it is, unless it knows or cannot understand.
@@ -81,7 +87,7 @@ final class NodeSession {
               .anyMatch(
                   old -> current.stream().noneMatch(claim -> claim.name().equals(old.name())));
       claims = Optional.of(current);
-      link.send(new AgentMessage.VolumeHomes(current));
+      link.send(new AgentMessage.VolumeHomes(++claimsSent, current));
     }
   }
 

@@ -156,8 +156,12 @@ public sealed interface AgentMessage {
   record CertificatesServed(@Json.Property("Revision") long revision) implements FromAgent {}
 
   /// All named volumes of the node's engine; sent in each session and after each change.
+  ///
+  /// @param number rises within a session; a list that arrives again later is ignored
   @Json
-  record Volumes(@Json.Property("Copies") SortedMap<String, VolumeCopy> copies)
+  record Volumes(
+      @Json.Property("Number") long number,
+      @Json.Property("Copies") SortedMap<String, VolumeCopy> copies)
       implements FromAgent {
     public Volumes {
       copies = Fields.map(copies);
@@ -165,8 +169,12 @@ public sealed interface AgentMessage {
   }
 
   /// All volumes whose home the node is; sent before the {@link Assignments} that need them.
+  ///
+  /// @param number rises within a session; a list that arrives again later is ignored
   @Json
-  record VolumeHomes(@Json.Property("Claims") List<VolumeClaim> claims) implements FromManager {
+  record VolumeHomes(
+      @Json.Property("Number") long number, @Json.Property("Claims") List<VolumeClaim> claims)
+      implements FromManager {
     public VolumeHomes {
       claims = Fields.list(claims);
     }

@@ -35,6 +35,7 @@ import skep.sim.SimScheduler;
 class AgentVolumesTest {
   private static final Marker MARKER = new Marker("v", 2);
 
+  private long claimsSent;
   private final SimScheduler world = new SimScheduler(1);
   private final FakeEngine engine = new FakeEngine(world);
   private final FakeManagers managers = new FakeManagers(world);
@@ -76,7 +77,9 @@ class AgentVolumesTest {
   }
 
   private void claim(HomeState state) {
-    managers.tell(new AgentMessage.VolumeHomes(List.of(new VolumeClaim("data-1", MARKER, state))));
+    managers.tell(
+        new AgentMessage.VolumeHomes(
+            ++claimsSent, List.of(new VolumeClaim("data-1", MARKER, state))));
   }
 
   /// `absent`, `unmarked`, or id and generation: `v2`.
@@ -162,7 +165,7 @@ class AgentVolumesTest {
     claim(HomeState.MARKED);
     assign(task("t1"));
 
-    managers.tell(new AgentMessage.VolumeHomes(List.of()));
+    managers.tell(new AgentMessage.VolumeHomes(++claimsSent, List.of()));
     world.runFor(Duration.ofMinutes(1));
     assertThat(engine.disk).isEmpty();
 
