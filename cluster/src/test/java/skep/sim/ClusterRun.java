@@ -56,6 +56,8 @@ final class ClusterRun {
   private final SimCluster cluster;
   private final StopInvariant stops;
   private final Random random;
+  private final Workload workload;
+  private final SimStack stack;
   private final Map<String, Optional<Long>> acknowledged = new TreeMap<>();
   private final TreeSet<String> removed = new TreeSet<>();
 
@@ -66,12 +68,31 @@ final class ClusterRun {
   private int requests;
   private boolean isHealed;
 
-  ClusterRun(long seed) {
+  /// What the swarm runs.
+  enum Workload {
+    /// Services without data.
+    STATELESS,
+    /// Those and a {@link SimStack}.
+    MIXED,
+    /// The stack alone, in a shorter run.
+    STACK,
+    /// The same with scratch volumes.
+    STACK_WITHOUT_HOMES
+  }
+
+  ClusterRun(long seed, Workload workload) {
+    this.workload = workload;
     world = new SimScheduler(seed);
     world.afterEveryEvent(this::checkNewCommits);
     random = world.random("run");
     cluster = new SimCluster(world, 4 + random.nextInt(3));
     stops = new StopInvariant(world, cluster);
+    stack =
+        new SimStack(
+            world,
+            cluster,
+            (id, request) -> ask(id, request, () -> {}, 0),
+            workload != Workload.STACK_WITHOUT_HOMES);
     cluster.onContainerStart(this::startsOnce);
   }
 
@@ -79,14 +100,28 @@ final class ClusterRun {
   String run() {
     world.schedule(Duration.ofSeconds(1), this::operate);
     var nemesis = new ClusterNemesis(world, cluster);
-    world.runFor(FAULTS);
+    if (workload != Workload.STATELESS) {
+      stack.start();
+    }
+    world.runFor(isStackAlone() ? FAULTS.dividedBy(2) : FAULTS);
+    stack.stop();
     nemesis.stop();
     heal();
     converge();
     acknowledgedServicesAreThere();
-    fillSomeDisks();
-    replaysToTheSameState();
+    activateAll();
+    if (workload != Workload.STATELESS) {
+      stackRunsAgain();
+    }
+    if (!isStackAlone()) {
+      fillSomeDisks();
+      replaysToTheSameState();
+    }
     return world.eventCount() + " events, revision " + cluster.committed().revision();
+  }
+
+  private boolean isStackAlone() {
+    return workload == Workload.STACK || workload == Workload.STACK_WITHOUT_HOMES;
   }
 
   private void checkNewCommits() {
@@ -97,6 +132,9 @@ final class ClusterRun {
       ClusterInvariants.check(before, after, log.get(checked));
       if (stops != null) {
         stops.committed(before, log.get(checked));
+      }
+      if (stack != null) {
+        stack.committed(log.get(checked));
       }
       checked++;
     }
@@ -113,6 +151,7 @@ final class ClusterRun {
     if (node.filter(id -> !id.equals(SimCluster.nodeId(host))).isPresent()) {
       throw new AssertionError("task %s of %s is started on %s".formatted(taskId, node, host));
     }
+    stack.started(Objects.requireNonNull(cluster.hosts().get(host)), taskId);
   }
 
   // Users.
@@ -121,9 +160,13 @@ final class ClusterRun {
     if (isHealed) {
       return;
     }
-    var names = new ArrayList<>(cluster.committed().serviceIds().keySet());
+    var names = withoutData(cluster.committed()).stream().map(Service::name).sorted().toList();
     int what = random.nextInt(10);
-    if (names.size() < 2 || (what == 0 && names.size() < 6)) {
+    if (isStackAlone()) {
+      if (what < 4) {
+        availability();
+      }
+    } else if (names.size() < 2 || (what == 0 && names.size() < 6)) {
       create();
     } else if (what < 3) {
       update(names.get(random.nextInt(names.size())));
@@ -135,6 +178,10 @@ final class ClusterRun {
       availability();
     }
     world.schedule(Duration.ofSeconds(5 + random.nextInt(25)), this::operate);
+  }
+
+  private static List<Service> withoutData(ClusterState state) {
+    return state.services().values().stream().filter(service -> service.stack().isEmpty()).toList();
   }
 
   /// Half of the services are in a network, which is so small that addresses come back.
@@ -272,6 +319,7 @@ final class ClusterRun {
             .whenComplete(
                 (id, failure) -> {
                   isAnswered[0] = true;
+
                   if (failure == null) {
                     acknowledge.run();
                   } else if (failure instanceof ControlException e
@@ -302,11 +350,10 @@ final class ClusterRun {
     }
   }
 
-  /// While one node still accepts tasks, every replica runs soon, whatever the others reject.
-  private void fillSomeDisks() {
+  private void activateAll() {
     for (var node : cluster.committed().nodes().values()) {
       ask(
-          "activate " + node.id(),
+          "activate " + ++requests,
           new ControlRequest.UpdateNode(
               node.id(), node.version().index(), node.spec().withAvailability(Availability.ACTIVE)),
           () -> {},
@@ -314,7 +361,28 @@ final class ClusterRun {
     }
     // Their answers come first, then what follows from them.
     world.runFor(Duration.ofSeconds(30));
+    if (cluster.committed().nodes().values().stream()
+        .anyMatch(node -> node.spec().availability() != Availability.ACTIVE)) {
+      // A request was refused because its node had just changed.
+      activateAll();
+    }
     converge();
+  }
+
+  /// Waiting for ever would keep the data too. Afterwards the stack goes: it cannot avoid full
+  /// disks.
+  private void stackRunsAgain() {
+    stack.deploy();
+    world.runFor(Duration.ofSeconds(15));
+    if (!world.runUntil(
+        () -> world.eventCount() % 64 == 0 && stack.whatIsMissing().isEmpty(), CONVERGE)) {
+      throw new AssertionError("no convergence: " + stack.whatIsMissing().orElse(""));
+    }
+    stack.remove();
+  }
+
+  /// While one node still accepts tasks, every replica runs soon, whatever the others reject.
+  private void fillSomeDisks() {
     // Tasks that have run for a while begin again with the shortest restart delay.
     world.runFor(Duration.ofMinutes(2));
     var hosts = new ArrayList<>(cluster.hosts().values());
@@ -352,7 +420,7 @@ final class ClusterRun {
     boolean isAnywhere =
         state.nodes().values().stream()
             .anyMatch(node -> node.spec().availability() == Availability.ACTIVE);
-    for (var service : state.services().values()) {
+    for (var service : withoutData(state)) {
       var image = service.spec().taskTemplate().containerSpec().image();
       long wanted = service.spec().mode().replicas();
       boolean isRunnable = image.equals("web");
@@ -386,7 +454,7 @@ final class ClusterRun {
     return unwanted == null ? stops.whatIsWrong() : unwanted;
   }
 
-  private static String lines(Collection<Task> tasks) {
+  static String lines(Collection<Task> tasks) {
     return tasks.stream().map(ClusterRun::line).collect(Collectors.joining("\n", ":\n", ""));
   }
 

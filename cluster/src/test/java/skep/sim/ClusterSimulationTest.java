@@ -4,42 +4,67 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.sim.ClusterRun.Workload;
 
 /// Whole swarms from seeds: ten minutes of faults each, invariants after every commit, then healing
-/// and a demand for progress. `-Dskep.seed=N` runs one seed, `-Dskep.seeds=N` that many.
+/// and a demand for progress. `-Dskep.seed=N` runs one seed, `-Dskep.seeds=N` those up to N, from
+/// `-Dskep.firstSeed` on.
 class ClusterSimulationTest {
-  private static final long SEEDS = Long.getLong("skep.seeds", 300);
 
   @Test
   void every_seed_keeps_the_invariants_and_converges_once_healed() {
+    runSeeds(300, seed -> seed % 10 == 0 ? Workload.MIXED : Workload.STATELESS);
+  }
+
+  @Test
+  @Tag("slow")
+  void no_task_starts_on_empty_or_older_data() {
+    runSeeds(1_000, _ -> Workload.STACK);
+  }
+
+  @Test
+  void without_homes_tasks_do_start_on_empty_or_older_data() {
+    var failures = new ArrayList<String>();
+    LongStream.rangeClosed(1, 10)
+        .forEach(seed -> run(seed, Workload.STACK_WITHOUT_HOMES, failures));
+    assertThat(failures)
+        .hasSizeGreaterThan(5)
+        .allMatch(text -> text.contains("starts on empty or older data"));
+  }
+
+  private static void runSeeds(long count, LongFunction<Workload> workload) {
     var seeds =
         System.getProperty("skep.seed") == null
-            ? LongStream.rangeClosed(1, SEEDS)
+            ? LongStream.rangeClosed(
+                Long.getLong("skep.firstSeed", 1), Long.getLong("skep.seeds", count))
             : LongStream.of(Long.getLong("skep.seed"));
 
     var failures = new ArrayList<String>();
-    seeds.parallel().forEach(seed -> run(seed, failures));
+    seeds.parallel().forEach(seed -> run(seed, workload.apply(seed), failures));
 
     assertThat(failures).isEmpty();
   }
 
   @Test
   void a_seed_always_gives_the_same_run() {
-    assertThat(new ClusterRun(4242).run()).isEqualTo(new ClusterRun(4242).run());
+    assertThat(new ClusterRun(4242, Workload.MIXED).run())
+        .isEqualTo(new ClusterRun(4242, Workload.MIXED).run());
   }
 
-  private static void run(long seed, List<String> failures) {
+  private static void run(long seed, Workload workload, List<String> failures) {
     try {
-      new ClusterRun(seed).run();
+      new ClusterRun(seed, workload).run();
     } catch (AssertionError e) {
       Throwable cause = e;
       while (cause.getCause() != null) {
         cause = cause.getCause();
       }
       var text =
-          ("seed %d: %s%n  replay: ./mvnw -q -pl cluster -am test -Dtest=ClusterSimulationTest"
+          ("seed %d: %s%n  replay: ./mvnw -q -Pslow -pl cluster -am test -Dtest=ClusterSimulationTest"
                   + " -Dsurefire.failIfNoSpecifiedTests=false -Dskep.seed=%d")
               .formatted(
                   seed, e.getMessage() + " / " + cause + " at " + cause.getStackTrace()[0], seed);
