@@ -30,6 +30,9 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// A daemon takes up to 20 s to join before it says that it goes on in the background.
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
 
+  /// On a slow host, a daemon that has just started needs long for its first responses.
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(45);
+
   /// For tasks to move and roles to change.
   private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -278,7 +281,8 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   private static Value get(RemoteHost host, ApiPath path) throws HostException {
-    return JsonText.read(answer(() -> api(host).get(path.toString()).body()));
+    return JsonText.read(
+        answer(() -> api(host).withTimeout(READ_TIMEOUT).get(path.toString()).body()));
   }
 
   private static void post(RemoteHost host, ApiPath path, String json) throws HostException {
