@@ -5,7 +5,9 @@ cluster: prod                                   # names the swarm's context
 ssh: {user: ops, port: 22, identity: ~/.ssh/id_ed25519, jump: bastion.example.com, hostKeys: accept-new}
 sudo: ask                                       # none, passwordless, ask
 docker: {install: if-missing, version: ">=24"}
-network: {cidr: 10.77.0.0/16}                   # nodes dial each other in this network
+network:
+  cidr: 10.77.0.0/16                            # nodes dial each other in this network
+  defaultAddrPool: 10.20.0.0/16                 # subnets of a new swarm's networks
 raft: {port: 7800}
 hosts:
   - {name: m1, address: 192.0.2.11, role: manager}
