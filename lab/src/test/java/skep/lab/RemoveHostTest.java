@@ -2,6 +2,8 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A swarm shrinks from three managers to nothing. Only the first command names `--ssh-config`.
+/// Swarms shrink by `bootstrap rm` and `reset`. Only the first command names `--ssh-config`.
 @Tag("slow")
 @Timeout(1200)
 final class RemoveHostTest {
@@ -62,6 +64,38 @@ final class RemoveHostTest {
       assertThat(traces(bare.host(2))).isEmpty();
       assertThat(skep("context", "ls", "-q").ok()).isEqualTo("default");
       assertThat(skep("bootstrap", "status", "--cluster", "lab").ok()).contains("m2");
+    }
+  }
+
+  @Test
+  void a_worker_without_ssh_needs_force_and_a_second_run_completes_the_removal()
+      throws IOException {
+    try (var bare = BareHosts.many(2)) {
+      var operator = Operator.at(home);
+      var worker = bare.host(2);
+      var hosts =
+          "hosts: [{name: m1, address: h1, role: manager}, {name: n2, address: h2, role: worker}]";
+      var file = operator.write("hosts.yaml", hosts).toString();
+      skep("bootstrap", "apply", "--yes", "-f", file, "--ssh-config=" + operator.sshConfig()).ok();
+      var saved = home.resolve(".config/skep/skep.yaml");
+      var inventory = Files.readString(saved);
+      var broken =
+          "--ssh-config="
+              + operator.write(
+                  "broken", "Host h2\nPort 1\n" + Files.readString(operator.sshConfig()));
+
+      assertThat(skep("bootstrap", "rm", "--yes", broken, "n2").stderr()).contains("use --force");
+      assertThat(skep("bootstrap", "rm", "--yes", "--force", broken, "n2").ok())
+          .contains("node docker-node02", "changes nothing on the host");
+      assertThat(skep("node", "ls", "-q").ok()).hasLineCount(1);
+
+      // as if the run had been interrupted once the node was gone
+      Files.writeString(saved, inventory);
+      assertThat(
+              skep("bootstrap", "rm", "--yes", "--ssh-config=" + operator.sshConfig(), "n2").ok())
+          .contains("undoes what bootstrap did");
+      assertThat(traces(worker)).isEmpty();
+      assertThat(saved).content().doesNotContain("n2");
     }
   }
 

@@ -104,6 +104,16 @@ class SecondSwarmTest {
   }
 
   @Test
+  void the_ssh_configuration_is_remembered_without_a_context_and_must_exist() throws IOException {
+    Files.delete(config.resolve("contexts/skep.json"));
+    Files.writeString(config.resolve("skep.ssh-config"), home + "/moved");
+
+    assertThat(Run.at(home, "bootstrap status" + jar).exits(2).err())
+        .contains("cannot read the SSH configuration " + home + "/moved");
+    Run.at(home, "bootstrap status --ssh-config ''" + jar).exits(7);
+  }
+
+  @Test
   void hosts_are_added_to_and_replaced_in_the_swarm_in_use() {
     assertThat(Run.at(home, "bootstrap add root@127.0.0.1:4" + jar).exits(4).out())
         .contains("Preflight  4 hosts", "\nn4 ");

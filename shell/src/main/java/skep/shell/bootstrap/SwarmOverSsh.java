@@ -241,16 +241,18 @@ final class SwarmOverSsh implements SwarmAdmin {
     delete(manager, node.id());
   }
 
-  /// Moves the tasks of a node to others; returns when none runs there.
+  /// Moves the tasks of a node to others; returns when none runs there, or when the node is down
+  /// and so cannot report that.
   void drain(RemoteHost manager, String node) throws HostException {
     update(manager, node, "Availability", Value.of("drain"));
     await(
         () ->
-            get(manager, ApiPath.of("tasks")).items().stream()
-                .noneMatch(
-                    task ->
-                        task.at("NodeID").text().equals(node)
-                            && task.at("Status.State").text().equals("running")),
+            nodes(manager).stream().noneMatch(row -> row.id().equals(node) && row.isReady())
+                || get(manager, ApiPath.of("tasks")).items().stream()
+                    .noneMatch(
+                        task ->
+                            task.at("NodeID").text().equals(node)
+                                && task.at("Status.State").text().equals("running")),
         "tasks still run there");
   }
 
