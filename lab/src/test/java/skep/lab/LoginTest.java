@@ -40,6 +40,9 @@ final class LoginTest {
             "id ops 2>/dev/null || useradd -m -s /bin/sh ops; echo 'ops:%s' | chpasswd"
                 .formatted(PASSWORD))
         .ok();
+    // Where sudo is installed, the check goes on to use it.
+    host.exec("sh", "-ec", "mkdir -p /etc/sudoers.d; echo 'ops ALL=(ALL) ALL' >/etc/sudoers.d/ops")
+        .ok();
   }
 
   @AfterEach
