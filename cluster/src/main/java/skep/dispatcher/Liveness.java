@@ -40,13 +40,17 @@ final class Liveness {
   private final TreeMap<String, Long> missingSince = new TreeMap<>();
   private final TreeMap<String, Long> startingSince = new TreeMap<>();
 
-  /// Heartbeats that a node has yet to send before the short timeouts apply to it.
-  private final TreeMap<String, Integer> warmUp = new TreeMap<>();
+  /// Nodes that have just come back from a restart.
+  private final TreeMap<String, WarmUp> warmUp = new TreeMap<>();
 
   private final boolean isColdStart;
   private long lastArrival;
   private long lastNanoTime;
   private long elapsed;
+
+  /// @param heartbeatsLeft until the short timeouts apply again
+  /// @param timeoutNanos as long as the node was away, so a fast host gets no more than usual
+  private record WarmUp(int heartbeatsLeft, long timeoutNanos) {}
 
   /// @param isColdStart whether this is the first leader that this manager has seen since it
   ///   started
@@ -70,7 +74,10 @@ final class Liveness {
     if (isExpectedAfterColdStart(node)
         || node.status().isAwaited(loop.now())
         || startingSince.containsKey(node.id())) {
-      warmUp.put(node.id(), WARM_UP_HEARTBEATS);
+      long since = arrived.contains(node.id()) ? missingSince.getOrDefault(node.id(), now()) : 0;
+      long away = Math.min(now() - since, nanos(WARM_UP_PERIODS));
+      warmUp.put(
+          node.id(), new WarmUp(WARM_UP_HEARTBEATS, Math.max(away, silenceLimit(node.id()))));
     }
     if (arrived.add(node.id())) {
       lastArrival = now();
@@ -81,7 +88,12 @@ final class Liveness {
 
   /// The node has sent a heartbeat, and its engine is up.
   void healthy(String nodeId) {
-    warmUp.computeIfPresent(nodeId, (_, left) -> left > 1 ? left - 1 : null);
+    warmUp.computeIfPresent(
+        nodeId,
+        (_, state) ->
+            state.heartbeatsLeft() > 1
+                ? new WarmUp(state.heartbeatsLeft() - 1, state.timeoutNanos())
+                : null);
   }
 
   void closed(String nodeId) {
@@ -90,7 +102,8 @@ final class Liveness {
 
   /// How long a node with a session may be silent, or without its engine; nanoseconds.
   long silenceLimit(String nodeId) {
-    return nanos(warmUp.containsKey(nodeId) ? WARM_UP_PERIODS : SILENT_PERIODS);
+    var state = warmUp.get(nodeId);
+    return Math.max(nanos(SILENT_PERIODS), state == null ? 0 : state.timeoutNanos());
   }
 
   /// Whether a node without a session is to be marked Down.
@@ -106,7 +119,7 @@ final class Liveness {
 
   private long deadline(Node node, long since) {
     if (arrived.contains(node.id())) {
-      return since + nanos(warmUp.containsKey(node.id()) ? WARM_UP_PERIODS : CLOSED_PERIODS);
+      return since + Math.max(nanos(CLOSED_PERIODS), silenceLimit(node.id()));
     }
     boolean isCold = isExpectedAfterColdStart(node);
     if (!isCold && node.managerStatus().isPresent()) {

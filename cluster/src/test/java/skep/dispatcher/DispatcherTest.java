@@ -383,7 +383,6 @@ class DispatcherTest {
     var back = welcomed("n1");
     assertThat(status("n1")).isEqualTo(new NodeStatus(NodeState.READY, "", "10.0.0.7"));
 
-    beat(back, true, 10);
     back.breakOff();
     world.runFor(Duration.ofSeconds(16));
 
@@ -598,6 +597,7 @@ class DispatcherTest {
   void a_restarted_daemon_may_pause_until_it_has_sent_ten_heartbeats() {
     lead();
     await("n1", 60);
+    world.runFor(Duration.ofSeconds(50));
     welcomed("n1").breakOff();
     world.runFor(Duration.ofSeconds(25));
     assertThat(status("n1").state()).isEqualTo(NodeState.DISCONNECTED);
@@ -649,5 +649,16 @@ class DispatcherTest {
     assertThat(liveness.isOverdue(node)).isFalse();
     world.runFor(Duration.ofMinutes(1));
     assertThat(liveness.isOverdue(node)).isFalse();
+  }
+
+  @Test
+  void a_host_that_dies_right_after_a_fast_restart_fails_over_as_usual() {
+    lead();
+    welcomed("n1").breakOff();
+    await("n1", 110);
+    world.runFor(Duration.ofSeconds(4));
+    welcomed("n1");
+    world.runFor(Duration.ofMillis(5_500));
+    assertThat(status("n1").state()).isEqualTo(NodeState.DOWN);
   }
 }
