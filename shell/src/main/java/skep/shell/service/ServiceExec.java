@@ -112,7 +112,12 @@ public final class ServiceExec {
       var id = service.get("ID").text();
       var path = ApiPath.of("tasks").filter("service", id).filter("desired-state", "running");
       var tasks = session.get(path).items();
-      var first = tasks.stream().filter(TaskNames::isRunning).findFirst();
+      // A task that was kept on a Down node has an error.
+      var first =
+          tasks.stream()
+              .filter(TaskNames::isRunning)
+              .filter(task -> task.at("Status.Err").text().isEmpty())
+              .findFirst();
       return first.orElseThrow(
           () ->
               new UserError(
