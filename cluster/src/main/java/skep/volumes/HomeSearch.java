@@ -187,10 +187,11 @@ public final class HomeSearch {
       return new Undecided(VolumeTexts.awaited(name, awaited));
     }
     var copies = new TreeSet<>(facts.copies(name).keySet());
+    copies.removeIf(id -> state.node(id).filter(facts::hasRejoined).isPresent());
     var tasks = tasks(user);
     var silent = new ArrayList<Node>();
     for (var node : state.nodes().values()) {
-      if (facts.hasReported(node) || belongsToOthers(node.id())) {
+      if (facts.hasReported(node) || facts.hasRejoined(node) || belongsToOthers(node.id())) {
         continue;
       }
       boolean ranThere =
@@ -237,7 +238,7 @@ public final class HomeSearch {
   }
 
   /// The task history is limited, and scaling to 0 erases it. It proves that the service never ran
-  /// on a node only if it still has the first task.
+  /// on a node only if it still has the first task, which is created with the service.
   private boolean mayHaveRunOn(Node node) {
     var created = user.service().createdAt();
     return user.allows(node)

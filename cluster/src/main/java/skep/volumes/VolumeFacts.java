@@ -262,8 +262,20 @@ public final class VolumeFacts {
   public List<Node> awaitedNodes() {
     return state.nodes().values().stream()
         .filter(node -> !hasReported(node))
-        .filter(node -> isReady(node) ? canReport(node) : isOutdated(node))
+        .filter(node -> isReady(node) ? canReport(node) : (isOutdated(node) && !hasRejoined(node)))
         .toList();
+  }
+
+  /// Whether the node's host has reported under a new id, as it must after most restores.
+  boolean hasRejoined(Node old) {
+    return !isReady(old)
+        && state.nodes().values().stream()
+            .anyMatch(
+                node ->
+                    hasReported(node)
+                        && node.createdAt().isAfter(old.createdAt())
+                        && node.hostname().equals(old.hostname())
+                        && node.status().addr().equals(old.status().addr()));
   }
 
   /// Whether the log went back since the node's last report.

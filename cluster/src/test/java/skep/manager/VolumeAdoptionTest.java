@@ -137,6 +137,18 @@ class VolumeAdoptionTest {
   }
 
   @Test
+  void a_host_that_has_joined_again_is_not_waited_for_under_its_old_id() {
+    swarm.deploy(DB);
+    recover();
+    swarm.observe("db", TaskState.FAILED, "gone");
+    swarm.set("n2", NodeState.READY);
+    swarm.set("n3", NodeState.DOWN);
+    world.put(World.node("n3").withId("n9").withCreatedAt(world.now()));
+    swarm.run();
+    assertThat(swarm.places("db")).isEqualTo("n1");
+  }
+
+  @Test
   void removing_the_lost_nodes_ends_the_doubt() {
     swarm.deploy(DB);
     recover();
