@@ -121,6 +121,7 @@ public record VolumeInfo(
       @Json.Property("SizeBytes") Optional<Long> sizeBytes,
       @Json.Property("ChangedAt") Optional<Instant> changedAt) {
     public static final String READY = "ready";
+    public static final String REMOVED = "removed";
 
     public CopyInfo {
       generation = JsonDefaults.option(generation);

@@ -1,6 +1,7 @@
 package skep.view;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -62,7 +63,9 @@ public record NodeData(String nodeId, String node, List<VolumeInfo> volumes, Lis
   /// @param until when a volume with its home here is available again
   private List<String> effects(Function<VolumeInfo, String> until) {
     var lines = new ArrayList<String>();
-    for (var volume : volumes) {
+    var homesFirst =
+        volumes.stream().sorted(Comparator.comparing(volume -> home(volume).isEmpty())).toList();
+    for (var volume : homesFirst) {
       var users = String.join(", ", volume.copyOn(nodeId).map(CopyInfo::tasks).orElse(List.of()));
       var stays = "volume %s stays on %s: ".formatted(volume.name(), node);
       if (home(volume).isPresent()) {

@@ -173,7 +173,8 @@ public final class VolumeText {
         }
         case "drained", "paused" ->
             lines.add("run tasks there again: skep node activate " + home.node());
-        case "removed" -> lines.add("let the host %s join the swarm again".formatted(home.node()));
+        case CopyInfo.REMOVED ->
+            lines.add("let the host %s join the swarm again".formatted(home.node()));
         default -> lines.add("bring %s back; its tasks then continue".formatted(home.node()));
       }
     }

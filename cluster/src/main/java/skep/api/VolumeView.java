@@ -233,7 +233,7 @@ final class VolumeView {
   }
 
   private String nodeState(String id) {
-    return state.node(id).map(VolumeView::nodeState).orElse("removed");
+    return state.node(id).map(VolumeView::nodeState).orElse(CopyInfo.REMOVED);
   }
 
   private static String nodeState(Node node) {

@@ -49,16 +49,16 @@ public final class OutputFlags {
     } else if (Listing.isTable(format)) {
       var console = session.console();
       boolean isColoured = console.isTerminal() && Terminals.hasColours(console.environment());
-      Console.raw(console.out(), listing.render(format, width(session), isColoured));
+      Console.raw(console.out(), listing.render(format, width(console), isColoured));
     } else {
       session.console().data(listing.render(format));
     }
   }
 
   /// Columns of the terminal; 0: there is none, or it does not say.
-  private static int width(CommandContext session) {
-    var environment = session.console().environment();
-    if (!session.console().isTerminal()) {
+  public static int width(Console console) {
+    var environment = console.environment();
+    if (!console.isTerminal()) {
       return 0;
     }
     try {

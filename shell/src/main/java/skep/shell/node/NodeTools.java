@@ -91,6 +91,7 @@ public final class NodeTools {
       throw UserError.usage("--deadline needs --wait", "add --wait, or leave it out");
     }
     var drained = new LinkedHashMap<String, String>();
+    var held = new ArrayList<String>();
     var exit =
         ForEachName.run(
             session.console(),
@@ -101,6 +102,7 @@ public final class NodeTools {
                 refuseHeldTasks(data);
               }
               new VolumeClient(session).warn(data.drainEffects());
+              held.addAll(data.heldTasks());
               drained.put(name, setAvailability(session, name, "drain"));
               session.line(name);
             });
@@ -109,8 +111,9 @@ public final class NodeTools {
     }
     if (!arguments.isOn("--wait")) {
       session.warn(
-          "The tasks move in the background; `skep node wait %s --for empty` waits for them."
-              .formatted(String.join(" ", drained.keySet())));
+          "The tasks %s in the background; `skep node wait %s --for empty` waits for them."
+              .formatted(
+                  held.isEmpty() ? "move" : "stop or move", String.join(" ", drained.keySet())));
       return exit;
     }
     var waited =

@@ -18,10 +18,12 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
+import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
 import skep.shell.volume.VolumeClient;
 import skep.text.GoDuration;
+import skep.view.DisplayWidth;
 import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
@@ -264,6 +266,7 @@ public final class ConvergenceWait {
 
     private final Console console;
     private final boolean isQuiet;
+    private final int columns;
     private List<String> drawn = List.of();
     private String lastOverall = "";
     private String lastVerify = "";
@@ -272,6 +275,7 @@ public final class ConvergenceWait {
     public ProgressScreen(Console console, boolean isQuiet) {
       this.console = console;
       this.isQuiet = isQuiet;
+      this.columns = isQuiet ? 0 : OutputFlags.width(console);
     }
 
     @Override
@@ -313,13 +317,24 @@ public final class ConvergenceWait {
       }
       var out = console.out();
       if (!drawn.isEmpty()) {
-        Console.raw(out, "\033[" + drawn.size() + "A");
+        Console.raw(out, "\033[" + rows(drawn) + "A");
       }
       for (var line : lines) {
-        Console.raw(out, "\033[2K" + SafeText.line(line) + "\n");
+        var erase = rows(List.of(line)) > 1 ? "\033[J" : "\033[2K";
+        Console.raw(out, erase + SafeText.line(line) + "\n");
       }
       Console.raw(out, "\033[J");
       drawn = lines;
+    }
+
+    /// A long line, such as the reason why a task waits, wraps over several rows.
+    private int rows(List<String> lines) {
+      return columns <= 0
+          ? lines.size()
+          : lines.stream()
+              .mapToInt(
+                  line -> Math.max(1, Math.ceilDiv(DisplayWidth.of(SafeText.line(line)), columns)))
+              .sum();
     }
 
     private void append(ServiceHealth health, String overall, String verify) {

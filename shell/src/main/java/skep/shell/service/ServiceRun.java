@@ -183,7 +183,7 @@ public final class ServiceRun {
 
   private void reportWait(Task task) {
     var reason = task.status().err();
-    if (task.state() == TaskState.PENDING && !reason.isEmpty() && !reason.equals(reportedWait)) {
+    if (task.isLive() && !reason.isEmpty() && !reason.equals(reportedWait)) {
       reportedWait = reason;
       session.warn("waiting: " + reason);
     }
@@ -203,6 +203,7 @@ public final class ServiceRun {
     try (var feed = session.api().stream(query)) {
       boolean hasMore = true;
       for (var task = started; ; task = task().orElse(task)) {
+        reportWait(task);
         boolean isOver = task.state().isTerminal();
         hasMore = hasMore && copy(feed, isOver ? LAST_LINES : POLL);
         if (isOver) {

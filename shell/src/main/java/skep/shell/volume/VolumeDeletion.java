@@ -8,6 +8,7 @@ import java.util.Objects;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.VolumeInfo;
+import skep.client.VolumeInfo.CopyInfo;
 import skep.client.VolumeInfo.CopyRole;
 import skep.client.VolumeInfo.VolumeType;
 import skep.shell.kit.Arguments;
@@ -56,6 +57,9 @@ final class VolumeDeletion {
         "This deletes volume %s for good%s"
             .formatted(name, copies.isEmpty() ? "; no node has data of it." : " on:"));
     copies.forEach(copy -> session.warn("    " + VolumeText.copy(copy, session.pacer().now())));
+    if (copies.stream().anyMatch(copy -> copy.nodeState().equals(CopyInfo.REMOVED))) {
+      session.warn("A removed node is only forgotten: its host keeps the data.");
+    }
     if (volume.type() == VolumeType.SHARED) {
       session.warn("Files on an NFS or CIFS server stay; a volume plugin may delete its data.");
     }

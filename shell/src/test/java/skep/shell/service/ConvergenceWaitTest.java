@@ -2,10 +2,16 @@ package skep.shell.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.kit.Console;
 import skep.text.JsonText;
 
 class ConvergenceWaitTest {
@@ -84,6 +90,20 @@ class ConvergenceWaitTest {
     assertThat(out)
         .contains("1/3: running   [==================================================>]")
         .contains("\033[");
+  }
+
+  @Test
+  void a_redraw_goes_back_over_wrapped_lines() {
+    var bytes = new ByteArrayOutputStream();
+    var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+    var screen =
+        new ConvergenceWait.ProgressScreen(
+            new Console(out, out, true, Map.of("COLUMNS", "10"), Console.Keyboard.NOBODY), false);
+
+    screen.redraw(List.of("x".repeat(10), "x".repeat(21)));
+    screen.redraw(List.of("done"));
+
+    assertThat(bytes.toString(StandardCharsets.UTF_8)).contains("\033[4A");
   }
 
   @Test

@@ -111,6 +111,13 @@ final class Popups {
         lines.add(Line.of(text));
       }
     }
+    // The question must stay in sight: the frame, two gaps, the question and its answer.
+    int room = Math.max(2, area.height() - proposal.commands().size() - 6);
+    if (lines.size() > room) {
+      int hidden = lines.size() - room + 1;
+      lines.subList(room - 1, lines.size()).clear();
+      lines.add(Line.of("and %d more lines".formatted(hidden), Style.WARN));
+    }
     lines.add(Line.EMPTY);
     for (var command : proposal.commands()) {
       lines.add(Line.of("$ ", Style.DIM).plus("skep " + command, Style.ACCENT));

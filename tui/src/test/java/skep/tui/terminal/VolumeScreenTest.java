@@ -1,6 +1,8 @@
 package skep.tui.terminal;
 
+import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.DataWarning;
@@ -10,6 +12,7 @@ import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.model.DashEvent;
+import skep.tui.model.DashModel;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView.SwarmNews;
 
@@ -33,6 +36,13 @@ final class VolumeScreenTest {
           """),
           List.of(new DataWarning("s-api", "api", "api.1 moved from m1 to m2")));
 
+  @Test
+  void a_confirmation_keeps_its_question_with_many_volumes() {
+    var many = new SwarmData(Collections.nCopies(30, DATA.volumes().getLast()), List.of());
+
+    Golden.check("volume-many-80x24", after(many, "2 Down Down a r"));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "volumes, : v o l Enter",
@@ -42,12 +52,16 @@ final class VolumeScreenTest {
     "volume-drain, 2 Down Down a d",
   })
   void the_screen_names_the_data(String name, String keys) {
+    Golden.check(name + "-80x24", after(DATA, keys));
+  }
+
+  private static DashModel after(SwarmData data, String keys) {
     var model =
-        SampleSwarm.heard(SampleSwarm.dashboard(new Size(80, 24)), new SwarmNews.DataRead(DATA));
+        SampleSwarm.heard(SampleSwarm.dashboard(new Size(80, 24)), new SwarmNews.DataRead(data));
     for (var key : keys.split(" ", -1)) {
       model = SampleSwarm.after(model, new DashEvent.Pressed(new Key(key)));
     }
 
-    Golden.check(name + "-80x24", model);
+    return model;
   }
 }
