@@ -10,7 +10,8 @@ import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshTarget;
 import skep.shell.context.Contexts.UserDirectories;
 
-/// The addresses at which this machine reaches a swarm's managers by SSH, without a jump host.
+/// The addresses at which this machine reaches a swarm's managers by SSH, without a jump host or
+/// proxy.
 public final class DirectHosts {
   private static final String SSH = "ssh://";
 
@@ -36,7 +37,8 @@ public final class DirectHosts {
                   way.host(),
                   new Login("", 0, "", way.jump()),
                   new SshTarget.Trust(HostKeyPolicy.STRICT, ""));
-      if (target.jumps().isEmpty()) {
+      var proxy = target.client().settings().getOrDefault("proxycommand", List.of("none"));
+      if (target.jumps().isEmpty() && proxy.contains("none")) {
         addresses.add(target.address());
       }
     }
