@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import skep.client.VolumeInfo;
-import skep.client.VolumeInfo.CopyInfo;
-import skep.client.VolumeInfo.CopyRole;
-import skep.client.VolumeInfo.VolumeType;
 import skep.model.Task;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeInfo.VolumeType;
 import skep.spec.DataMounts;
 
 /// The data of services on one node, and what a drain or a removal of the node means for it.

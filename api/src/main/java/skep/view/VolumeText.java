@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.client.VolumeInfo;
-import skep.client.VolumeInfo.CopyInfo;
-import skep.client.VolumeInfo.CopyRole;
-import skep.client.VolumeInfo.VolumeState;
-import skep.client.VolumeInfo.VolumeType;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeInfo.VolumeState;
+import skep.model.VolumeInfo.VolumeType;
 import skep.text.ByteSize;
 
 /// Descriptions of a volume, the same in every interface.

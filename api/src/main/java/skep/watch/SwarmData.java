@@ -3,7 +3,7 @@ package skep.watch;
 import java.util.List;
 import java.util.Optional;
 import skep.client.DataWarning;
-import skep.client.VolumeInfo;
+import skep.model.VolumeInfo;
 
 /// The swarm's volumes, and warnings of data that has no home.
 public record SwarmData(List<VolumeInfo> volumes, List<DataWarning> warnings) {

@@ -8,10 +8,10 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DataWarning;
 import skep.client.UnreachableException;
-import skep.client.VolumeInfo;
-import skep.client.VolumeInfo.CopyInfo;
-import skep.client.VolumeInfo.CopySize;
 import skep.model.ModelJson;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopySize;
 
 /// Reads the volumes for a [SwarmWatch]. A node walks a volume's files to measure it, so sizes are
 /// requested rarely and in the background. Used by one thread.

@@ -11,7 +11,6 @@ import skep.api.Route.Answerer;
 import skep.client.VolumeChanges.HomeChoice;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.client.VolumeChanges.VolumeUpdate;
-import skep.client.VolumeInfo.CopySize;
 import skep.client.VolumeUsage;
 import skep.manager.ControlException;
 import skep.manager.ControlRequest;
@@ -20,6 +19,7 @@ import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.NodeVolumes;
 import skep.model.Volume;
 import skep.model.Volume.VolumeSpec;
+import skep.model.VolumeInfo.CopySize;
 import skep.volumes.VolumeFacts;
 
 /// The swarm's volumes, under `/skep/`. Docker's `/volumes` belongs to each node's Engine.

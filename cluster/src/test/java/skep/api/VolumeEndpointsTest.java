@@ -16,9 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
 import skep.client.ImageVolumes;
-import skep.client.VolumeInfo;
-import skep.client.VolumeInfo.CopyInfo;
-import skep.client.VolumeInfo.VolumeState;
 import skep.manager.ControlException;
 import skep.manager.ControlRequest;
 import skep.model.ClusterObject.Version;
@@ -33,6 +30,9 @@ import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.VolumeState;
 
 /// Volume `data` has its home on alpha (n1), a leftover copy on beta (n2) and one set aside on
 /// gamma (w1).

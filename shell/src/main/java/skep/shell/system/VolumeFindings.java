@@ -3,8 +3,8 @@ package skep.shell.system;
 import java.util.ArrayList;
 import java.util.List;
 import skep.client.DataWarning;
-import skep.client.VolumeInfo;
-import skep.client.VolumeInfo.VolumeType;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.VolumeType;
 import skep.view.VolumeText;
 
 /// Volumes that hold tasks back, leftover copies, and tasks that have left their data. Pure.

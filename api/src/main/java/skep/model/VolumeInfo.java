@@ -1,4 +1,4 @@
-package skep.client;
+package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.time.Instant;
@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// A named volume across all nodes: the response to `GET /skep/volumes/{name}`.
 ///
@@ -26,12 +25,12 @@ public record VolumeInfo(
     @Json.Property("Services") List<String> services,
     @Json.Property("Copies") List<CopyInfo> copies) {
   public VolumeInfo {
-    driver = JsonDefaults.text(driver);
-    options = JsonDefaults.or(options, new TreeMap<>());
-    labels = JsonDefaults.or(labels, new TreeMap<>());
-    problem = JsonDefaults.text(problem);
-    services = JsonDefaults.list(services);
-    copies = JsonDefaults.list(copies);
+    driver = Fields.text(driver);
+    options = Fields.map(options);
+    labels = Fields.map(labels);
+    problem = Fields.text(problem);
+    services = Fields.list(services);
+    copies = Fields.list(copies);
   }
 
   public List<CopyInfo> copies(CopyRole role) {
@@ -124,10 +123,10 @@ public record VolumeInfo(
     public static final String REMOVED = "removed";
 
     public CopyInfo {
-      generation = JsonDefaults.option(generation);
-      tasks = JsonDefaults.list(tasks);
-      sizeBytes = JsonDefaults.option(sizeBytes);
-      changedAt = JsonDefaults.option(changedAt);
+      generation = Fields.option(generation);
+      tasks = Fields.list(tasks);
+      sizeBytes = Fields.option(sizeBytes);
+      changedAt = Fields.option(changedAt);
     }
 
     private CopyInfo withSize(List<CopySize> sizes) {
@@ -155,9 +154,9 @@ public record VolumeInfo(
       @Json.Property("SizeBytes") Optional<Long> sizeBytes,
       @Json.Property("ChangedAt") Optional<Instant> changedAt) {
     public CopySize {
-      driver = JsonDefaults.text(driver);
-      sizeBytes = JsonDefaults.option(sizeBytes);
-      changedAt = JsonDefaults.option(changedAt);
+      driver = Fields.text(driver);
+      sizeBytes = Fields.option(sizeBytes);
+      changedAt = Fields.option(changedAt);
     }
   }
 }
