@@ -55,6 +55,8 @@ final class RealLinksTest {
         ip addr add 100.64.0.1/32 dev vpn0; ip link set vpn1 up; ip link set vpn0 up
         ip route add 10.236.0.0/16 dev vpn0 table 52; ip route add 0.0.0.0/1 dev vpn0 table 52
         """);
+    // A virtual link lets oversized packets pass as long as they are not segmented.
+    NODES.forEach(host -> sh(host, "ip link set eth0 gso_max_segs 1"));
     sh(2, WITHOUT_IPV6);
     sh(3, "ip link set eth0 mtu 1280");
     init(address(11));
@@ -73,6 +75,10 @@ final class RealLinksTest {
     awaitTransfers("app", 1, 3);
     awaitTransfers("vault", 2, 3);
     assertThat(sh(1, DEVICES)).isEqualTo(before);
+    sh(3, "nft flush chain bridge skep clamp");
+    assertThat(downloads("app", 3, 2)).as("without the MSS clamp").isFalse();
+    sh(3, "nft delete table bridge skep");
+    awaitTransfers("app", 3, 2);
     assertThat(skep.typed(1, "doctor").stdout())
         .contains("network app has MTU 1450, but the routes of docker-node03 carry only 1230");
 
@@ -86,6 +92,10 @@ final class RealLinksTest {
     awaitTransfers("small", 1, 3);
     awaitTransfers("tiny", 2, 3);
     NODES.forEach(this::awaitPublishedPort);
+
+    deploy("six", "--ipv6 --subnet fd00:6::/64", "");
+    awaitTransfers("six", 1, 3);
+    assertThat(sh(1, "skep service ps --no-trunc six")).contains("network six needs IPv6");
   }
 
   @Test
@@ -266,13 +276,14 @@ final class RealLinksTest {
     return skep.containers(host, service).stream().findFirst().orElse("none");
   }
 
+  /// The task's address as the host of a URL; that of IPv6 if it has one.
   private String ip(String service, int host) {
-    return skep.shell(
-            host,
-            "docker inspect -f '{{.NetworkSettings.Networks.%s.IPAddress}}' %s"
-                .formatted(service, container(service, host)))
-        .stdout()
-        .strip();
+    var format = "{{range .NetworkSettings.Networks}}{{or .GlobalIPv6Address .IPAddress}}{{end}}";
+    var ip =
+        skep.shell(host, "docker inspect -f '%s' %s".formatted(format, container(service, host)))
+            .stdout()
+            .strip();
+    return ip.contains(":") ? "[" + ip + "]" : ip;
   }
 
   /// Each of these hosts' tasks downloads the file of each other.
@@ -290,7 +301,7 @@ final class RealLinksTest {
   private boolean downloads(String service, int from, int to) {
     var pid = "$(docker inspect -f '{{.State.Pid}}' %s)".formatted(container(service, from));
     var download =
-        "nsenter -n -t %s curl -sm 10 --connect-timeout 2 %s:80/large | wc -c"
+        "nsenter -n -t %s curl -sm 10 --connect-timeout 2 '%s:80/large' | wc -c"
             .formatted(pid, ip(service, to));
     return skep.shell(from, download).stdout().strip().equals(BYTES);
   }
