@@ -58,7 +58,7 @@ public final class Demo implements AutoCloseable {
     this.bridges =
         isDocker
             ? Optional.of(
-                new SharedBridges(DockerEngine.ofEnvironment(directory.getFileName().toString())))
+                new SharedBridges(DockerEngine.sharedByNodes(directory.getFileName().toString())))
             : Optional.empty();
   }
 

@@ -88,7 +88,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   private volatile boolean hasSelinux;
 
-  private DockerEngine(String clusterId, DockerClientConfig given) {
+  private DockerEngine(String clusterId, DockerClientConfig given, boolean isShared) {
     var config = new EngineConfig(given);
     this.clusterId = clusterId;
     this.files = new TaskFiles(FILES.resolve(clusterId));
@@ -96,7 +96,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)));
     this.patient = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
     this.networks = new DockerNetworks(client, clusterId);
-    this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"));
+    this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"), isShared);
     this.streams = new DockerStreams(client, patient, config, clusterId, threads);
   }
 
@@ -105,7 +105,13 @@ public final class DockerEngine implements Engine, AutoCloseable {
   /// @param clusterId label of this swarm's containers
   public static DockerEngine ofEnvironment(String clusterId) {
     return new DockerEngine(
-        clusterId, DefaultDockerClientConfig.createDefaultConfigBuilder().build());
+        clusterId, DefaultDockerClientConfig.createDefaultConfigBuilder().build(), false);
+  }
+
+  /// The same engine for one of several nodes that use it. Its volumes count as shared storage.
+  public static DockerEngine sharedByNodes(String clusterId) {
+    return new DockerEngine(
+        clusterId, DefaultDockerClientConfig.createDefaultConfigBuilder().build(), true);
   }
 
   /// Connections to the engine of {@link #ofEnvironment}.
@@ -120,7 +126,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
         clusterId,
         DefaultDockerClientConfig.createDefaultConfigBuilder()
             .withDockerHost(socket.toString())
-            .build());
+            .build(),
+        false);
   }
 
   /// Closes connections; containers keep running.

@@ -32,6 +32,7 @@ import skep.model.ContainerSpec;
 import skep.model.Fields;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
+import skep.model.Volume.Storage;
 
 /// The volumes of a Docker Engine.
 final class DockerVolumes implements EngineVolumes, AutoCloseable {
@@ -42,6 +43,7 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
   private static final Duration FILES_TIMEOUT = Duration.ofHours(1);
 
   private final String clusterId;
+  private final boolean isShared;
   private final EngineHttp http;
   private final DockerClient client;
   private final DockerClient untimed;
@@ -51,7 +53,10 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
   private final VolumeSizes sizes;
 
   /// @param root where this process sees the Engine's host
-  DockerVolumes(DockerClientConfig config, String clusterId, Executor threads, Path root) {
+  /// @param isShared whether other nodes use the same Engine
+  DockerVolumes(
+      DockerClientConfig config, String clusterId, Executor threads, Path root, boolean isShared) {
+    this.isShared = isShared;
     this.clusterId = clusterId;
     this.http = new EngineHttp(config, Optional.of(TIMEOUT));
     this.client = DockerClientImpl.getInstance(config, http);
@@ -102,7 +107,9 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
             var marker =
                 Stream.concat(files.read(volume).stream(), MarkerVolumes.read(volume, markers))
                     .max(Comparator.comparingLong(Marker::generation));
-            copies.put(volume.name(), new VolumeCopy(volume.storage(), marker));
+            copies.put(
+                volume.name(),
+                new VolumeCopy(isShared ? Storage.SHARED : volume.storage(), marker));
           }
           return copies;
         });

@@ -65,7 +65,11 @@ class DockerVolumesTest {
             .build();
     hidden =
         new DockerVolumes(
-            new EngineConfig(config), SWARM, Thread::startVirtualThread, Path.of("/nonexistent"));
+            new EngineConfig(config),
+            SWARM,
+            Thread::startVirtualThread,
+            Path.of("/nonexistent"),
+            false);
   }
 
   @AfterAll
