@@ -42,7 +42,8 @@ services:
     configs: [{source: store, target: /www/cgi-bin/store, mode: 0755}]
     volumes: ["data:/data"]
     deploy:
-      placement: {constraints: [node.hostname != docker-node01]}
+      # Not the host that the test kills: the service would wait for its volume.
+      placement: {constraints: [node.hostname == docker-node02]}
 
   result:
     <<: *part

@@ -87,7 +87,8 @@ final class DatabaseRecoveryTest {
         restoreWithout(swarm, second);
         rows.assertNothingLost("the restore of a backup from before the move");
 
-        swarm.skep(second, "swarm leave").ok(); shell(second, "systemctl restart docker");
+        swarm.skep(second, "swarm leave").ok();
+        shell(second, "systemctl restart docker");
         swarm.awaitWaiting(manager, second);
         var token = swarm.skep("swarm join-token -q worker").ok();
         swarm

@@ -86,7 +86,6 @@ record DatabaseSwarm(Lab lab, Operator operator) implements AutoCloseable {
   void awaitWaiting(Host asked, Host named) {
     awaitOutput(asked, "service ls", "0/1");
     awaitOutput(asked, "service why " + SERVICE, VOLUME, node(named));
-    
   }
 
   /// Waits until the database runs on `host` and nowhere else.

@@ -194,6 +194,7 @@ record Skep(Lab lab) {
                 + DAEMON
                 + "; do kill -9 $daemon; done; "
                 + "for container in $(docker ps -aq); do docker rm -f $container; done; "
+                + "docker volume ls -q | xargs -r docker volume rm; "
                 + "find /var/lib/skep -mindepth 1 -delete; rm -rf /run/skep /var/log/skep.log")
         .ok();
   }
