@@ -2,6 +2,7 @@ package skep.node;
 
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,9 @@ import skep.model.Node.NodeRole;
 /// @param epoch the life of the swarm that was joined
 record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
   private static final int ANSWER_SECONDS = 20;
+
+  /// The first TLS handshake of a JVM takes seconds on a slow host.
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /// Tries the managers in order.
   ///
@@ -83,10 +87,11 @@ record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
   }
 
   private static JoinAnswer ask(String address, JoinToken token, JoinAsk ask) throws IOException {
-    try (var stranger = new JoinClient(SwarmTls.fetchingRoot())) {
+    try (var stranger = new JoinClient(SwarmTls.fetchingRoot(), CONNECT_TIMEOUT)) {
       var root = token.verifiedRoot(await(stranger.rootPem(address)));
       refuseWrongClock(address, await(stranger.standing(address, "")));
-      try (var trusting = new JoinClient(SwarmTls.trusting(root, InstantSource.system()))) {
+      try (var trusting =
+          new JoinClient(SwarmTls.trusting(root, InstantSource.system()), CONNECT_TIMEOUT)) {
         return await(trusting.join(address, ask));
       }
     } catch (CaException e) {

@@ -25,7 +25,12 @@ public final class JoinClient implements AutoCloseable {
   private final PeerHttp client;
 
   public JoinClient(SSLContext tls) {
-    client = new PeerHttp(tls, CONNECT_TIMEOUT);
+    this(tls, CONNECT_TIMEOUT);
+  }
+
+  /// @param connectTimeout includes the TLS handshake
+  public JoinClient(SSLContext tls, Duration connectTimeout) {
+    client = new PeerHttp(tls, connectTimeout);
   }
 
   /// PEM of the root certificates, from the manager at `address` (`host:port`).

@@ -27,8 +27,8 @@ import skep.text.Value;
 /// The swarm of hosts that are reached over SSH, through their daemons' API. Tokens go from one
 /// daemon to the other through it and are seen nowhere else.
 final class SwarmOverSsh implements SwarmAdmin {
-  /// A daemon takes up to 20 s to join before it says that it goes on in the background.
-  private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
+  /// A join has several steps of up to 20 s each, and a slow host needs that long.
+  private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofMinutes(2);
 
   /// On a slow host, a daemon that has just started needs long for its first responses.
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(45);
