@@ -523,6 +523,7 @@
       <id>slow</id>
       <properties>
         <skep.excluded.tags />
+        <surefire.includes>**/*Test.java,**/*Benchmark.java</surefire.includes>
       </properties>
     </profile>
     <!-- for trying a change: compiles three times as fast, since nothing is linted or formatted -->

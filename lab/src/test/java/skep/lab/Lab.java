@@ -62,6 +62,11 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
     return host(1).address().replaceFirst("\\d+$", "254");
   }
 
+  /// The test certificates of `--rough`.
+  Path tlsDirectory() {
+    return Path.of(run(SHORT_LIMIT, List.of("tls")).ok());
+  }
+
   /// The full name of a test image.
   ///
   /// @param name `nginx`, `nginx:2`, `crash`, `unhealthy` or `large`

@@ -1,15 +1,8 @@
 package skep.lab;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,17 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// An upgrade of a swarm, manager by manager: the last version without feature levels (`old-jar`
-/// builds it) and this build lead in turn. Three managers and a worker run as processes on
-/// loopback, with embedded containers.
+/// An upgrade of a swarm by hand, manager by manager: a release and this build lead in turn. Three
+/// managers and a worker, each started by the launcher of its version.
 @Tag("slow")
 class MixedVersionsTest {
   /// A manager takes a snapshot after 5,000 commits. Each pair of writes is two.
@@ -48,25 +40,28 @@ class MixedVersionsTest {
           "\"Constraints\":[\"node.role==worker\"]",
           "\"Parallelism\":2");
 
-  private static final int LAST_PORT = 26_000;
-  private static final int RAFT_PORT_OFFSET = 5423;
-
   private final TreeMap<String, Node> nodes = new TreeMap<>();
   private final Set<String> created = new TreeSet<>();
 
-  private int nextPort = 11_000;
+  private Skep skep;
 
-  @TempDir private Path directory;
-
-  @AfterEach
-  void stop_all() {
-    nodes.values().forEach(Node::stop);
+  @BeforeEach
+  void start_hosts() {
+    skep = new Skep(Lab.anew(4));
   }
 
-  @Test
-  void old_and_new_managers_lead_in_turn_and_nothing_is_lost() throws Exception {
+  @AfterEach
+  void delete_hosts() {
+    if (skep != null) {
+      Skep.scrap(skep.lab());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("skep.lab.Release#all")
+  void old_and_new_managers_lead_in_turn_and_nothing_is_lost(Release release) {
     var now = Skep.jar();
-    var old = oldJar();
+    var old = release.jar();
     form(old);
     create("web", 3);
     Await.within(SOON, "3 tasks run", () -> containers().size() == 3);
@@ -106,66 +101,49 @@ class MixedVersionsTest {
     assertThat(ask("GET", "/services/web", "")).contains(SETTINGS);
   }
 
-  @Test
-  void a_feature_waits_for_the_last_old_manager_and_keeps_old_ones_out_from_then_on()
-      throws Exception {
+  @ParameterizedTest
+  @MethodSource("skep.lab.Release#all")
+  void a_feature_waits_for_the_last_old_manager_and_keeps_old_ones_out_from_then_on(
+      Release release) {
     var now = Skep.jar();
-    var old = oldJar();
+    var old = release.jar();
     form(old);
     node("a").restart(now);
     node("b").restart(now);
     lead("a");
 
     // The new leader hears of its own level as soon as its agent has found it.
-    Await.within(SOON, "only c is in the way", () -> refusal().contains("version of skep on c\""));
+    Await.within(SOON, "only c is in the way", () -> refusal().contains("version of skep on c\n"));
     node("c").restart(now);
     Await.within(SOON, "the leader knows of the upgrade", () -> refusal().isEmpty());
 
     var upgraded = node("c");
     upgraded.stop();
-    upgraded.launch(old);
-    assertThat(upgraded.exitStatus()).isNotZero();
-    assertThat(upgraded.log()).contains("format version 3, this build reads version 2");
+    upgraded.install(old);
+    var refused = skep.run(upgraded.number, "daemon");
+    assertThat(refused.exit()).isNotZero();
+    assertThat(refused.stderr())
+        .containsAnyOf("this build reads version 2", "written by a newer version of skep");
     upgraded.start(now);
   }
 
-  private void limitWorkers() {
-    var cluster = exchange(node("a"), "GET", "/swarm", "");
-    var version = cluster.replaceFirst(".*?\"Index\":(\\d+).*", "$1");
-    var spec = cluster.replaceFirst(".*?\"Spec\":(\\{.*?)},\"TLSInfo\".*", "$1");
-    exchange(
-        node("a"),
-        "POST",
-        "/swarm/update?version=" + version,
-        spec + ",\"SkepWorkerAccess\":\"read\"}");
-  }
-
-  /// Empty: it is done.
+  /// Asks for something that no release can store. Empty: it is done.
   private String refusal() {
-    try {
-      limitWorkers();
-      return "";
-    } catch (IllegalStateException refused) {
-      return String.valueOf(refused.getMessage());
-    }
-  }
-
-  private static Path oldJar() throws IOException, InterruptedException {
-    var script = new ProcessBuilder("./old-jar").redirectError(Redirect.INHERIT);
-    var process = script.start();
-    var path = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-    assumeTrue(process.waitFor() == 0, "the old jar cannot be built here");
-    return Path.of(path);
+    var result = skep.typed(node("a").number, "volume create data");
+    return result.exit() == 0 ? "" : result.stderr();
   }
 
   private void form(Path jar) {
     for (var name : List.of("a", "b", "c", "worker")) {
-      var node = new Node(name);
+      var node = new Node(name, nodes.size() + 1);
       nodes.put(name, node);
       node.start(jar);
     }
     var first = node("a");
     exchange(first, "POST", "/swarm/init", membership(first, "drain", ""));
+    if (skep.ok(first.number, "swarm", "update", "--help").contains("--worker-access")) {
+      skep.ok(first.number, "swarm", "update", "--worker-access", "full");
+    }
     var tokens = new TreeMap<String, String>();
     TOKEN
         .matcher(exchange(first, "GET", "/swarm", ""))
@@ -222,14 +200,14 @@ class MixedVersionsTest {
     created.add(name);
   }
 
-  private static String spec(String name, int replicas) {
+  private String spec(String name, int replicas) {
     return """
     {"Name":"%s","Labels":{"team":"blue"},
-     "TaskTemplate":{"ContainerSpec":{"Image":"nginx","Env":["A=1","B=2"]},
+     "TaskTemplate":{"ContainerSpec":{"Image":"%s","Env":["A=1","B=2"]},
        "Placement":{"Constraints":["node.role==worker"]}},
      "Mode":{"Replicated":{"Replicas":%d}},"UpdateConfig":{"Parallelism":2}}\
     """
-        .formatted(name, replicas);
+        .formatted(name, skep.image("nginx"), replicas);
   }
 
   private Set<String> services() {
@@ -272,81 +250,33 @@ class MixedVersionsTest {
     return node.socket().exchange(method, target, body);
   }
 
-  /// A loopback address whose port, and the managers' own that goes with it, are free.
-  private String address() {
-    var loopback = InetAddress.getLoopbackAddress();
-    while (true) {
-      nextPort += 7;
-      try (var _ = new ServerSocket(nextPort, 1, loopback);
-          var _ = new ServerSocket(nextPort + RAFT_PORT_OFFSET, 1, loopback)) {
-        return loopback.getHostAddress() + ":" + nextPort;
-      } catch (IOException taken) {
-        assertThat(nextPort).as("a free port on loopback").isLessThan(LAST_PORT);
-      }
-    }
-  }
-
   /// A daemon: its state directory stays, its process and its version change.
   private final class Node {
     private final String name;
+    private final int number;
     private final String address;
-    private Optional<Process> process = Optional.empty();
+    private final SwarmSocket socket;
 
-    Node(String name) {
+    Node(String name, int number) {
       this.name = name;
-      this.address = address();
+      this.number = number;
+      this.address = skep.host(number).address() + ":2377";
+      this.socket = skep.socket(number);
+      skep.shell(number, "hostname %1$s; echo %1$s >/etc/hostname".formatted(name)).ok();
+    }
+
+    void install(Path jar) {
+      skep.host(number).install(jar, "/usr/local/lib/skep.jar");
+      skep.host(number).install(Skep.launcherOf(jar), "/usr/local/bin/skep");
     }
 
     void start(Path jar) {
-      launch(jar);
-      Await.within(SOON, name + " answers", this::isUp);
-    }
-
-    void launch(Path jar) {
-      try {
-        process =
-            Optional.of(
-                new ProcessBuilder(
-                        DemoSwarm.java(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmx256m",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        jar.toString(),
-                        "src/test/resources/EmbeddedNode.java",
-                        directory.resolve(name).toString(),
-                        socket().path().toString(),
-                        name)
-                    .redirectErrorStream(true)
-                    .redirectOutput(Redirect.appendTo(directory.resolve(name + ".log").toFile()))
-                    .start());
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-
-    /// Of a process that ends by itself.
-    int exitStatus() {
-      return process
-          .orElseThrow()
-          .onExit()
-          .orTimeout(SOON.toSeconds(), TimeUnit.SECONDS)
-          .join()
-          .exitValue();
-    }
-
-    String log() throws IOException {
-      return Files.readString(directory.resolve(name + ".log"));
+      install(jar);
+      skep.startDaemon(number);
     }
 
     void stop() {
-      process.ifPresent(
-          running -> {
-            running.destroy();
-            running.onExit().orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join();
-          });
-      process = Optional.empty();
+      skep.stopDaemon(number);
     }
 
     /// Comes back when the swarm counts on this manager again.
@@ -363,15 +293,7 @@ class MixedVersionsTest {
     }
 
     SwarmSocket socket() {
-      return new SwarmSocket(directory.resolve(name + ".sock"));
-    }
-
-    private boolean isUp() {
-      try {
-        return !exchange(this, "GET", "/info", "").isEmpty();
-      } catch (UncheckedIOException | IllegalStateException notYet) {
-        return false;
-      }
+      return socket;
     }
   }
 }

@@ -15,20 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 /// containers. Only the address of the node is another.
 final class ReadmeTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final Path README = Path.of("../README.md");
 
   @TempDir Path directory;
 
   @Test
   void the_first_service_and_stack_work_as_described() throws IOException {
-    var commands = new ArrayList<>(block("## A first service", "sh"));
+    var commands = new ArrayList<>(Readme.block("## A first service", "sh"));
     assertThat(commands).hasSizeGreaterThan(3);
-    Files.write(directory.resolve("stack.yml"), block("## A stack", "yaml"));
-    commands.addAll(block("## A stack", "sh"));
+    Files.write(directory.resolve("stack.yml"), Readme.block("## A stack", "yaml"));
+    commands.addAll(Readme.block("## A stack", "sh"));
     try (var demo = DemoSwarm.start(directory)) {
       var skep =
-          "cd %s; export SKEP_HOST=%s; skep() { %s -cp %s skep.Main \"$@\"; }; "
-              .formatted(directory, demo.socket(), DemoSwarm.java(), Skep.jar());
+          "cd %s; export SKEP_HOST=%s; skep() { %s \"$@\"; }; "
+              .formatted(directory, demo.socket(), String.join(" ", Skep.launch(Skep.jar())));
       for (var command : commands) {
         var line = command.replace("http://192.0.2.12", "--fail --silent http://127.0.0.1");
         assertThat(Result.of(LIMIT, List.of("sh", "-c", skep + line)).ok()).isNotEmpty();
@@ -36,15 +35,5 @@ final class ReadmeTest {
       assertThat(Result.of(LIMIT, List.of("sh", "-c", skep + "skep service ls")).ok())
           .contains("web", "5/5", "nginx:1.27", "shop_db", "shop_web");
     }
-  }
-
-  /// The lines of the first block in `language` under a heading.
-  private static List<String> block(String heading, String language) throws IOException {
-    return Files.readAllLines(README).stream()
-        .dropWhile(line -> !line.equals(heading))
-        .dropWhile(line -> !line.equals("```" + language))
-        .skip(1)
-        .takeWhile(line -> !line.equals("```"))
-        .toList();
   }
 }

@@ -1,0 +1,135 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The README's commands with the packaged program, on hosts like rented servers (`lab up
+/// --rough`). Only addresses are replaced: the lab's registry stands in for Docker Hub, and pebble
+/// for Let's Encrypt.
+@Tag("lab")
+final class RoughHostsTest {
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  @TempDir Path home;
+  private Lab lab;
+
+  @BeforeEach
+  void rent_hosts() {
+    lab = Lab.anew(3, "--rough");
+  }
+
+  @AfterEach
+  void return_hosts() {
+    if (lab != null) {
+      Skep.scrap(lab);
+    }
+  }
+
+  @Test
+  void the_commands_of_the_readme_work() throws Exception {
+    bootstrap();
+    runFirstService();
+    deployStack();
+    readTenMegabytesFromAnotherNode();
+    try (var receiver = HttpsReceiver.start(lab)) {
+      getCertificateAndNotice(receiver);
+    }
+
+    assertThat(type("skep doctor").ok()).contains("0 problems");
+    for (var host : lab.hosts()) {
+      assertThat(host.exec("ip", "route", "get", "10.0.1.50").ok()).contains("dev eth0");
+      assertThat(host.exec("ufw", "status", "verbose").ok()).contains("deny (incoming)");
+    }
+  }
+
+  private void bootstrap() throws IOException {
+    assertThat(lab.host(1).ssh("command -v java ping").stdout()).isEmpty();
+    type(Skep.program() + " install --prefix ~/.local").ok();
+    var apply = Readme.block("## Start", "sh").getFirst();
+    // Later commands have to remember this file.
+    var options = " --yes --ssh-config " + Operator.at(home).sshConfig();
+
+    var closed = type(apply.replace(" --open-firewall", "") + options);
+    assertThat(closed.exit()).isNotZero();
+    assertThat(closed.stdout() + closed.stderr()).contains("ufw allow", "--open-firewall");
+
+    assertThat(type(apply + options).ok()).contains("quorum 3/3, tolerates 1, 3 of 3 nodes ready");
+  }
+
+  private void runFirstService() throws IOException {
+    assertThat(typeAll(Readme.block("## A first service", "sh"))).contains("index page");
+    assertThat(type("skep service ls").ok()).contains("5/5", "nginx:1.27");
+  }
+
+  private void deployStack() throws IOException {
+    Files.write(home.resolve("stack.yml"), Readme.block("## A stack", "yaml"));
+    typeAll(Readme.block("## A stack", "sh"));
+    for (var host : lab.hosts()) {
+      assertThat(type("curl http://" + host.publicAddress() + ":8081").ok()).contains("index page");
+    }
+  }
+
+  private void readTenMegabytesFromAnotherNode() {
+    var node = type("skep service ps --format '{{.Node}}' shop_db").ok();
+    type("skep service create --name client --network shop_default --constraint node.hostname!="
+            + node
+            + " postgres:15 sleep 3600")
+        .ok();
+
+    var query = "psql -h db -Atc \"select repeat(chr(120), 10000000)\" | wc -c";
+    assertThat(type("skep exec client sh -c '" + query + "'").ok()).isEqualTo("10000001");
+  }
+
+  private void getCertificateAndNotice(HttpsReceiver receiver) throws IOException {
+    type("skep swarm update --acme-url https://acme.test:14000/dir").ok();
+    for (var line : Readme.block("## HTTPS and notices", "sh")) {
+      type(line.replace("hooks.example.com", receiver.authority())).ok();
+    }
+
+    Await.within(SOON, "a notice arrives", () -> !receiver.bodies().isEmpty());
+    for (var host : lab.hosts()) {
+      var request =
+          "curl --cacert %s --resolve app.example.com:443:%s https://app.example.com/"
+              .formatted(lab.tlsDirectory().resolve("issuer.pem"), host.publicAddress());
+      Await.within(
+          SOON,
+          host.name() + " serves the CA's certificate",
+          () -> type(request).stdout().contains("index page"));
+    }
+  }
+
+  private String typeAll(List<String> lines) {
+    var output = new StringBuilder();
+    lines.forEach(line -> output.append(type(line).ok()));
+    return output.toString();
+  }
+
+  /// Runs a line in the operator's shell, with the hosts' public addresses for the README's.
+  private Result type(String line) {
+    var script = "cd; curl() { command curl -fsS -m 10 --noproxy '*' \"$@\"; }; " + line;
+    for (int number = 1; number <= 3; number++) {
+      script = script.replace("192.0.2.1" + number, lab.host(number).publicAddress());
+    }
+    return Result.of(
+        Operator.LIMIT,
+        List.of(
+            "env",
+            "HOME=" + home,
+            "JAVA_HOME=" + System.getProperty("java.home"),
+            "PATH=" + home.resolve(".local/bin") + ":" + System.getenv("PATH"),
+            "SKEP_CACHE=" + Path.of("target/aot").toAbsolutePath(),
+            "sh",
+            "-c",
+            script));
+  }
+}
