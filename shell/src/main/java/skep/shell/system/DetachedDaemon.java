@@ -24,7 +24,9 @@ import skep.shell.kit.Wait;
 /// Starts `skep daemon` through the launcher, with the same Java and jar. It gets a session of its
 /// own, so that neither the terminal's interrupt nor its end reaches it.
 public final class DetachedDaemon implements DaemonStarter {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  /// At 15 % of a core a daemon takes up to a minute to answer.
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final int LOG_LINES_SHOWN = 5;
