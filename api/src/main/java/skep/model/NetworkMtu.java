@@ -2,7 +2,6 @@ package skep.model;
 
 import java.util.Collection;
 import java.util.Optional;
-import skep.model.NodeDescription.DataPath;
 
 /// The MTU of overlay networks, from the MTU of the routes between nodes (the underlay).
 public final class NetworkMtu {
@@ -57,6 +56,6 @@ public final class NetworkMtu {
   }
 
   private static Optional<Integer> reported(Node node) {
-    return node.description().dataPath().map(DataPath::mtu).filter(mtu -> mtu > 0);
+    return node.description().dataPath().map(NodeDescription.DataPath::mtu).filter(mtu -> mtu > 0);
   }
 }

@@ -27,7 +27,6 @@ import skep.client.ImageVolumes;
 import skep.client.VolumeUsage;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineVolumes;
-import skep.engine.docker.DockerVolume.Listing;
 import skep.model.ContainerSpec;
 import skep.model.Fields;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -66,7 +65,8 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
     this.companions = new MarkerVolumes(client);
     var slow = new EngineHttp(config, Optional.of(FILES_TIMEOUT));
     this.sizes =
-        new VolumeSizes(root, () -> slow.get("/system/df?type=volume", Listing.class).volumes());
+        new VolumeSizes(
+            root, () -> slow.get("/system/df?type=volume", DockerVolume.Listing.class).volumes());
   }
 
   private <T> CompletableFuture<T> async(Supplier<T> call) {
@@ -74,7 +74,7 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
   }
 
   private List<DockerVolume> all() {
-    return http.get("/volumes", Listing.class).volumes();
+    return http.get("/volumes", DockerVolume.Listing.class).volumes();
   }
 
   private static List<DockerVolume> named(List<DockerVolume> all) {

@@ -8,7 +8,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.model.NetworkMtu;
-import skep.overlay.plan.OverlayPlan.Rules;
 import skep.overlay.table.OverlayTable;
 import skep.overlay.table.OverlayTable.OverlayNode;
 
@@ -47,11 +46,12 @@ final class OverlayRules {
   private OverlayRules() {}
 
   /// On the host: what is in the bridges, and who may send VXLAN packets.
-  static Rules of(OverlayTable own, String nodeId, NodeNetworks has, Underlay underlay) {
+  static OverlayPlan.Rules of(
+      OverlayTable own, String nodeId, NodeNetworks has, Underlay underlay) {
     var drop = "delete table bridge skep\ndelete table inet skep_vxlan\n";
     var begin = "add table bridge skep\nadd table inet skep_vxlan\n" + drop;
     if (own.networks().isEmpty()) {
-      return new Rules("", begin);
+      return new OverlayPlan.Rules("", begin);
     }
     var legs = new TreeSet<String>();
     var ids = new TreeSet<Integer>();
@@ -101,7 +101,8 @@ final class OverlayRules {
     }
     text.append("    drop\n  }\n}\n");
     var version = "rules_%08x".formatted(text.toString().hashCode());
-    return new Rules(version, begin + text + "add chain bridge skep %s\n".formatted(version));
+    return new OverlayPlan.Rules(
+        version, begin + text + "add chain bridge skep %s\n".formatted(version));
   }
 
   /// Lowers the MSS of TCP connections from and to this node in networks whose MTU its routes do

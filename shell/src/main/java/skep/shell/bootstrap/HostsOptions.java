@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.HostWords;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.InventoryReader;
+import skep.bootstrap.inventory.PoolSettings;
 import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
@@ -94,13 +94,13 @@ final class HostsOptions {
         inventory.hosts());
   }
 
-  private static AddressPool pool(Arguments arguments, AddressPool listed) {
+  private static PoolSettings pool(Arguments arguments, PoolSettings listed) {
     var ranges =
         arguments.texts("--default-addr-pool").stream()
             .flatMap(text -> List.of(text.split(",", -1)).stream())
             .toList();
     long length = arguments.count("--default-addr-pool-mask-length").orElse(0L);
-    var pool = new AddressPool(ranges, Math.clamp(length, 0, Integer.MAX_VALUE)).orElse(listed);
+    var pool = new PoolSettings(ranges, Math.clamp(length, 0, Integer.MAX_VALUE)).orElse(listed);
     var error = pool.error();
     if (error.isPresent()) {
       throw UserError.usage(

@@ -11,8 +11,8 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
-import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.Inventory.Role;
+import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.SwarmAdmin;
@@ -65,7 +65,7 @@ final class SwarmOverSsh implements SwarmAdmin {
         info.at("Swarm.Error").text(),
         labels,
         info.at("Swarm.NodeAddr").text(),
-        new AddressPool(
+        new PoolSettings(
             info.at("Swarm.Cluster.DefaultAddrPool").items().stream().map(Value::text).toList(),
             number(info, "Swarm.Cluster.SubnetSize")));
   }

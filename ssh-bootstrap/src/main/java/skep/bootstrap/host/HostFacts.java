@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.bootstrap.inventory.AddressPool;
+import skep.bootstrap.inventory.PoolSettings;
 
 /// Facts about a host, collected without changing it. Unknown values are absent or empty.
 ///
@@ -186,7 +186,7 @@ public record HostFacts(
       String error,
       SortedMap<String, String> labels,
       String address,
-      AddressPool pool) {
+      PoolSettings pool) {
 
     public SwarmMembership {
       labels = new TreeMap<>(labels);
@@ -201,7 +201,7 @@ public record HostFacts(
         String version,
         String error,
         SortedMap<String, String> labels) {
-      this(state, node, swarm, isManager, version, error, labels, "", AddressPool.DEFAULT);
+      this(state, node, swarm, isManager, version, error, labels, "", PoolSettings.DEFAULT);
     }
 
     public boolean isMember() {

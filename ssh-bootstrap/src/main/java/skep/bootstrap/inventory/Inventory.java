@@ -36,10 +36,10 @@ public record Inventory(
   /// @param cidr network of the nodes' addresses; empty: chosen by probing
   /// @param raftPort of the managers' group
   /// @param pool applies when the swarm is created
-  public record Network(String cidr, int raftPort, AddressPool pool) {
-    public static final Network DEFAULT = new Network("", RAFT_PORT, AddressPool.DEFAULT);
+  public record Network(String cidr, int raftPort, PoolSettings pool) {
+    public static final Network DEFAULT = new Network("", RAFT_PORT, PoolSettings.DEFAULT);
 
-    public Network withPool(AddressPool other) {
+    public Network withPool(PoolSettings other) {
       return new Network(cidr, raftPort, other);
     }
 

@@ -213,9 +213,9 @@ public final class InventoryReader {
           "cidr", "`cidr: " + shown(cidr) + "` is no network", "write it like 10.0.0.0/24");
     }
     var pool =
-        new AddressPool(
+        new PoolSettings(
             network.list("defaultAddrPool"),
-            network.number("defaultAddrPoolMaskLength", 0, AddressPool.MAX_MASK_LENGTH));
+            network.number("defaultAddrPoolMaskLength", 0, PoolSettings.MAX_MASK_LENGTH));
     pool.error()
         .ifPresent(
             error ->

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
-import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.Inventory;
+import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.Preflight.HostProblem;
 
 /// Preflight checks of node addresses and of the address pool.
@@ -71,7 +71,7 @@ final class AddressChecks {
   }
 
   /// Only a note: a saved inventory must not undo a later `swarm update`.
-  private static HostProblem poolDiffers(AddressPool wanted, AddressPool actual) {
+  private static HostProblem poolDiffers(PoolSettings wanted, PoolSettings actual) {
     return new HostProblem(
         "",
         HostProblem.Grade.NOTE,

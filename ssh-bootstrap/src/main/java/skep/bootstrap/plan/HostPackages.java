@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import skep.bootstrap.host.HostFacts;
-import skep.bootstrap.host.HostFacts.Platform;
 
 /// Commands that install Docker and the other programs of a node from a distribution's packages.
 final class HostPackages {
@@ -28,7 +27,7 @@ final class HostPackages {
 
   /// The commands that install the Engine from Docker's repository, on distributions that have
   /// none. Their package `docker` is Podman.
-  static Optional<String> repositorySteps(Platform platform) {
+  static Optional<String> repositorySteps(HostFacts.Platform platform) {
     if (!platform.os().matches("(rhel|rocky|almalinux|centos|ol)\\d*")) {
       return Optional.empty();
     }
@@ -40,13 +39,13 @@ final class HostPackages {
   }
 
   /// The command for people who install the programs themselves.
-  static String hint(Platform platform, List<String> programs) {
+  static String hint(HostFacts.Platform platform, List<String> programs) {
     return platform.packages().isEmpty()
         ? "install " + String.join(", ", programs)
         : "sudo " + command(platform, programs);
   }
 
-  static Work.Shell installation(Platform platform, List<String> programs) {
+  static Work.Shell installation(HostFacts.Platform platform, List<String> programs) {
     var action = command(platform, programs);
     if (platform.packages().equals("apt")) {
       // A new server often still runs its first unattended upgrade.
@@ -62,7 +61,7 @@ final class HostPackages {
     return new Work.Shell(check, action, check, TIMEOUT);
   }
 
-  private static String command(Platform platform, List<String> programs) {
+  private static String command(HostFacts.Platform platform, List<String> programs) {
     var install =
         switch (platform.packages()) {
           case "apt" -> "apt-get -y -q install ";
@@ -78,7 +77,7 @@ final class HostPackages {
             .collect(Collectors.joining(" "));
   }
 
-  private static String packageOf(Platform platform, String program) {
+  private static String packageOf(HostFacts.Platform platform, String program) {
     var manager = platform.packages();
     boolean isRedHat = manager.equals("dnf") || manager.equals("yum");
     return switch (program) {
@@ -92,7 +91,7 @@ final class HostPackages {
     };
   }
 
-  private static String enginePackage(Platform platform) {
+  private static String enginePackage(HostFacts.Platform platform) {
     if (platform.packages().equals("apt")) {
       return "docker.io";
     }
@@ -101,7 +100,7 @@ final class HostPackages {
         : "docker";
   }
 
-  private static String clientPackage(Platform platform) {
+  private static String clientPackage(HostFacts.Platform platform) {
     if (repositorySteps(platform).isPresent()) {
       return "docker-ce-cli";
     }

@@ -5,7 +5,6 @@ import java.util.List;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.UnsupportedEngine;
 import skep.bootstrap.plan.Preflight.HostProblem;
-import skep.bootstrap.plan.Preflight.HostProblem.Grade;
 
 /// Preflight checks that a host has, or can get, a Docker Engine and the programs of a node.
 final class SoftwareChecks {
@@ -37,7 +36,7 @@ final class SoftwareChecks {
       problems.add(
           new HostProblem(
               name,
-              facts.isMember() ? Grade.NOTE : Grade.PROBLEM,
+              facts.isMember() ? HostProblem.Grade.NOTE : HostProblem.Grade.PROBLEM,
               "lacks programs that a node needs: " + String.join(", ", missing),
               fix(name, platform, missing)));
     }

@@ -3,8 +3,8 @@ package skep.bootstrap.plan;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.Inventory.Role;
+import skep.bootstrap.inventory.PoolSettings;
 
 /// The action of a step.
 public sealed interface Work {
@@ -27,7 +27,7 @@ public sealed interface Work {
   /// Creates a swarm with this host as its first manager.
   ///
   /// @param listen local address of the swarm port
-  record Found(String advertise, String listen, int port, String cluster, AddressPool pool)
+  record Found(String advertise, String listen, int port, String cluster, PoolSettings pool)
       implements Work {}
 
   /// Joins a host to the swarm.

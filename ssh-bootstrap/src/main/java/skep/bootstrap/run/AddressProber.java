@@ -23,7 +23,6 @@ import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.AddressChoice;
-import skep.bootstrap.plan.AddressChoice.Candidate;
 import skep.bootstrap.plan.HostReport;
 
 /// Tests under which addresses the hosts reach each other, for an {@link AddressChoice}.
@@ -106,7 +105,8 @@ public final class AddressProber {
   }
 
   /// Candidates at which a temporary listener is reached: these work without any firewall change.
-  private Set<Candidate> byRandomPort(List<Candidate> candidates) throws HostException {
+  private Set<AddressChoice.Candidate> byRandomPort(List<AddressChoice.Candidate> candidates)
+      throws HostException {
     var listeners = new ConcurrentHashMap<String, HostProber.Listening>();
     try {
       inParallel(
@@ -114,9 +114,10 @@ public final class AddressProber {
           name ->
               listeners.put(
                   name, HostProber.listen(name, host(name), List.of(0), new TreeMap<>())));
-      Function<Candidate, Integer> port =
+      Function<AddressChoice.Candidate, Integer> port =
           one -> Objects.requireNonNull(listeners.get(one.host())).ports().getOrDefault(0, 0);
-      Function<Candidate, String> target = one -> one.address() + ":" + port.apply(one);
+      Function<AddressChoice.Candidate, String> target =
+          one -> one.address() + ":" + port.apply(one);
       return confirmed(
           candidates.stream().filter(one -> port.apply(one) != 0).toList(),
           some -> PortScripts.connect(some.stream().map(target).toList()),
@@ -128,7 +129,8 @@ public final class AddressProber {
 
   /// Candidates at which the host's own sshd responds, which a closed firewall still allows. An
   /// open port alone proves nothing: another machine may have the same private address.
-  private Set<Candidate> byHostKey(List<Candidate> candidates) throws HostException {
+  private Set<AddressChoice.Candidate> byHostKey(List<AddressChoice.Candidate> candidates)
+      throws HostException {
     var servers = new ConcurrentHashMap<String, SshServer>();
     inParallel(
         owners(candidates),
@@ -137,7 +139,8 @@ public final class AddressProber {
                 .filter(line -> line.matches("\\d{1,5} \\w+ \\S+"))
                 .map(line -> line.split(" "))
                 .forEach(words -> servers.put(name, new SshServer(words[0], words[1], words[2]))));
-    Function<Candidate, SshServer> server = one -> Objects.requireNonNull(servers.get(one.host()));
+    Function<AddressChoice.Candidate, SshServer> server =
+        one -> Objects.requireNonNull(servers.get(one.host()));
     return confirmed(
         candidates.stream().filter(one -> servers.containsKey(one.host())).toList(),
         some ->
@@ -154,12 +157,12 @@ public final class AddressProber {
   }
 
   /// The candidates for which the probe prints a proof on every source but their own host.
-  private Set<Candidate> confirmed(
-      List<Candidate> candidates,
-      Function<List<Candidate>, Script> probe,
-      BiPredicate<Candidate, String> isProof)
+  private Set<AddressChoice.Candidate> confirmed(
+      List<AddressChoice.Candidate> candidates,
+      Function<List<AddressChoice.Candidate>, Script> probe,
+      BiPredicate<AddressChoice.Candidate, String> isProof)
       throws HostException {
-    Set<Candidate> confirmed = ConcurrentHashMap.newKeySet();
+    Set<AddressChoice.Candidate> confirmed = ConcurrentHashMap.newKeySet();
     confirmed.addAll(candidates);
     inParallel(
         sources,
@@ -185,8 +188,8 @@ public final class AddressProber {
     return Objects.requireNonNull(hosts.get(name));
   }
 
-  private static List<String> owners(List<Candidate> candidates) {
-    return candidates.stream().map(Candidate::host).distinct().toList();
+  private static List<String> owners(List<AddressChoice.Candidate> candidates) {
+    return candidates.stream().map(AddressChoice.Candidate::host).distinct().toList();
   }
 
   private static void inParallel(List<String> names, Consumer<String> action) throws HostException {

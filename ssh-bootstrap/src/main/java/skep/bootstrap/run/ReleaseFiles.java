@@ -20,7 +20,6 @@ import skep.bootstrap.plan.BootstrapPlan.Release;
 import skep.bootstrap.plan.BootstrapPlan.Release.JavaRuntime;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.Runtimes;
-import skep.bootstrap.plan.Runtimes.Source;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.plan.Work.Cargo;
 
@@ -172,7 +171,9 @@ public final class ReleaseFiles {
         report
             .facts()
             .flatMap(facts -> release().runtime(report.name(), facts))
-            .filter(runtime -> Source.OWN.provides(runtime) || Source.HOST.provides(runtime))
+            .filter(
+                runtime ->
+                    Runtimes.Source.OWN.provides(runtime) || Runtimes.Source.HOST.provides(runtime))
             .ifPresent(
                 runtime -> rejected.add(new Runtimes.Rejection(report.name(), runtime.id())));
       }

@@ -11,7 +11,6 @@ import java.util.Optional;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
-import skep.bootstrap.ssh.KnownHosts.Standing;
 import skep.bootstrap.ssh.OpenSshPrompts.UnknownKey;
 
 /// Logs in with the system's `ssh`, under the same rules for host keys as the built-in client.
@@ -68,7 +67,7 @@ final class OpenSshLogin {
       return openPinned(options);
     }
     try {
-      return attempt(Standing.KNOWN, "", options);
+      return attempt(KnownHosts.Standing.KNOWN, "", options);
     } catch (HostException e) {
       var key = declined.filter(UnknownKey::isOwn).map(UnknownKey::fingerprint);
       if (e.reason() != Reason.KEY_UNCONFIRMED
@@ -76,7 +75,7 @@ final class OpenSshLogin {
           || confirmations.isLate(key.get())) {
         throw e;
       }
-      return attempt(Standing.NEW, key.get(), options);
+      return attempt(KnownHosts.Standing.NEW, key.get(), options);
     }
   }
 
@@ -87,7 +86,7 @@ final class OpenSshLogin {
       var all = new ArrayList<>(options);
       all.add("HostKeyAlgorithms=" + types);
       try {
-        return attempt(Standing.PINNED, target.trust().pin(), all);
+        return attempt(KnownHosts.Standing.PINNED, target.trust().pin(), all);
       } catch (HostException e) {
         if (declined.filter(UnknownKey::isOwn).isEmpty()
             && !e.text().contains("no matching host key type")) {
@@ -99,7 +98,7 @@ final class OpenSshLogin {
     throw failure.orElseThrow();
   }
 
-  private Transport attempt(Standing standing, String expectedKey, List<String> more)
+  private Transport attempt(KnownHosts.Standing standing, String expectedKey, List<String> more)
       throws HostException, IOException {
     var everyHop = new ArrayList<>(EVERY_HOP);
     everyHop.add("BatchMode=" + (config.clientHasAskpass() ? "no" : "yes"));

@@ -15,7 +15,6 @@ import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
 import skep.bootstrap.host.Script.Outcome;
-import skep.bootstrap.ssh.Transport.Command;
 
 /// A host with an SSH connection.
 public final class SshHost implements RemoteHost {
@@ -192,7 +191,7 @@ public final class SshHost implements RemoteHost {
   }
 
   /// @return why it failed; the host's reason is preferred to a broken pipe
-  private static Optional<String> copy(Path file, Command command, LongConsumer progress)
+  private static Optional<String> copy(Path file, Transport.Command command, LongConsumer progress)
       throws IOException, InterruptedException {
     var failure = Optional.<String>empty();
     try (var out = command.out();
@@ -251,7 +250,7 @@ public final class SshHost implements RemoteHost {
     return become.command() + "sh -c " + Script.quoted("echo " + READY + "; " + line);
   }
 
-  private Command started(Root become, String line) throws HostException {
+  private Transport.Command started(Root become, String line) throws HostException {
     var command = exec(marked(become, line));
     try {
       return within(
@@ -267,7 +266,7 @@ public final class SshHost implements RemoteHost {
     }
   }
 
-  private void awaitReady(Command command, Root become)
+  private void awaitReady(Transport.Command command, Root become)
       throws IOException, InterruptedException, HostException {
     if (!become.password().isEmpty()) {
       command.out().write(become.password().getBytes(UTF_8));
@@ -289,7 +288,8 @@ public final class SshHost implements RemoteHost {
     }
   }
 
-  private static Outcome outcome(Command command) throws IOException, InterruptedException {
+  private static Outcome outcome(Transport.Command command)
+      throws IOException, InterruptedException {
     var text = new String(command.in().readAllBytes(), UTF_8);
     return new Outcome(command.awaitExit(), text, command.errors());
   }
@@ -298,7 +298,8 @@ public final class SshHost implements RemoteHost {
     T run() throws IOException, InterruptedException, HostException;
   }
 
-  private <T> T within(Duration limit, Command command, Exchange<T> exchange) throws HostException {
+  private <T> T within(Duration limit, Transport.Command command, Exchange<T> exchange)
+      throws HostException {
     var deadline = new Deadline(command, limit);
     try (deadline) {
       var result = exchange.run();
@@ -326,7 +327,7 @@ public final class SshHost implements RemoteHost {
     }
   }
 
-  private Command exec(String line) throws HostException {
+  private Transport.Command exec(String line) throws HostException {
     try {
       return transport.exec(line);
     } catch (IOException e) {

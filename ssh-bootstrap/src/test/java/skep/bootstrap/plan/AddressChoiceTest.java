@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Network;
 import skep.bootstrap.inventory.InventoryReader;
 import skep.bootstrap.inventory.InventoryText;
+import skep.bootstrap.inventory.PoolSettings;
 
 class AddressChoiceTest {
   private static final HostReport BEHIND_NAT = host("a", "192.0.2.1", "10.0.0.1");
@@ -108,7 +108,7 @@ class AddressChoiceTest {
   void the_pool_is_read_written_and_validated() throws InventoryException {
     var inventory = inventory("defaultAddrPool: 10.20.0.0/16, defaultAddrPoolMaskLength: 26");
 
-    assertThat(inventory.network().pool()).isEqualTo(new AddressPool(List.of("10.20.0.0/16"), 26));
+    assertThat(inventory.network().pool()).isEqualTo(new PoolSettings(List.of("10.20.0.0/16"), 26));
     assertThat(InventoryReader.read("x", InventoryText.of(inventory), _ -> ""))
         .isEqualTo(inventory);
     assertThat(InventoryText.of(inventory(""))).doesNotContain("defaultAddrPool");

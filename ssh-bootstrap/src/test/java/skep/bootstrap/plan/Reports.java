@@ -8,9 +8,9 @@ import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
-import skep.bootstrap.inventory.AddressPool;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory.Role;
+import skep.bootstrap.inventory.PoolSettings;
 
 /// Host reports, written as output of the facts script.
 final class Reports {
@@ -29,7 +29,7 @@ final class Reports {
   }
 
   static HostFacts member(HostFacts facts, String address) {
-    var pool = new AddressPool(List.of("10.0.0.0/8"), 24);
+    var pool = new PoolSettings(List.of("10.0.0.0/8"), 24);
     return facts.withMembership(
         new SwarmMembership("active", "n", "s", true, "1", "", new TreeMap<>(), address, pool));
   }

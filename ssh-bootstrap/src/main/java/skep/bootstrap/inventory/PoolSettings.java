@@ -7,13 +7,13 @@ import java.util.Optional;
 ///
 /// @param ranges in CIDR notation; empty: the daemon's default
 /// @param maskLength prefix length of each subnet; 0: the daemon's default
-public record AddressPool(List<String> ranges, int maskLength) {
-  public static final AddressPool DEFAULT = new AddressPool(List.of(), 0);
+public record PoolSettings(List<String> ranges, int maskLength) {
+  public static final PoolSettings DEFAULT = new PoolSettings(List.of(), 0);
   static final int MAX_MASK_LENGTH = 29;
   private static final int MIN_MASK_LENGTH = 8;
   private static final int DEFAULT_MASK_LENGTH = 24;
 
-  public AddressPool {
+  public PoolSettings {
     ranges = List.copyOf(ranges);
   }
 
@@ -37,8 +37,8 @@ public record AddressPool(List<String> ranges, int maskLength) {
   }
 
   /// This pool, with unset values taken from `other`.
-  public AddressPool orElse(AddressPool other) {
-    return new AddressPool(
+  public PoolSettings orElse(PoolSettings other) {
+    return new PoolSettings(
         ranges.isEmpty() ? other.ranges : ranges, maskLength == 0 ? other.maskLength : maskLength);
   }
 }
