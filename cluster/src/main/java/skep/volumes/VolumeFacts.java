@@ -229,6 +229,7 @@ public final class VolumeFacts {
     for (var nodeId : state.nodes().keySet()) {
       copy(nodeId, name).ifPresent(copy -> copies.put(nodeId, copy));
     }
+    volume(name).ifPresent(volume -> copies.keySet().removeIf(id -> isEarlierIdOfHome(id, volume)));
     return copies;
   }
 
@@ -320,14 +321,22 @@ public final class VolumeFacts {
             volume ->
                 copies(name).keySet().stream()
                     .filter(id -> volume.homeOn(id).isEmpty() && !volume.isSetAsideOn(id))
-                    .filter(id -> !isReplicaSet(id, name) && !isEarlierIdOfHome(id, volume)))
+                    .filter(id -> !isReplicaSet(id, name)))
         .toList();
   }
 
   /// A host that joined again leaves a Down node behind, whose last list shows the home's own data.
   private boolean isEarlierIdOfHome(String nodeId, Volume volume) {
     return state.node(nodeId).filter(VolumeFacts::isReady).isEmpty()
-        && volume.homes().stream().anyMatch(home -> home.nodeName().equals(nodeName(nodeId)));
+        && volume.homeOn(nodeId).isEmpty()
+        && !volume.isSetAsideOn(nodeId)
+        && volume.homes().stream()
+            .filter(home -> home.nodeName().equals(nodeName(nodeId)))
+            .anyMatch(
+                home ->
+                    marker(nodeId, volume.name())
+                        .filter(found -> found.id().equals(home.marker().id()))
+                        .isPresent());
   }
 
   /// Whether the node's copy belongs to a service that has one on each of its nodes.

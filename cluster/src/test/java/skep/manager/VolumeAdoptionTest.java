@@ -182,6 +182,7 @@ class VolumeAdoptionTest {
     swarm.run();
     assertThat(swarm.places("db")).isEqualTo("n9");
     assertThat(swarm.facts().prunable("data")).isEmpty();
+    assertThat(swarm.facts().copies("data")).containsOnlyKeys("n9");
     assertThat(swarm.facts().otherCopies("data")).isEmpty();
   }
 
