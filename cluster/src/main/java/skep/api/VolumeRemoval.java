@@ -71,7 +71,7 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
           "choose another home first, or delete the whole volume: `skep volume rm %s`"
               .formatted(name));
     }
-    if (volume.type() == VolumeType.SHARED) {
+    if (volume.type() == VolumeType.SHARED || new VolumeFacts(state).isSharedOn(node.id(), name)) {
       throw new ControlException(
           Kind.PRECONDITION,
           "volume %s is on shared storage, so %s has no copy of its own"

@@ -130,7 +130,12 @@ final class VolumeRequests {
     var services = movedServices(before, node, request.service());
     var replaced =
         before.homes().stream()
-            .filter(home -> home.nodeId().equals(node.id()) || isLeftBy(name, home, services))
+            .filter(
+                home ->
+                    home.nodeId().equals(node.id())
+                        || (isLeftBy(name, home, services)
+                            && (request.service().isEmpty()
+                                || home.services().containsAll(services))))
             .toList();
     var after =
         before.withHomes(

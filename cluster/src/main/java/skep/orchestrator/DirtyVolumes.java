@@ -73,7 +73,14 @@ final class DirtyVolumes {
     var earlier = old.get().copies();
     Stream.concat(earlier.keySet().stream(), list.copies().keySet().stream())
         .filter(name -> !Objects.equals(earlier.get(name), list.copies().get(name)))
-        .forEach(volumes::add);
+        .forEach(this::addCopy);
+  }
+
+  /// A volume that was shared has no home that names its services.
+  private void addCopy(String name) {
+    volumes.add(name);
+    concernsAll |=
+        new VolumeFacts(before).ownStorage(name) != new VolumeFacts(after).ownStorage(name);
   }
 
   private void addNode(Node node) {

@@ -11,6 +11,7 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.volumes.UpdateRoom;
 import skep.volumes.VolumeFacts;
 
 /// Keeps the slots of one service filled: replaces tasks that ended, moves tasks that lost their
@@ -111,7 +112,8 @@ final class SlotKeeper {
         && task.state() == TaskState.RUNNING
         && task.desiredState() == TaskState.RUNNING
         && NodeFitness.evictionReason(inputs.state(), task).isEmpty()
-        && !new VolumeFacts(inputs.state()).isSingleWriter(service);
+        && !new VolumeFacts(inputs.state()).isSingleWriter(service)
+        && !UpdateRoom.isLacking(new VolumeFacts(inputs.state()), service, task);
   }
 
   private Task restart(Slot slot, Task ended) {

@@ -211,16 +211,19 @@ public final class VolumeFacts {
     if (set != Storage.LOCAL) {
       return set;
     }
-    var homes = homes(name);
-    var copies =
-        homes.isEmpty()
-            ? copies(name).values()
-            : homes.stream().flatMap(home -> copy(home.nodeId(), name).stream()).toList();
-    return !copies.isEmpty()
-            && copies.size() >= homes.size()
-            && copies.stream().allMatch(copy -> copy.storage() == Storage.SHARED)
+    if (!homes(name).stream().allMatch(home -> isSharedOn(home.nodeId(), name))) {
+      return Storage.LOCAL;
+    }
+    // All copies count, with a home or without: else it would be dropped and adopted in turn.
+    var copies = copies(name).values();
+    return !copies.isEmpty() && copies.stream().allMatch(copy -> copy.storage() == Storage.SHARED)
         ? Storage.SHARED
         : Storage.LOCAL;
+  }
+
+  /// Whether the node's volume is on shared storage, so that deleting it may affect all nodes.
+  public boolean isSharedOn(String nodeId, String name) {
+    return copy(nodeId, name).filter(copy -> copy.storage() == Storage.SHARED).isPresent();
   }
 
   /// By node id, as last reported; includes nodes that are Down.
@@ -347,14 +350,24 @@ public final class VolumeFacts {
   }
 
   /// Set-aside copies that no task uses. None while the log may be behind the nodes: a copy may
-  /// have become the home again.
+  /// have become the home again. None either unless each home is known to have its data.
   public List<SetAside> prunable(String name) {
     return volume(name)
-        .filter(volume -> volume.homes().stream().noneMatch(Home::isInDoubt))
+        .filter(
+            volume ->
+                volume.homes().stream().allMatch(home -> !home.isInDoubt() && hasData(name, home)))
         .stream()
         .flatMap(volume -> volume.setAside().stream())
-        .filter(copy -> !isInUseOn(copy.nodeId(), name))
+        .filter(copy -> !isInUseOn(copy.nodeId(), name) && !isSharedOn(copy.nodeId(), name))
         .toList();
+  }
+
+  private boolean hasData(String name, Home home) {
+    return switch (home.state()) {
+      case NEW -> true;
+      case EXISTING -> copy(home.nodeId(), name).isPresent();
+      case MARKED -> marker(home.nodeId(), name).equals(Optional.of(home.marker()));
+    };
   }
 
   /// Volumes whose home is this node.

@@ -22,7 +22,7 @@ public final class VolumeWarnings {
 
   /// Warnings for a service that is created or updated; `state` may or may not have it yet.
   public static List<String> of(ClusterState state, ServiceSpec spec) {
-    if (!DataMounts.hasVolumes(spec.taskTemplate())) {
+    if (spec.taskTemplate().containerSpec().mounts().isEmpty()) {
       return List.of();
     }
     var facts = new VolumeFacts(state);
@@ -49,6 +49,10 @@ public final class VolumeWarnings {
       warnings.add(
           "service %s updates stop-first, not start-first: two tasks would write its volume at once; to allow that, give the service the label %s=many"
               .formatted(spec.name(), Volume.WRITERS_LABEL));
+    } else if (asksStartFirst && UpdateRoom.isAlwaysLacking(facts, service)) {
+      warnings.add(
+          "service %s updates stop-first, not start-first: its host-mode port or its limit of replicas per node allows only one task on the node with its data"
+              .formatted(spec.name()));
     }
     return warnings;
   }

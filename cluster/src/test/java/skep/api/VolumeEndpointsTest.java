@@ -182,4 +182,14 @@ final class VolumeEndpointsTest {
         .contains("declares VOLUME /db");
     assertThat(api.handle(update).join().text()).contains("Warnings", "declares VOLUME /db");
   }
+
+  @Test
+  void shared_storage_is_not_deleted_as_one_nodes_copy() {
+    var shared = new TreeMap<>(Map.of("data", new VolumeCopy(Storage.SHARED, Optional.empty())));
+    manager.write(draft -> draft.put(new NodeVolumes("w1", Version.NONE, T, shared, false)));
+
+    assertThat(volume().copies()).noneMatch(CopyInfo::isPrunable);
+    assertThat(send("DELETE", "/skep/volumes/data?node=w1").text()).contains("on shared storage");
+    assertThat(deletions).isEmpty();
+  }
 }

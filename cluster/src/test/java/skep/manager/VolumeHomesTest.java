@@ -22,8 +22,10 @@ import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.PortConfig;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
+import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.ResourceLimits;
@@ -396,5 +398,110 @@ class VolumeHomesTest {
     var dirty = Dirty.of(world.state(), draft.state(), draft.batch());
     assertThat(dirty.volumes()).containsExactly("data");
     assertThat(dirty.services()).containsExactly(swarm.service("db").id());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "bind,port,1",
+    "bind,limit,1",
+    "bind,cpus,1",
+    "bind,nothing,2",
+    "volume,port,1",
+    "volume,cpus,1",
+    "volume,nothing,2"
+  })
+  void an_update_stops_first_if_the_node_with_the_data_has_no_room_for_two(
+      String mount, String obstacle, int liveTasks) {
+    var source =
+        mount.equals("bind")
+            ? "/srv/app"
+            : "{\"Source\":\"data\",\"Target\":\"/d\",\"ReadOnly\":true}";
+    var app =
+        spec("app", 1, source)
+            .withUpdateConfig(
+                Optional.of(
+                    new UpdateConfig(
+                        1, Optional.empty(), "pause", Optional.empty(), 0, "start-first")));
+    var template = app.taskTemplate();
+    var port = new PortConfig("", "tcp", 80, 80, "host", Optional.empty());
+    var threeCpus =
+        new ResourceRequirements(ResourceLimits.NONE, new ResourceLimits(3_000_000_000L, 0, 0));
+    var answer =
+        swarm.deploy(
+            switch (obstacle) {
+              case "port" -> app.withEndpointSpec(new EndpointSpec("vip", List.of(port)));
+              case "limit" ->
+                  app.withTaskTemplate(
+                      template.withPlacement(template.placement().withMaxReplicas(1)));
+              case "cpus" -> app.withTaskTemplate(template.withResources(threeCpus));
+              default -> app;
+            });
+    var node = swarm.places("app");
+
+    world.image(swarm.service("app").id(), "app:2");
+    world.settle();
+    var duringUpdate = swarm.live("app");
+    swarm.run();
+
+    assertThat(swarm.places("app")).isEqualTo(node);
+    assertThat(duringUpdate).hasSize(liveTasks);
+    assertThat(answer.contains("updates stop-first"))
+        .isEqualTo(List.of("port", "limit").contains(obstacle));
+  }
+
+  @Test
+  void a_local_volume_with_the_name_of_a_shared_one_holds_the_task_until_it_is_deleted() {
+    swarm.disk("n2").put("data", new VolumeCopy(Storage.SHARED, Optional.empty()));
+    swarm.deploy(DB);
+
+    swarm.disk("n1").put("data", UNMARKED);
+    swarm.run();
+    swarm.redeploy("db");
+    assertThat(swarm.places("db")).isEqualTo("n2");
+    assertThat(swarm.facts().otherCopies("data")).containsExactly("n1");
+
+    swarm.disk("n1").clear();
+    swarm.run();
+    assertThat(swarm.homes("data")).isEmpty();
+  }
+
+  @Test
+  void a_new_home_for_one_service_leaves_that_of_a_removed_service_alone() {
+    swarm.deploy(on("n2", DB), on("n3", spec("other", 1, "data")));
+    swarm.deploy(DB);
+
+    swarm.ask(new ControlRequest.SetVolumeHome("data", "n1", Optional.of("db"), true));
+
+    assertThat(swarm.facts().prunable("data")).extracting(SetAside::nodeId).containsExactly("n2");
+    swarm.deploy(DB, spec("other", 1, "data"));
+    assertThat(swarm.places("other")).isEqualTo("n3");
+  }
+
+  @Test
+  void nothing_is_pruned_while_a_paused_home_lacks_its_data() {
+    runOnN2(DB);
+    swarm.home("data", "n3", true);
+    swarm.deploy();
+    swarm.set("n3", Availability.PAUSE);
+    assertThat(swarm.facts().prunable("data")).hasSize(1);
+
+    swarm.disk("n3").clear();
+    swarm.run();
+    assertThat(swarm.facts().prunable("data")).isEmpty();
+
+    swarm.disk("n3").put("data", UNMARKED);
+    swarm.run();
+    assertThat(swarm.facts().prunable("data")).isEmpty();
+  }
+
+  @Test
+  void nothing_is_pruned_while_the_home_cannot_report_its_data() {
+    runOnN2(DB);
+    swarm.deploy();
+    swarm.level(1, "n3");
+
+    swarm.home("data", "n3", false);
+
+    assertThat(swarm.facts().prunable("data")).isEmpty();
   }
 }

@@ -68,12 +68,21 @@ final class RunVolumes {
     spec = spec.with(MOUNTS, new Value.Items(mounts));
     boolean hasHome = volumes.stream().anyMatch(volume -> !volume.copies(CopyRole.HOME).isEmpty());
     boolean hasData = !perNode.isEmpty() || !DataMounts.writableBinds(container).isEmpty();
-    if (hasHome || !hasData || task.isEmpty()) {
+    if (task.isEmpty() || ((hasHome || !hasData) && !isAtOneOfSeveralHomes(task.get(), volumes))) {
       return spec;
     }
     var constraints = new ArrayList<>(spec.at(CONSTRAINTS).texts());
     constraints.add("node.id==" + task.get().nodeId().orElseThrow());
     return spec.with(CONSTRAINTS, Value.ofTexts(constraints));
+  }
+
+  /// The leader cannot tell which of a volume's homes a new job means.
+  private static boolean isAtOneOfSeveralHomes(Task task, List<VolumeInfo> volumes) {
+    return volumes.stream()
+        .map(volume -> volume.copies(CopyRole.HOME))
+        .filter(homes -> homes.size() > 1)
+        .flatMap(List::stream)
+        .anyMatch(home -> task.nodeId().equals(Optional.of(home.nodeId())));
   }
 
   private static Optional<Task> firstRunningTask(CommandContext session, Service service) {

@@ -43,4 +43,16 @@ final class RunVolumesTest {
     assertThat(job("files", "[{\"Name\":\"files\",\"Type\":\"per-node\",\"State\":\"ok\"}]"))
         .contains("node.id==n2", "\"skep.scratch\":\"true\"");
   }
+
+  @Test
+  void of_several_homes_the_job_gets_that_of_its_service() {
+    var volumes =
+        """
+        [{"Name":"files","Type":"local","State":"ok","Copies":[
+          {"NodeID":"n1","Node":"one","NodeState":"ready","Role":"home"},
+          {"NodeID":"n2","Node":"two","NodeState":"ready","Role":"home"}]}]
+        """;
+
+    assertThat(job("files", volumes)).contains("node.id==n2").doesNotContain("skep.scratch");
+  }
 }
