@@ -56,9 +56,11 @@ record Founding(NodeIdentity identity, SavedNode saved, ControlRequest.InitClust
     var listen = addresses.listen(request.listenAddr());
     var advertise = addresses.advertise(request.advertiseAddr(), listen);
     var given = request.spec().orElse(ClusterSpec.defaults());
+    refuseCredentials(given);
     boolean isLocked = request.autoLockManagers() || given.encryption().autoLockManagers();
     var spec =
         given
+            .withCaConfig(given.caConfig().withoutSigningRoot())
             .withEncryption(new EncryptionConfig(isLocked))
             .withWorkerAccess(Optional.of(given.workerAccess().orElse(WorkerAccess.NONE)));
     if (spec.caConfig().expiry().compareTo(minExpiry) < 0) {
@@ -118,6 +120,17 @@ record Founding(NodeIdentity identity, SavedNode saved, ControlRequest.InitClust
       throw ControlException.rpc(
           Kind.INVALID,
           "invalid data path port %d: must be between 1024 and 49151".formatted(port));
+    }
+  }
+
+  /// Read-only clients see the spec, and only an update stores these credentials apart from it.
+  private static void refuseCredentials(ClusterSpec spec) {
+    if (spec.webhook().isPresent()
+        || spec.acme().flatMap(ClusterSpec.AcmeConfig::externalAccount).isPresent()) {
+      throw ControlException.rpc(
+          Kind.INVALID,
+          "a webhook or an external account binding cannot be set at init; set it afterwards with"
+              + " `skep swarm update`");
     }
   }
 
