@@ -1,6 +1,8 @@
 package skep.node;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.channels.UnresolvedAddressException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -70,7 +72,8 @@ record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
         return new Joining(
             joined.identity(), joined.saved().withDataPath(dataPath), joined.epoch());
       } catch (IOException e) {
-        lastFailure = e;
+        lastFailure =
+            new IOException("cannot join through %s: %s".formatted(remote, e.getMessage()), e);
       } catch (IllegalArgumentException e) {
         throw new ControlException(Kind.INVALID, remote + ": " + e.getMessage());
       }
@@ -116,13 +119,31 @@ record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
       if (e.getCause() instanceof ControlException refusal) {
         throw refusal;
       }
-      throw new IOException(String.valueOf(e.getCause()), e);
+      throw new IOException(
+          reason(e)
+              + "; check the address, that the manager runs, and that firewalls allow its port",
+          e);
     } catch (TimeoutException e) {
       throw new IOException("the manager did not answer within %d s".formatted(ANSWER_SECONDS), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while joining", e);
     }
+  }
+
+  /// The innermost cause. The JDK's HTTP client gives most connection errors no message.
+  private static String reason(ExecutionException failure) {
+    var reason = "the connection failed";
+    for (var cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnresolvedAddressException) {
+        reason = "unknown host";
+      } else if (cause.getMessage() != null) {
+        reason = cause.getMessage();
+      } else if (cause instanceof ConnectException) {
+        reason = "connection refused or host unreachable";
+      }
+    }
+    return reason;
   }
 
   private static Joining member(NodeKey key, JoinAnswer answer, HostPort listen, HostPort advertise)
