@@ -24,6 +24,8 @@ public final class FakeApi implements Api {
 
   private final Map<String, Deque<Supplier<String>>> answers = new TreeMap<>();
   private boolean isLocal;
+  private boolean isStalling;
+  private String place = Api.super.place();
   private BinaryOperator<String> rewriting = (_, answer) -> answer;
 
   /// @param route method and path without query: `GET /nodes`
@@ -63,6 +65,23 @@ public final class FakeApi implements Api {
     return isLocal;
   }
 
+  /// Streams stay open and silent after their last line.
+  public FakeApi stalling() {
+    isStalling = true;
+    return this;
+  }
+
+  /// As if reached with `--context name`.
+  public FakeApi inContext(String name) {
+    place = name;
+    return this;
+  }
+
+  @Override
+  public String place() {
+    return place;
+  }
+
   /// Changes every answer before it is given.
   ///
   /// @param change of the call, as in [#calls], and its answer
@@ -97,9 +116,17 @@ public final class FakeApi implements Api {
     var lines = new ArrayDeque<>(get(path.toString()).lines().toList());
     return new LineFeed() {
       private boolean isEnded;
+      private Duration waited = Duration.ZERO;
 
       @Override
       public Optional<String> next(Duration atMost) {
+        if (isStalling && lines.isEmpty()) {
+          waited = waited.plus(atMost);
+          if (waited.toHours() > 0) {
+            throw new AssertionError("still waiting for " + path + " after an hour");
+          }
+          return Optional.empty();
+        }
         isEnded = lines.isEmpty();
         return Optional.ofNullable(lines.poll());
       }

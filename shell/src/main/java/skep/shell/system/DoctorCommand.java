@@ -55,6 +55,9 @@ final class DoctorCommand {
 
   private static final ApiPath INGRESS = ApiPath.of("skep", "ingress");
 
+  /// Twice what the leader gives a node.
+  private static final int PROBE_TIMEOUT_SECONDS = 60;
+
   private final CommandContext session;
   private final List<Finding> findings = new ArrayList<>();
   private Exit exit = Exit.OK;
@@ -252,13 +255,16 @@ final class DoctorCommand {
     return found;
   }
 
-  /// The leader ends the stream when each node has reported or timed out.
+  /// The leader ends the stream when each node has reported or timed out. If the leader itself
+  /// stalls, the missing nodes count as not tested.
   private List<ProbeReport> reports() {
     var reports = new ArrayList<ProbeReport>();
     try (var lines = session.api().stream(ApiPath.of("skep", "probes"))) {
+      int silentSeconds = 0;
       while (true) {
         var line = lines.next(Duration.ofSeconds(1));
-        if (line.isEmpty() && lines.ended().isPresent()) {
+        if (line.isEmpty()
+            && (lines.ended().isPresent() || ++silentSeconds >= PROBE_TIMEOUT_SECONDS)) {
           return reports;
         }
         line.filter(text -> !text.isBlank())

@@ -37,6 +37,13 @@ class DoctorCommandTest {
   }
 
   @Test
+  void probes_end_when_the_leader_stops_responding() {
+    var api = swarm(3).stalling();
+
+    Run.of(api, "doctor").exits(0).prints(Run.of(swarm(3), "doctor").out());
+  }
+
+  @Test
   void a_healthy_swarm_has_nothing_to_mend() {
     Run.of(swarm(3), "doctor")
         .exits(0)
