@@ -146,8 +146,8 @@ _skep() {
     takes=' --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap reset')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --host --confirm --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --host --confirm '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --host --confirm --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --format --host --confirm '
     ;;
   'bootstrap resume')
     flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --help'
@@ -161,8 +161,8 @@ _skep() {
     flags='--help'
     ;;
   'bootstrap status')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --format '
     ;;
   'certificate add')
     flags='--help'

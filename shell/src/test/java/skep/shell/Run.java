@@ -89,6 +89,15 @@ public final class Run implements Pacer, NodeEntry {
     return run;
   }
 
+  /// For tests of a part of a command; the output is discarded.
+  public static CommandContext session(Map<String, String> environment) {
+    var run = new Run();
+    var console =
+        new Console(
+            run.stream(run.out), run.stream(run.err), false, environment, FakeKeyboard.NOBODY);
+    return new CommandContext(console, new FakeApi(), run, () -> {}, run, () -> "1.2.3");
+  }
+
   public Run exits(int code) {
     assertThat(exit).as("exit code; stderr: %s", err()).isEqualTo(code);
     return this;

@@ -79,7 +79,7 @@ final class Bootstrap implements AutoCloseable {
     var config =
         SshConfig.ofSystem(
             places.home(),
-            configured(session, SshConfigFile.of(session, arguments, inventory)),
+            configured(session, arguments, inventory),
             session.console().environment().getOrDefault("PATH", ""));
     var looking =
         new HostProbe(
@@ -92,11 +92,13 @@ final class Bootstrap implements AutoCloseable {
   }
 
   /// A missing file is refused here: without it every host would look dead.
-  private static Optional<Path> configured(CommandContext session, String given) {
+  private static Optional<Path> configured(
+      CommandContext session, Arguments arguments, Inventory inventory) {
+    var variable = session.console().environment().getOrDefault("SKEP_SSH_CONFIG", "");
     var named =
-        given.isEmpty()
-            ? session.console().environment().getOrDefault("SKEP_SSH_CONFIG", "")
-            : given;
+        arguments.has("--ssh-config") || variable.isEmpty()
+            ? SshConfigFile.of(session, arguments, inventory)
+            : variable;
     var file = Optional.of(named).filter(path -> !path.isEmpty()).map(Path::of);
     if (file.isPresent() && !named.equals("none") && !Files.isReadable(file.get())) {
       throw UserError.usage(

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts.DockerFacts;
@@ -114,7 +115,7 @@ public final class BootstrapCommands {
         Command.of("bootstrap reset", "Undo what bootstrap did on hosts, and only that")
             .takes(HOSTS)
             .flags(
-                with(
+                withoutInstalling(
                     HostsOptions.FORMAT,
                     Option.many("--host", "Only this host of the inventory"),
                     Option.value(
@@ -152,7 +153,7 @@ public final class BootstrapCommands {
                 "bootstrap status",
                 "Show what is on each host, and the last step that was done there")
             .takes(HOSTS)
-            .flags(with(HostsOptions.FORMAT))
+            .flags(withoutInstalling(HostsOptions.FORMAT))
             .examples("skep bootstrap status")
             .runs(HostsStatus::run));
   }
@@ -172,6 +173,13 @@ public final class BootstrapCommands {
   private static List<Option> without(Option one, Option... more) {
     var options = with(more);
     options.remove(one);
+    return options;
+  }
+
+  /// `--install-docker` and `--allow-even` stay, because released versions accept them.
+  private static List<Option> withoutInstalling(Option... more) {
+    var options = with(more);
+    options.removeAll(List.of(HostsOptions.OPEN_FIREWALL, HostsOptions.RUNTIME));
     return options;
   }
 
@@ -213,12 +221,18 @@ public final class BootstrapCommands {
       if (arguments.has("--file")) {
         return ApplyCommand.run(session, arguments);
       }
-      return ApplyCommand.run(session, arguments, inventory(session, arguments));
+      var inventory = HostsOptions.withFlags(inventory(session, arguments), arguments);
+      return ApplyCommand.run(session, arguments, inventory);
     }
 
     private static Inventory inventory(CommandContext session, Arguments arguments) {
       var runs = UserDirectories.of(session.console().environment()).state().resolve("runs");
-      var cluster = arguments.has("--cluster") ? "-" + arguments.text("--cluster") : "";
+      var swarms = KnownSwarms.of(session);
+      var cluster = arguments.text("--cluster");
+      // Not the default context: a new swarm has none until its first run has succeeded.
+      if (cluster.isEmpty() && swarms.isContextOverridden()) {
+        cluster = swarms.target(arguments).cluster();
+      }
       try {
         var last = last(runs, cluster);
         if (last.isEmpty()) {
@@ -235,13 +249,16 @@ public final class BootstrapCommands {
     }
 
     /// Their names begin with the time.
-    private static Optional<Path> last(Path runs, String ending) throws IOException {
+    ///
+    /// @param cluster empty: any
+    private static Optional<Path> last(Path runs, String cluster) throws IOException {
       if (!Files.isDirectory(runs)) {
         return Optional.empty();
       }
+      var name = "\\d+-\\d+-" + (cluster.isEmpty() ? ".*" : Pattern.quote(cluster));
       try (var directories = Files.list(runs)) {
         return directories
-            .filter(directory -> directory.getFileName().toString().endsWith(ending))
+            .filter(directory -> directory.getFileName().toString().matches(name))
             .filter(directory -> Files.exists(directory.resolve("inventory.yaml")))
             .max(Comparator.comparing(directory -> directory.getFileName().toString()));
       }

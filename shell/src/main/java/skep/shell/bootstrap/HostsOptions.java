@@ -132,6 +132,9 @@ final class HostsOptions {
     if (!words.isEmpty()) {
       return HostWords.inventory(cluster, words);
     }
+    if (!arguments.has("--cluster") && !arguments.has("--file")) {
+      KnownSwarms.of(session).requireInUse(cluster);
+    }
     var environment = session.console().environment();
     var saved = saved(UserDirectories.of(environment), cluster);
     var file = arguments.has("--file") ? Path.of(arguments.text("--file")) : saved;

@@ -87,6 +87,45 @@ final class KnownSwarms {
     return inUse.filter(inventories::containsKey);
   }
 
+  /// Whether `--context`, `use` or `SKEP_CONTEXT` selects another context than the saved default.
+  boolean isContextOverridden() {
+    return !inUse.equals(current()) && !hostsInUse().isEmpty();
+  }
+
+  /// The managers that the context in use reaches over SSH.
+  private List<String> hostsInUse() {
+    try {
+      return inUse.isEmpty()
+          ? List.of()
+          : contexts.read(inUse.get()).stream()
+              .flatMap(context -> context.managers().stream())
+              .filter(way -> way.url().startsWith("ssh://"))
+              .map(Contexts.Way::host)
+              .toList();
+    } catch (IOException e) {
+      throw new UserError(
+          Exit.FAILED, "cannot read contexts: " + FileTrouble.reason(e), "see ~/.config/skep");
+    }
+  }
+
+  /// Checks the swarm that is assumed when the context in use has no inventory.
+  ///
+  /// @throws UserError if that context leads to none of its hosts
+  void requireInUse(String cluster) {
+    var assumed = inventories.get(cluster);
+    var hosts = hostsInUse();
+    if (assumed != null
+        && nameInUse().isEmpty()
+        && !hosts.isEmpty()
+        && assumed.hosts().stream().noneMatch(host -> hosts.contains(host.address()))) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the context %s has no saved inventory; nothing was changed"
+              .formatted(inUse.orElseThrow()),
+          "list its hosts with skep bootstrap apply -f hosts.yaml, or use --cluster " + cluster);
+    }
+  }
+
   boolean isKnown(String cluster) {
     return inventories.containsKey(cluster);
   }
@@ -106,6 +145,7 @@ final class KnownSwarms {
   Inventory target(Arguments arguments) {
     var name = arguments.has("--cluster") ? Optional.of(arguments.text("--cluster")) : nameInUse();
     if (name.isEmpty() && inventories.size() == 1) {
+      requireInUse(inventories.firstKey());
       return inventories.firstEntry().getValue();
     }
     return name.flatMap(known -> Optional.ofNullable(inventories.get(known)))

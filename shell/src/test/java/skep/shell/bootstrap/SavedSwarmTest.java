@@ -1,0 +1,160 @@
+package skep.shell.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.shell.FakeApi;
+import skep.shell.Run;
+import skep.shell.context.Contexts;
+import skep.shell.context.Contexts.UserDirectories;
+import skep.shell.kit.Arguments;
+
+/// Which saved swarm and settings a bootstrap command uses. The hosts are closed loopback ports.
+class SavedSwarmTest {
+  @TempDir Path home;
+
+  private final Map<String, String> environment = new HashMap<>();
+  private Contexts contexts;
+  private Path jar;
+
+  @BeforeEach
+  void saveOneSwarm() throws IOException {
+    environment.put("HOME", home.toString());
+    contexts = new Contexts(UserDirectories.of(environment));
+    jar = Files.writeString(home.resolve("skep.jar"), "PK\3\4");
+    saveSwarm("skep", "20250101-000000");
+    contexts.use("skep");
+  }
+
+  private void saveSwarm(String name, String lastRun) throws IOException {
+    var inventory =
+        """
+        cluster: %1$s
+        hosts:
+          - {name: %1$s-m1, address: 127.0.0.1, port: 1, role: manager}
+          - {name: %1$s-n2, address: 127.0.0.1, port: 2, role: worker}
+        """
+            .formatted(name);
+    saveContext(name, "127.0.0.1", "");
+    Files.writeString(HostsOptions.saved(contexts.places(), name), inventory);
+    var run = contexts.places().state().resolve("runs/" + lastRun + "-" + name);
+    Files.writeString(Files.createDirectories(run).resolve("inventory.yaml"), inventory);
+  }
+
+  private void saveContext(String name, String host, String sshConfig) throws IOException {
+    var manager = new Contexts.Way("ssh://root@" + host + ":1", "", "", "", sshConfig);
+    contexts.write(new Contexts.Context(name, List.of(manager)));
+  }
+
+  private Run run(String context, String line) {
+    var flags = line.startsWith("rm ") ? "" : " --jar " + jar;
+    return Run.in(environment, new FakeApi().inContext(context), "bootstrap " + line + flags);
+  }
+
+  private Bootstrap bootstrap() {
+    var session = Run.session(environment);
+    var flags = Map.of("--jar", List.of(jar.toString()));
+    var arguments = new Arguments(BootstrapCommands.all().getFirst(), flags, List.of());
+    return Bootstrap.of(session, arguments, HostsOptions.inventory(session, arguments));
+  }
+
+  @Test
+  void commands_follow_the_context() throws IOException {
+    saveSwarm("prod", "20240101-000000");
+
+    for (var line : List.of("status", "apply", "reset", "add 127.0.0.1:4", "resume")) {
+      assertThat(run("prod", line).out()).as(line).contains("prod-m1").doesNotContain("skep-m1");
+    }
+  }
+
+  @Test
+  void a_context_without_an_inventory_does_not_select_another_swarm() throws IOException {
+    saveContext("other", "127.0.0.2", "");
+
+    for (var line : List.of("apply", "reset", "add 127.0.0.1:4", "rm skep-n2")) {
+      assertThat(run("other", line).exits(3).err()).contains("context other", "--cluster skep");
+    }
+    run("other", "resume").exits(3);
+    assertThat(run("other", "status --cluster skep").out()).contains("skep-m1");
+  }
+
+  @Test
+  void a_second_context_for_the_same_hosts_selects_their_swarm() throws IOException {
+    saveContext("alias", "127.0.0.1", "");
+
+    for (var line : List.of("status", "add 127.0.0.1:4", "resume")) {
+      assertThat(run("alias", line).out()).as(line).contains("skep-m1");
+    }
+  }
+
+  @Test
+  void resume_takes_the_last_run_or_that_of_exactly_the_named_swarm() throws IOException {
+    saveSwarm("prod", "20250102-000000");
+    saveSwarm("pre-prod", "20250103-000000");
+
+    assertThat(run("skep", "resume").err()).contains("resuming 20250103-000000-pre-prod");
+    assertThat(run("skep", "resume --cluster prod").err())
+        .contains("resuming 20250102-000000-prod");
+  }
+
+  @Test
+  void resume_reads_the_host_key_policy() {
+    assertThat(run("skep", "resume --host-keys lax").exits(2).err()).contains("--host-keys");
+  }
+
+  @Test
+  void resume_leaves_out_a_forgotten_host() throws IOException {
+    try (var bootstrap = bootstrap()) {
+      var inventory = bootstrap.inventory();
+      new SavedSwarm(Run.session(environment), bootstrap)
+          .shrinkTo(inventory.withHosts(inventory.managers()));
+    }
+
+    assertThat(run("skep", "resume").out()).contains("skep-m1").doesNotContain("skep-n2");
+  }
+
+  @Test
+  void a_run_without_changes_creates_a_missing_context() throws IOException {
+    contexts.remove("skep");
+    try (var bootstrap = bootstrap()) {
+      new SavedSwarm(Run.session(environment), bootstrap).refresh(bootstrap.inventory());
+    }
+
+    assertThat(contexts.inUse()).contains("skep");
+    assertThat(contexts.read("skep").orElseThrow().managers())
+        .extracting(Contexts.Way::host)
+        .containsExactly("127.0.0.1");
+  }
+
+  @Test
+  void the_variable_overrides_the_remembered_ssh_configuration() throws IOException {
+    saveContext("skep", "127.0.0.1", home + "/deleted");
+    environment.put("SKEP_SSH_CONFIG", Files.createFile(home.resolve("config")).toString());
+
+    run("skep", "status").exits(7);
+  }
+
+  @Test
+  void an_empty_ssh_config_flag_overrides_the_variable() {
+    environment.put("SKEP_SSH_CONFIG", home + "/deleted");
+
+    run("skep", "status --ssh-config ''").exits(7);
+  }
+
+  @Test
+  void status_and_reset_refuse_flags_for_installing() {
+    for (var command : List.of("status", "reset")) {
+      assertThat(run("skep", command + " --open-firewall").exits(2).err())
+          .contains("--open-firewall");
+      assertThat(run("skep", command + " --runtime jre.tgz").exits(2).err()).contains("--runtime");
+    }
+  }
+}
