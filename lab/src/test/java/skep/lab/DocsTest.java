@@ -18,7 +18,7 @@ final class DocsTest {
   /// Commands that need other hosts. `BootstrapTest`, `TutorialTest` and `EncryptedPortsTest` run
   /// them with the lab's addresses.
   private static final Pattern FOR_OTHER_HOSTS =
-      Pattern.compile("skep (bootstrap apply|swarm (init|join|update --encrypt-ports)).*");
+      Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt-ports)).*");
 
   /// What the reader of a page has already.
   private static final Map<String, String> GIVEN =

@@ -43,9 +43,10 @@ final class RoughHostsTest {
     readTenMegabytesFromAnotherNode();
     try (var receiver = HttpsReceiver.start(lab)) {
       getCertificateAndNotice(receiver);
+      assertThat(type("skep doctor").ok())
+          .contains("full-size packets pass between nodes (6 tested)", "\n0 problems");
     }
 
-    assertThat(type("skep doctor").ok()).contains("0 problems");
     for (var host : lab.hosts()) {
       assertThat(host.exec("ip", "route", "get", "10.0.1.50").ok()).contains("dev eth0");
       assertThat(host.exec("ufw", "status", "verbose").ok()).contains("deny (incoming)");
