@@ -165,6 +165,7 @@ services:
         Image: "nginx:latest"
         Labels:
           com.docker.stack.namespace: demo
+          skep.selinux./srv: z
         Mounts:
           - BindOptions:
               CreateMountpoint: true

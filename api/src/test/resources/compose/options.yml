@@ -22,7 +22,7 @@ services:
     annotations: {a: b}
     pull_policy: if_not_present
     volumes:
-      - {type: bind, source: /srv, target: /srv, bind: {create_host_path: true, recursive: readonly}}
+      - {type: bind, source: /srv, target: /srv, bind: {create_host_path: true, recursive: readonly, selinux: z}}
   limited:
     image: nginx
     cgroupns_mode: host
