@@ -48,7 +48,12 @@ public final class ModelJson {
           WorkerAccess.class,
           SocketAccess.class,
           TaskState.class,
-          RestartCondition.class);
+          RestartCondition.class,
+          Volume.HomeState.class,
+          Volume.Storage.class,
+          VolumeInfo.CopyRole.class,
+          VolumeInfo.VolumeState.class,
+          VolumeInfo.VolumeType.class);
 
   // The first generated adapter of an enum fills static maps. Two threads that each made one would
   // find them half full.
