@@ -20,6 +20,7 @@ import skep.model.NodeVolumes;
 import skep.model.Volume;
 import skep.model.Volume.VolumeSpec;
 import skep.model.VolumeInfo.CopySize;
+import skep.volumes.LastNodes;
 import skep.volumes.VolumeFacts;
 
 /// The swarm's volumes, under `/skep/`. Docker's `/volumes` belongs to each node's Engine.
@@ -51,6 +52,7 @@ final class VolumeEndpoints {
             "/skep/services/{id}/data-warnings",
             WorkerAccess.READ,
             new Answerer.Leader(DataWarnings::ofService)),
+        Route.read("/skep/services/{id}/last-nodes", VolumeEndpoints::lastNodes),
         Route.write("POST", "/skep/volumes/create", VolumeEndpoints::create),
         Route.write("POST", "/skep/volumes/{id}/update", VolumeEndpoints::update),
         Route.write("POST", "/skep/volumes/{id}/home", VolumeEndpoints::setHome),
@@ -91,6 +93,17 @@ final class VolumeEndpoints {
                 .filter(volume -> matches(nodes, id -> volume.copyOn(id).isPresent()))
                 .filter(volume -> matches(services, volume.services()::contains))
                 .toList());
+  }
+
+  /// In slot order; empty if the service leaves no data without a home.
+  private static ApiResponse lastNodes(ClusterReads reads, Call call) {
+    var facts = new VolumeFacts(reads.state());
+    var service = Lookup.service(facts.state(), call.id());
+    return ApiResponse.json(
+        200,
+        LastNodes.matter(facts, service)
+            ? List.copyOf(LastNodes.of(facts, service, reads.now()).values())
+            : List.of());
   }
 
   private static <T> boolean matches(Optional<List<T>> filter, Predicate<T> test) {

@@ -77,7 +77,7 @@ final class VolumeView {
   /// An unknown name gives a volume without services and copies.
   VolumeInfo info(String name) {
     var volume = facts.volume(name).orElseGet(() -> Volume.named(name, Instant.EPOCH));
-    var services = facts.users(name);
+    var services = facts.usersIncludingStopped(name);
     var tasks =
         services.stream()
             .flatMap(

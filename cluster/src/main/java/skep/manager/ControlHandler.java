@@ -43,6 +43,8 @@ import skep.orchestrator.Capacity;
 import skep.store.Draft;
 import skep.text.ImageName;
 import skep.view.GroupView;
+import skep.volumes.FirstHomeDelay;
+import skep.volumes.VolumeFacts;
 
 /// Turns a request into changes of the draft, or refuses it with Docker's message. Depends only on
 /// the draft and its arguments; a refused request leaves the draft unchanged.
@@ -77,7 +79,7 @@ final class ControlHandler {
     return switch (request) {
       case ControlRequest.InitCluster init -> init(init);
       case ControlRequest.UpdateCluster update -> updateCluster(update);
-      case ControlRequest.CreateService(var spec) -> createService(spec);
+      case ControlRequest.CreateService(var spec) -> announceVolumes(createService(spec));
       case ControlRequest.UpdateService update -> updateService(update);
       case ControlRequest.RestartTask(var id) -> restartTask(id);
       case ControlRequest.CreateNetwork(var spec) -> createNetwork(spec);
@@ -576,6 +578,16 @@ final class ControlHandler {
     cluster();
     allManagersKnow(Feature.VOLUMES);
     return new VolumeRequests(draft, now, ids);
+  }
+
+  /// @return `serviceId`
+  private String announceVolumes(String serviceId) {
+    if (!isInDeployment) {
+      var state = draft.state();
+      FirstHomeDelay.newVolumes(new VolumeFacts(state), Lookup.service(state, serviceId))
+          .forEach(draft::put);
+    }
+    return serviceId;
   }
 
   private void checkData(Service service) {

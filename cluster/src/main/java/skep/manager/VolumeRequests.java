@@ -1,6 +1,7 @@
 package skep.manager;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +129,7 @@ final class VolumeRequests {
     requireLocal(name, facts.storage(name));
     requireCopy(name, node, request.mayBeEmpty());
     var services = movedServices(before, node, request.service());
+    requireOneHome(before, services);
     var replaced =
         before.homes().stream()
             .filter(
@@ -190,7 +192,7 @@ final class VolumeRequests {
     var users = facts.usersOf(volume.name());
     if (only.isPresent()) {
       var service = Lookup.service(state, only.get());
-      if (!facts.users(volume.name()).contains(service)) {
+      if (!facts.usersIncludingStopped(volume.name()).contains(service)) {
         throw new ControlException(
             Kind.INVALID,
             "service %s does not mount volume %s".formatted(service.name(), volume.name()));
@@ -213,6 +215,23 @@ final class VolumeRequests {
                         .noneMatch(moved -> HomeSearch.areApart(state, moved, /* other= */ user)))
         .map(user -> user.service().name())
         .toList();
+  }
+
+  /// Services of different homes have different data, and all but one would lose theirs.
+  private static void requireOneHome(Volume volume, List<String> moved) {
+    var owners = new ArrayList<String>();
+    for (var home : volume.homes()) {
+      var services = home.services().stream().filter(moved::contains).toList();
+      if (!services.isEmpty()) {
+        owners.add("for %s on %s".formatted(String.join(", ", services), home.nodeName()));
+      }
+    }
+    if (owners.size() > 1) {
+      throw new ControlException(
+          Kind.INVALID,
+          "volume %s has different data %s".formatted(volume.name(), String.join(" and ", owners)),
+          "say whose home changes with --service; nothing was changed");
+    }
   }
 
   /// Whether no service is left at the home when these go.
@@ -253,7 +272,7 @@ final class VolumeRequests {
 
   /// Forgets a volume. An unknown name is no error: the caller has just deleted the last copy.
   String remove(String name) {
-    var users = facts.users(name).stream().map(Service::name).toList();
+    var users = facts.usersIncludingStopped(name).stream().map(Service::name).toList();
     if (!users.isEmpty()) {
       throw new ControlException(
           Kind.PRECONDITION,

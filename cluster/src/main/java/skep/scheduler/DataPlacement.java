@@ -26,6 +26,7 @@ import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.spec.DataMounts;
 import skep.store.Draft;
+import skep.volumes.FirstHomeDelay;
 import skep.volumes.HomeSearch;
 import skep.volumes.HomeSearch.Undecided;
 import skep.volumes.LastNodes;
@@ -114,6 +115,12 @@ final class DataPlacement {
         group.obstacle(facts).or(() -> group.nodeId().flatMap(id -> earlierWriter(task, id)));
     if (obstacle.isPresent()) {
       hold(task, obstacle.get());
+      return;
+    }
+    var delay = FirstHomeDelay.of(facts, group, inputs.now());
+    if (delay.isPresent()) {
+      hold(task, delay.get().reason());
+      plan.wakeAt(task.serviceId(), delay.get().until());
       return;
     }
     count(task.serviceId());

@@ -31,6 +31,8 @@ import skep.store.ClusterState;
 /// Queries about the volumes of one state. The index of users is built on first use, so a pass that
 /// only follows stored homes does not read all services. Not thread-safe.
 public final class VolumeFacts {
+  private static final int SLOT_DIGITS_MAX = 5;
+
   private final ClusterState state;
 
   /// By volume name; empty until it is needed.
@@ -87,6 +89,34 @@ public final class VolumeFacts {
 
   public List<Service> users(String name) {
     return usersOf(name).stream().map(VolumeUser::service).distinct().toList();
+  }
+
+  /// Also the stopped services, which have no slots, that would mount the volume in some slot.
+  public List<Service> usersIncludingStopped(String name) {
+    var slots = numbersIn(name);
+    var stopped =
+        state.services().values().stream()
+            .filter(
+                service ->
+                    service.spec().mode().isReplicated() && service.spec().mode().replicas() == 0)
+            .filter(
+                service ->
+                    slots.stream()
+                        .flatMap(slot -> mounts(service, slot).stream())
+                        .anyMatch(user -> user.volume().equals(name)));
+    return Stream.concat(users(name).stream(), stopped).distinct().toList();
+  }
+
+  /// The slots that a name may contain: 1, 2 and 12 in `db12`.
+  private static SortedSet<Integer> numbersIn(String name) {
+    var numbers = new TreeSet<Integer>();
+    for (int start = 0; start < name.length(); start++) {
+      int limit = Math.min(name.length(), start + SLOT_DIGITS_MAX);
+      for (int end = start; end < limit && Character.isDigit(name.charAt(end)); end++) {
+        numbers.add(Integer.parseInt(name.substring(start, end + 1)));
+      }
+    }
+    return numbers.tailSet(1);
   }
 
   public List<VolumeUser> usersOf(String name) {

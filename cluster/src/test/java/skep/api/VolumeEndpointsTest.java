@@ -24,6 +24,9 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.SlotNodes;
+import skep.model.SlotNodes.SlotNode;
+import skep.model.TaskSpec;
 import skep.model.Volume;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
@@ -191,5 +194,39 @@ final class VolumeEndpointsTest {
     assertThat(volume().copies()).noneMatch(CopyInfo::isPrunable);
     assertThat(send("DELETE", "/skep/volumes/data?node=w1").text()).contains("on shared storage");
     assertThat(deletions).isEmpty();
+  }
+
+  private void addStoppedService(String type, String source) {
+    var service = SampleSwarm.service("s9", "kv", 0);
+    var template =
+        ModelJson.read(
+            TaskSpec.class,
+            """
+        {"ContainerSpec":{"Image":"kv","Mounts":[{"Type":"%s","Source":"%s","Target":"/d"}]}}
+        """
+                .formatted(type, source));
+    manager.write(draft -> draft.put(service.withSpec(service.spec().withTaskTemplate(template))));
+  }
+
+  @Test
+  void a_stopped_service_uses_the_volumes_of_its_slots() {
+    addStoppedService("volume", "{{.Service.Name}}-{{.Task.Slot}}");
+    manager.write(
+        draft ->
+            List.of("kv-12", "kv-0", "other-1").forEach(name -> draft.put(Volume.named(name, T))));
+
+    assertThat(new VolumeView(manager.state()).all())
+        .filteredOn(volume -> volume.state() != VolumeState.UNUSED)
+        .map(volume -> volume.name() + " " + volume.services())
+        .containsExactly("kv-12 [kv]");
+  }
+
+  @Test
+  void the_last_nodes_of_a_stopped_service_are_known() {
+    addStoppedService("bind", "/srv/kv");
+    var slots = List.of(new SlotNode(1, "n2", "beta", "", T));
+    manager.write(draft -> draft.put(new SlotNodes("kv", Version.NONE, T, slots)));
+
+    assertThat(send("GET", "/skep/services/kv/last-nodes").text()).contains("\"NodeID\":\"n2\"");
   }
 }

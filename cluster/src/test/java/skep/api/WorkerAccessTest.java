@@ -110,6 +110,7 @@ class WorkerAccessTest {
           "GET /skep/volume-sizes",
           "GET /skep/data-warnings",
           "GET /skep/services/web/data-warnings",
+          "GET /skep/services/web/last-nodes",
           "GET /skep/engine-sockets",
           "GET /skep/outgoing",
           "GET /services/web/logs",

@@ -260,7 +260,7 @@ class VolumeHomesTest {
     var kinds = new ArrayList<String>();
     world.onCommit(
         (_, _, batch) -> batch.actions().forEach(action -> kinds.add(action.kind().word())));
-    swarm.send(new ControlRequest.CreateService(DB));
+    swarm.send(new ControlRequest.CreateService(DB.withLabels(new TreeMap<>())));
     assertThat(kinds).containsExactly("service", "volume", "task");
   }
 
@@ -503,5 +503,86 @@ class VolumeHomesTest {
     swarm.home("data", "n3", false);
 
     assertThat(swarm.facts().prunable("data")).isEmpty();
+  }
+
+  @Test
+  void services_of_a_stack_that_are_created_one_by_one_are_placed_together() {
+    for (var service :
+        List.of(
+            spec("a", 1, "one"),
+            spec("b", 1, "two"),
+            DB,
+            spec("web", 1),
+            spec("backup", 1, "one", "two"))) {
+      world.pass(Duration.ofSeconds(3));
+      swarm.send(new ControlRequest.CreateService(service));
+    }
+    assertThat(swarm.places("web")).isEqualTo("n1");
+    assertThat(swarm.places("a")).startsWith("waiting for more services of stack app");
+
+    world.pass(Duration.ofSeconds(5));
+    world.settle();
+
+    assertThat(List.of("a", "b", "backup")).map(swarm::places).containsOnly("n2");
+    assertThat(swarm.places("db")).isEqualTo("n3");
+  }
+
+  @Test
+  void a_stack_that_keeps_growing_does_not_hold_a_volume_for_ever() {
+    swarm.send(new ControlRequest.CreateService(DB));
+    for (int i = 0; i < 30; i++) {
+      world.pass(Duration.ofSeconds(4));
+      swarm.send(new ControlRequest.CreateService(spec("web" + i, 0)));
+    }
+    assertThat(swarm.places("db")).isEqualTo("n1");
+  }
+
+  @Test
+  void a_whole_stack_and_a_volume_whose_node_is_given_do_not_wait() {
+    swarm.deploy(spec("first", 1, "first"));
+    swarm.send(stack(DB));
+    assertThat(swarm.places("db")).isEqualTo("n1");
+    swarm.send(new ControlRequest.CreateService(spec("backup", 1, "data", "new")));
+    assertThat(swarm.places("backup")).isEqualTo("n1");
+    swarm.send(new ControlRequest.CreateService(on("n3", spec("pinned", 1, "other"))));
+    assertThat(swarm.places("pinned")).isEqualTo("n3");
+  }
+
+  @Test
+  void a_waiting_volume_gets_its_home_before_a_global_service_makes_copies() {
+    swarm.deploy(spec("first", 1, "first"));
+    swarm.send(new ControlRequest.CreateService(DB));
+    swarm.send(new ControlRequest.CreateService(spec("agent", 1, "data").withMode(World.global())));
+    assertThat(swarm.homes("data")).containsExactly(swarm.places("db"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void services_with_different_homes_are_merged_only_by_name(String node) {
+    var other = spec("other", 1, "data");
+    swarm.deploy(on("n2", DB), on("n3", other));
+    swarm.deploy(DB, other);
+
+    assertThatThrownBy(() -> swarm.home("data", node, true))
+        .hasMessage("volume data has different data for db on n2 and for other on n3")
+        .isInstanceOfSatisfying(
+            ControlException.class, e -> assertThat(e.hint().orElseThrow()).contains("--service"));
+
+    swarm.ask(new ControlRequest.SetVolumeHome("data", "n2", Optional.of("other"), false));
+    assertThat(swarm.homes("data")).containsExactly("n2");
+  }
+
+  @Test
+  void the_volumes_of_a_stopped_services_slots_can_be_moved_but_not_removed() {
+    swarm.deploy(spec("kv", 2, "kv7{{.Task.Slot}}"));
+    swarm.deploy(spec("kv", 0, "kv7{{.Task.Slot}}"));
+    assertThatThrownBy(() -> swarm.ask(new ControlRequest.RemoveVolume("kv72")))
+        .hasMessage("volume kv72 is in use by service kv");
+    swarm.home("kv72", "n3", true);
+    assertThat(swarm.homes("kv72")).containsExactly("n3");
+
+    swarm.deploy(spec("kv", 1, "kv7{{.Task.Slot}}"));
+    swarm.ask(new ControlRequest.RemoveVolume("kv72"));
+    assertThat(swarm.homes("kv72")).isEmpty();
   }
 }

@@ -29,23 +29,29 @@ final class HostData {
       String host,
       Function<NodeData, List<String>> effects) {
     var api = ApiOverSsh.client("its socket", manager);
-    List<String> lines;
-    try {
-      var volumes = api.get(ApiPath.of("skep", "volumes").filter("node", nodeId).toString());
-      var tasks = api.get(ApiPath.of("tasks").filter("node", nodeId).toString());
-      lines =
-          effects.apply(
-              new NodeData(
-                  nodeId,
-                  host,
-                  ModelJson.readList(VolumeInfo.class, volumes.bytes()),
-                  ModelJson.readList(Task.class, tasks.bytes())));
-    } catch (ApiException | UnreachableException _) {
-      lines =
-          List.of("the swarm cannot list the volumes on %s; they stay on the host".formatted(host));
-    }
+    var lines = lines(path -> api.get(path.toString()).body(), nodeId, host, effects);
     session.console().out().flush();
     new VolumeClient(session).warn(lines);
+  }
+
+  static List<String> lines(
+      Function<ApiPath, String> get,
+      String nodeId,
+      String host,
+      Function<NodeData, List<String>> effects) {
+    try {
+      var volumes = get.apply(ApiPath.of("skep", "volumes").filter("node", nodeId));
+      var tasks = get.apply(ApiPath.of("tasks").filter("node", nodeId));
+      return effects.apply(
+          new NodeData(
+              nodeId,
+              host,
+              ModelJson.readList(VolumeInfo.class, volumes),
+              ModelJson.readList(Task.class, tasks)));
+    } catch (ApiException | UnreachableException _) {
+      return List.of(
+          "the swarm cannot list the volumes on %s; they stay on the host".formatted(host));
+    }
   }
 
   /// The effects when the whole swarm ends.

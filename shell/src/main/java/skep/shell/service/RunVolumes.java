@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiPath;
+import skep.model.Constraint;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -33,7 +34,7 @@ final class RunVolumes {
 
   /// The service's spec with the volume names of its first task: in the job, a template such as
   /// `{{.Service.Name}}` would name another, empty volume. Data without a home gets none from the
-  /// job, which runs beside that task instead.
+  /// job, which runs beside that task instead, or where the service last ran.
   static Value spec(CommandContext session, Value document) {
     var spec = document.get("Spec");
     var mounts = new ArrayList<>(spec.at(MOUNTS).items());
@@ -42,7 +43,8 @@ final class RunVolumes {
     }
     var service = ModelJson.read(Service.class, JsonText.write(document));
     var container = service.spec().taskTemplate().containerSpec();
-    var task = firstRunningTask(session, service);
+    var nodes = activeNodes(session);
+    var task = firstRunningTask(session, service, nodes);
     var volumes = new VolumeClient(session).ofService(service.id());
     var perNode =
         volumes.stream()
@@ -68,12 +70,40 @@ final class RunVolumes {
     spec = spec.with(MOUNTS, new Value.Items(mounts));
     boolean hasHome = volumes.stream().anyMatch(volume -> !volume.copies(CopyRole.HOME).isEmpty());
     boolean hasData = !perNode.isEmpty() || !DataMounts.writableBinds(container).isEmpty();
-    if (task.isEmpty() || ((hasHome || !hasData) && !isAtOneOfSeveralHomes(task.get(), volumes))) {
+    var nodeId =
+        hasData && !hasHome
+            ? task.flatMap(Task::nodeId).or(() -> lastNode(session, service, nodes))
+            : task.filter(running -> isAtOneOfSeveralHomes(running, volumes)).flatMap(Task::nodeId);
+    if (nodeId.isEmpty()) {
       return spec;
     }
     var constraints = new ArrayList<>(spec.at(CONSTRAINTS).texts());
-    constraints.add("node.id==" + task.get().nodeId().orElseThrow());
+    constraints.add("node.id==" + nodeId.get());
     return spec.with(CONSTRAINTS, Value.ofTexts(constraints));
+  }
+
+  /// The id of the first slot's last node, or of its host if that has joined again. Warns if the
+  /// job cannot run there.
+  private static Optional<String> lastNode(
+      CommandContext session, Service service, List<Node> active) {
+    var client = new VolumeClient(session);
+    var slots = client.lastNodes(service.id());
+    if (slots.isEmpty()) {
+      return Optional.empty();
+    }
+    var last = slots.getFirst();
+    var found =
+        active.stream()
+            .filter(node -> node.id().equals(last.nodeId()) || node.name().equals(last.nodeName()))
+            .max(Comparator.comparing(node -> node.id().equals(last.nodeId())))
+            .filter(node -> Constraint.allMet(service.taskSpec().placement().constraints(), node));
+    if (found.isEmpty()) {
+      client.warn(
+          List.of(
+              "%s last ran on %s, which cannot run the command; other nodes do not have what it wrote there"
+                  .formatted(service.name(), last.nodeName())));
+    }
+    return found.map(Node::id);
   }
 
   /// The leader cannot tell which of a volume's homes a new job means.
@@ -85,15 +115,18 @@ final class RunVolumes {
         .anyMatch(home -> task.nodeId().equals(Optional.of(home.nodeId())));
   }
 
-  private static Optional<Task> firstRunningTask(CommandContext session, Service service) {
-    var active =
-        session.list(Node.class, ApiPath.of("nodes")).stream()
-            .filter(
-                node ->
-                    node.status().state() == NodeState.READY
-                        && node.spec().availability() == Availability.ACTIVE)
-            .map(Node::id)
-            .toList();
+  private static List<Node> activeNodes(CommandContext session) {
+    return session.list(Node.class, ApiPath.of("nodes")).stream()
+        .filter(
+            node ->
+                node.status().state() == NodeState.READY
+                    && node.spec().availability() == Availability.ACTIVE)
+        .toList();
+  }
+
+  private static Optional<Task> firstRunningTask(
+      CommandContext session, Service service, List<Node> nodes) {
+    var active = nodes.stream().map(Node::id).toList();
     return session.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
         .filter(
             task ->

@@ -9,6 +9,7 @@ import skep.client.DataWarning;
 import skep.client.UnreachableException;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.SlotNodes.SlotNode;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopySize;
@@ -65,6 +66,11 @@ public record VolumeClient(CommandContext session) {
   /// @param service name or id
   public List<VolumeInfo> ofService(String service) {
     return listIfFound(VolumeInfo.class, path().filter("service", service));
+  }
+
+  /// Where the service's slots left data that has no home, in slot order.
+  public List<SlotNode> lastNodes(String serviceId) {
+    return listIfFound(SlotNode.class, ApiPath.of("skep", "services", serviceId, "last-nodes"));
   }
 
   public NodeData onNode(String id, String name) {

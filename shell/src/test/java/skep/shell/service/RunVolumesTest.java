@@ -3,6 +3,8 @@ package skep.shell.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 
@@ -54,5 +56,39 @@ final class RunVolumesTest {
         """;
 
     assertThat(job("files", volumes)).contains("node.id==n2").doesNotContain("skep.scratch");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n2,ready,true", "rejoined,ready,true", "n2,down,false", "excluded,ready,false"})
+  void a_stopped_service_with_a_bind_mount_runs_on_its_last_node_or_warns(
+      String id, String state, boolean isPinned) {
+    var api =
+        new FakeApi()
+            .on(
+                "GET /services/web",
+                """
+            {"ID":"s","Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":0}},"TaskTemplate":
+             {"Placement":{"Constraints":["node.id!=excluded"]},"ContainerSpec":
+              {"Image":"web","Mounts":[{"Type":"bind","Source":"/srv","Target":"/d"}]}}}}
+            """)
+            .on(
+                "GET /nodes",
+                """
+            [{"ID":"n1","Spec":{},"Status":{"State":"ready"}},
+             {"ID":"%s","Spec":{},"Description":{"Hostname":"two"},"Status":{"State":"%s"}}]
+            """
+                    .formatted(id, state))
+            .on("GET /tasks", "[]")
+            .on(
+                "GET /skep/services/s/last-nodes",
+                """
+            [{"Slot":1,"NodeID":"n2","NodeName":"two"}]
+            """)
+            .refuse("POST /services/create", 500, "enough");
+
+    var err = Run.of(api, "run web true").exits(1).err();
+
+    assertThat(api.body("POST /services/create").contains("node.id==" + id)).isEqualTo(isPinned);
+    assertThat(err.contains("web last ran on two")).isEqualTo(!isPinned);
   }
 }

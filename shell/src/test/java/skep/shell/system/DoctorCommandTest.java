@@ -277,4 +277,38 @@ class DoctorCommandTest {
         .extracting(Finding::grade)
         .containsExactly(Grade.OK);
   }
+
+  @Test
+  void volumes_are_named_and_only_those_that_hold_a_service_are_problems() {
+    var api =
+        swarm(3)
+            .on(
+                "GET /skep/volumes",
+                """
+        [{"Name":"db","Type":"local","State":"unavailable","Services":["db"],
+          "Problem":"volume db is on n2, which is down"},
+         {"Name":"old","Type":"local","State":"unavailable",
+          "Problem":"volume old is on n2, which is down"},
+         {"Name":"sound","Type":"local","State":"ok"},
+         {"Name":"files","Type":"local","State":"ok","Copies":[
+          {"NodeID":"1","Node":"m1","NodeState":"ready","Role":"home"},
+          {"NodeID":"3","Node":"n3","NodeState":"ready","Role":"leftover"}]}]
+        """)
+            .on(
+                "GET /skep/data-warnings",
+                """
+        [{"ServiceID":"s","Service":"app","Text":"app.1 moved from n2 to m1"}]
+        """);
+
+    assertThat(Run.of(api, "doctor").exits(1).out())
+        .containsSubsequence(
+            "1 problem, 3 notes",
+            "X volumes: volume db is on n2, which is down",
+            "skep volume inspect --pretty db",
+            "volume old is on n2, which is down",
+            "volume files is on m1, but a leftover copy on n3 may have other data",
+            "app.1 moved from n2 to m1",
+            "skep service why app")
+        .doesNotContain("sound");
+  }
 }
