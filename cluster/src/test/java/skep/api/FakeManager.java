@@ -115,9 +115,10 @@ public final class FakeManager implements ManagerAccess {
   public CompletableFuture<String> submit(String requestId, ControlRequest request) {
     submitted.add(request);
     requestIds.add(requestId);
+    var result = request instanceof ControlRequest.DeployStack ? "{\"Changes\":[]}" : "made-id";
     return refusal
         .map(CompletableFuture::<String>failedFuture)
-        .orElseGet(() -> CompletableFuture.completedFuture("made-id"));
+        .orElseGet(() -> CompletableFuture.completedFuture(result));
   }
 
   @Override

@@ -21,10 +21,11 @@ class OverlayTableTest {
       """
       {"Version":7,"Base":0,\
       "Nodes":[{"ID":"n1","Address":"192.0.2.11","Number":0,"TunnelKey":"",\
-      "PortTunnelMTU":0}],"RemovedNodes":[],\
+      "PortTunnelMTU":0,"Sources":[]}],"RemovedNodes":[],\
       "Networks":[{"ID":"net0","Settings":{"Name":"app0","VXLAN":5000,\
       "Subnets":[{"Subnet":"10.0.0.0/24","Gateway":"10.0.0.1"}],"MTU":1450,\
-      "Internal":false,"Attachable":true,"Encrypted":false,"Port":4789},\
+      "Internal":false,"Attachable":true,"Encrypted":false,"Port":4789,\
+      "MTUStored":true,"AvoidsRoutes":true},\
       "Members":[{"NodeID":"n1","Legs":["10.0.0.254"],"Ranges":["10.0.0.128/29"]}],\
       "Services":[{"ID":"s0","Name":"web0","Aliases":["www"],"VirtualIPs":["10.0.0.2"],\
       "Tasks":[{"ID":"t0","Slot":"1","Container":"0123456789ab","IPs":["10.0.0.21"]}]}],\
@@ -38,6 +39,15 @@ class OverlayTableTest {
 
     assertThat(ModelJson.write(whole)).isEqualTo(JSON);
     assertThat(ModelJson.read(OverlayChange.class, JSON)).isEqualTo(whole);
+  }
+
+  @Test
+  void a_table_of_level_1_is_read_without_a_stored_mtu_or_a_check_of_routes() {
+    var added = ",\"MTUStored\":true,\"AvoidsRoutes\":true";
+    var old = JSON.replace(",\"Sources\":[]", "").replace(added, "");
+
+    assertThat(ModelJson.write(ModelJson.read(OverlayChange.class, old)))
+        .isEqualTo(JSON.replace(added, added.replace("true", "false")));
   }
 
   @Test
