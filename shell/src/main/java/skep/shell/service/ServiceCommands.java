@@ -404,7 +404,7 @@ public final class ServiceCommands {
         session.console(),
         arguments.positionals(),
         name -> {
-          var volumes = new VolumeClient(session).ofService(name);
+          var volumes = new VolumeClient(session).leftByRemovalOf(name);
           session.api().delete(ApiPath.of("services", name));
           session.line(name);
           for (var volume : volumes) {

@@ -68,6 +68,16 @@ public record VolumeClient(CommandContext session) {
     return listIfFound(VolumeInfo.class, path().filter("service", service));
   }
 
+  /// The volumes that removing a service leaves behind. Empty if the read is refused, as without a
+  /// quorum: the removal reports its own error.
+  public List<VolumeInfo> leftByRemovalOf(String service) {
+    try {
+      return ofService(service);
+    } catch (ApiException _) {
+      return List.of();
+    }
+  }
+
   /// Where the service's slots left data that has no home, in slot order.
   public List<SlotNode> lastNodes(String serviceId) {
     return listIfFound(SlotNode.class, ApiPath.of("skep", "services", serviceId, "last-nodes"));
