@@ -17,7 +17,17 @@ class ClusterSimulationTest {
 
   @Test
   void every_seed_keeps_the_invariants_and_converges_once_healed() {
-    runSeeds(300, seed -> seed % 10 == 0 ? Workload.MIXED : Workload.STATELESS);
+    runSeeds(100, ClusterSimulationTest::usualWorkload);
+  }
+
+  @Test
+  @Tag("slow")
+  void more_seeds_keep_the_invariants() {
+    runSeeds(300, ClusterSimulationTest::usualWorkload);
+  }
+
+  private static Workload usualWorkload(long seed) {
+    return seed % 10 == 0 ? Workload.MIXED : Workload.STATELESS;
   }
 
   @Test
