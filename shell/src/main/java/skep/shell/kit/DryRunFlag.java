@@ -128,6 +128,9 @@ public final class DryRunFlag {
     @Override
     public String post(ApiPath path, String json) {
       var plain = path.toString().replaceFirst("\\?.*", "");
+      if (plain.endsWith("/skep/images/resolve")) {
+        return session.api().post(path, json); // a lookup, which changes nothing
+      }
       var said = UNREHEARSED.get(plain.substring(plain.lastIndexOf('/') + 1));
       if (said != null) {
         session.line(said);
