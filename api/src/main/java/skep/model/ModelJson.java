@@ -83,6 +83,10 @@ public final class ModelJson {
                     object -> object.kind().name()));
   }
 
+  static JsonAdapter<?> adapter(Class<?> type) {
+    return JSONB.adapter(type);
+  }
+
   public static String write(Object value) {
     return JSONB.toJson(value);
   }

@@ -21,8 +21,10 @@ public final class Template {
 
   private final List<Node> nodes;
   private final Functions functions;
+  private final Class<?> type;
 
-  private Template(List<Node> nodes, Functions functions) {
+  private Template(List<Node> nodes, Functions functions, Class<?> type) {
+    this.type = type;
     this.nodes = nodes;
     this.functions = functions;
   }
@@ -73,7 +75,13 @@ public final class Template {
   }
 
   static Template compile(String source, Functions functions) {
-    return new Template(new Parser(Lexer.pieces(source), functions).parse(), functions);
+    return new Template(
+        new Parser(Lexer.pieces(source), functions).parse(), functions, Object.class);
+  }
+
+  /// This template for the JSON of a record, whose unset fields then have their zero values.
+  public Template forType(Class<?> type) {
+    return new Template(nodes, functions, type);
   }
 
   /// The text for `data`; an absent field shows as `<no value>`.
@@ -117,8 +125,9 @@ public final class Template {
 
   /// @throws TemplateException also when the budget is exceeded
   String render(Value data, Absent absent, Budget budget) {
-    var run = new Run(functions, data, absent, budget);
-    run.nodes(nodes, data);
+    var root = new TypedValue(data, type);
+    var run = new Run(functions, root, absent, budget);
+    run.nodes(nodes, root);
     return run.out.toString();
   }
 
@@ -153,21 +162,21 @@ public final class Template {
   /// One rendering: output and variables.
   private static final class Run {
     private final StringBuilder out = new StringBuilder();
-    private final Map<String, Value> variables = new TreeMap<>();
+    private final Map<String, TypedValue> variables = new TreeMap<>();
     private final Functions functions;
     private final Value root;
     private final Absent absent;
     private final Budget budget;
 
-    Run(Functions functions, Value root, Absent absent, Budget budget) {
+    Run(Functions functions, TypedValue root, Absent absent, Budget budget) {
       this.functions = functions;
-      this.root = root;
+      this.root = root.json();
       this.absent = absent;
       this.budget = budget;
       variables.put("$", root);
     }
 
-    void nodes(List<Node> nodes, Value dot) {
+    void nodes(List<Node> nodes, TypedValue dot) {
       for (var node : nodes) {
         node(node, dot);
       }
@@ -178,41 +187,44 @@ public final class Template {
       out.append(text);
     }
 
-    private void node(Node node, Value dot) {
+    private void node(Node node, TypedValue dot) {
       budget.spend(1);
       switch (node) {
         case Node.Literal(var text) -> add(text);
-        case Node.Show(var expression) -> add(Functions.shown(value(expression, dot), budget));
+        case Node.Show(var expression) -> {
+          var value = value(expression, dot);
+          add(value.isNil() ? "<nil>" : Functions.shown(value.orZero(), budget));
+        }
         case Node.If(var test, var then, var otherwise) ->
-            nodes(value(test, dot).isTrue() ? then : otherwise, dot);
+            nodes(value(test, dot).json().isTrue() ? then : otherwise, dot);
         case Node.With(var test, var then, var otherwise) -> {
           var inner = value(test, dot);
-          nodes(inner.isTrue() ? then : otherwise, inner.isTrue() ? inner : dot);
+          nodes(inner.json().isTrue() ? then : otherwise, inner.json().isTrue() ? inner : dot);
         }
         case Node.Assign(var name, var expression) -> variables.put(name, value(expression, dot));
         case Node.Range range -> range(range, dot);
       }
     }
 
-    private void range(Node.Range range, Value dot) {
+    private void range(Node.Range range, TypedValue dot) {
       var over = value(range.over(), dot);
-      if (!over.isTrue()) {
+      if (!over.json().isTrue()) {
         nodes(range.otherwise(), dot);
         return;
       }
       long index = 0;
-      for (var item : over.items()) {
-        step(range, Value.of(index++), item);
+      for (var item : over.json().items()) {
+        step(range, Value.of(index++), over.element(item));
       }
-      for (var field : new TreeMap<>(over.fields()).entrySet()) {
-        step(range, Value.of(field.getKey()), field.getValue());
+      for (var field : new TreeMap<>(over.json().fields()).entrySet()) {
+        step(range, Value.of(field.getKey()), over.element(field.getValue()));
       }
     }
 
-    private void step(Node.Range range, Value key, Value item) {
+    private void step(Node.Range range, Value key, TypedValue item) {
       var names = range.names();
       if (names.size() == 2) {
-        variables.put(names.get(0), key);
+        variables.put(names.get(0), TypedValue.untyped(key));
       }
       if (!names.isEmpty()) {
         variables.put(names.getLast(), item);
@@ -220,10 +232,10 @@ public final class Template {
       nodes(range.body(), item);
     }
 
-    private Value value(Expression expression, Value dot) {
+    private TypedValue value(Expression expression, TypedValue dot) {
       budget.spend(1);
       return switch (expression) {
-        case Expression.Constant(var constant) -> constant;
+        case Expression.Constant(var constant) -> TypedValue.untyped(constant);
         case Expression.Variable(var name) -> variable(name);
         case Expression.Path(var base, var fields) -> {
           var value = base.isPresent() ? value(base.get(), dot) : dot;
@@ -234,26 +246,42 @@ public final class Template {
         }
         case Expression.Call(var function, var arguments) -> {
           var values = arguments.stream().map(argument -> value(argument, dot)).toList();
-          yield functions.call(function, values, budget);
+          yield call(function, values);
         }
       };
     }
 
-    private Value field(Value value, String name) {
+    private TypedValue call(String function, List<TypedValue> arguments) {
+      var values =
+          arguments.stream()
+              .map(each -> function.equals("json") ? each.forJson() : each.orZero())
+              .toList();
+      var result = functions.call(function, values, budget);
+      return function.equals("index") && values.size() == 2
+          ? arguments.getFirst().element(result)
+          : TypedValue.untyped(result);
+    }
+
+    private TypedValue field(TypedValue owner, String name) {
+      var value = owner.json();
+      var field = owner.field(name);
+      if (!(field.json() instanceof Value.Nothing)) {
+        return field;
+      }
       boolean isRefused =
           absent == Absent.REFUSED || (absent == Absent.REFUSED_IN_ROOT && value.equals(root));
       if (isRefused && !value.fields().containsKey(name)) {
         throw new TemplateException(
             "template: no field ." + name + ", there are: " + fieldNames(value));
       }
-      return value.get(name);
+      return field;
     }
 
     private static String fieldNames(Value value) {
       return value.fields().isEmpty() ? "none" : "." + String.join(" .", value.fields().keySet());
     }
 
-    private Value variable(String name) {
+    private TypedValue variable(String name) {
       var value = variables.get(name);
       if (value == null) {
         throw new TemplateException("template: undefined variable \"" + name + "\"");

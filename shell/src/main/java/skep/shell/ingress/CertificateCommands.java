@@ -61,7 +61,11 @@ public final class CertificateCommands {
             .runs(
                 (session, arguments) ->
                     OutputFlags.inspect(
-                        session, arguments, name -> session.get(CERTIFICATES, name), Value::text)),
+                        session,
+                        arguments,
+                        Certificate.class,
+                        name -> session.get(CERTIFICATES, name),
+                        Value::text)),
         Command.of("certificate ls", "List certificates")
             .flags(OutputFlags.LIST)
             .examples("skep certificate ls")

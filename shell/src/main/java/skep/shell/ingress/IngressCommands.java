@@ -49,7 +49,11 @@ public final class IngressCommands {
             .runs(
                 (session, arguments) ->
                     OutputFlags.inspect(
-                        session, arguments, name -> document(session, name), PrettyIngress::of)),
+                        session,
+                        arguments,
+                        IngressPort.class,
+                        name -> document(session, name),
+                        PrettyIngress::of)),
         Command.of(
                 "ingress ls", "List published ports: who is behind them, how many nodes serve them")
             .flags(OutputFlags.FORMAT, OutputFlags.QUIET)

@@ -33,7 +33,11 @@ public final class RouteCommands {
             .runs(
                 (session, arguments) ->
                     OutputFlags.inspect(
-                        session, arguments, name -> document(session, name), PrettyRoute::of)),
+                        session,
+                        arguments,
+                        RouteInfo.class,
+                        name -> document(session, name),
+                        PrettyRoute::of)),
         RouteLogs.command(),
         Command.of("route ls", "List HTTP routes: which service answers a host name, and how fast")
             .flags(OutputFlags.FORMAT, OutputFlags.QUIET)

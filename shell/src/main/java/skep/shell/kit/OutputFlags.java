@@ -104,9 +104,12 @@ public final class OutputFlags {
   }
 
   /// The documents of `names` as Docker's inspect prints them: those found, then the errors.
+  ///
+  /// @param type the record that defines the fields of a document
   public static Exit inspect(
       CommandContext session,
       Arguments arguments,
+      Class<?> type,
       Function<String, Value> fetch,
       Function<Value, String> pretty) {
     var format = arguments.text("--format");
@@ -125,7 +128,7 @@ public final class OutputFlags {
     if (arguments.isOn("--pretty")) {
       session.console().out().print(String.join("\n", found.stream().map(pretty).toList()));
     } else {
-      session.console().data(documents(format, found));
+      session.console().data(documents(format, type, found));
     }
     boolean isJson = format.equals("json");
     failures.values().forEach(failure -> failure.show(session.console(), isJson));
@@ -135,7 +138,7 @@ public final class OutputFlags {
     return found.isEmpty() ? failures.values().iterator().next().exit() : Exit.PARTLY_FAILED;
   }
 
-  private static String documents(String format, List<Value> found) {
+  private static String documents(String format, Class<?> type, List<Value> found) {
     if (format.isEmpty()) {
       return JsonText.writeIndented(new Value.Items(found)) + "\n";
     }
@@ -145,15 +148,15 @@ public final class OutputFlags {
     if (format.equals("yaml")) {
       return YamlText.write(new Value.Items(found));
     }
-    return lines(Template.compile(format).render(found));
+    return lines(Template.compile(format).forType(type).render(found));
   }
 
   /// One document in a format that was asked for: json, yaml or a template.
-  public static String document(String format, Value document) {
+  public static String document(String format, Class<?> type, Value document) {
     return switch (format) {
       case "json" -> JsonText.write(document) + "\n";
       case "yaml" -> YamlText.write(document);
-      case String template -> Template.compile(template).render(document) + "\n";
+      case String template -> Template.compile(template).forType(type).render(document) + "\n";
     };
   }
 

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.NetworkRequests.NetworkResource;
 import skep.model.IpRange;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
@@ -177,6 +178,7 @@ public final class NetworkCommands {
     return OutputFlags.inspect(
         session,
         arguments,
+        NetworkResource.class,
         name -> session.get(ApiPath.of("networks", name).with("verbose", verbose)),
         JsonText::write);
   }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.model.Node;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
@@ -56,7 +57,11 @@ public final class NodeCommands {
             .runs(
                 (session, arguments) ->
                     OutputFlags.inspect(
-                        session, arguments, name -> fetch(session, name), PrettyNode::of)),
+                        session,
+                        arguments,
+                        Node.class,
+                        name -> fetch(session, name),
+                        PrettyNode::of)),
         Command.of("node ls", "List nodes in the swarm")
             .flags(OutputFlags.LIST)
             .examples("skep node ls", "skep node ls --filter role=manager -q")

@@ -73,6 +73,7 @@ public final class ServiceCommands {
                     OutputFlags.inspect(
                         session,
                         arguments,
+                        Service.class,
                         name ->
                             session.get(
                                 ApiPath.of("services", name).with("insertDefaults", "true")),

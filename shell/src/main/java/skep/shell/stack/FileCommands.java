@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.model.Service;
+import skep.model.StoredFile;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
@@ -57,7 +58,11 @@ public record FileCommands(String noun) {
             .runs(
                 (session, arguments) ->
                     OutputFlags.inspect(
-                        session, arguments, name -> session.get(noun + "s", name), this::pretty)),
+                        session,
+                        arguments,
+                        noun.equals("secret") ? StoredFile.Secret.class : StoredFile.Config.class,
+                        name -> session.get(noun + "s", name),
+                        this::pretty)),
         Command.of(noun + " ls", "List " + noun + "s")
             .flags(OutputFlags.LIST)
             .examples("skep %s ls".formatted(noun))

@@ -48,7 +48,7 @@ public final class SwarmStatusCommand {
     var status = read(json);
     var format = arguments.text("--format");
     if (!format.isEmpty()) {
-      session.console().data(OutputFlags.document(format, JsonText.read(json)));
+      session.console().data(OutputFlags.document(format, SwarmStatus.class, JsonText.read(json)));
     } else {
       session.console().out().print(SwarmStatusText.of(status));
       status.warnings().forEach(warning -> session.warn("warning: " + warning));

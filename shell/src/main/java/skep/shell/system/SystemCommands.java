@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import skep.client.DaemonInfo;
 import skep.shell.docs.BashCompletion;
 import skep.shell.docs.FishCompletion;
 import skep.shell.docs.ZshCompletion;
@@ -80,7 +81,7 @@ public final class SystemCommands {
     var info = session.get("info");
     boolean isMember = info.at("Swarm.LocalNodeState").text().equals("active");
     var quorum = isMember && !arguments.has("--format") ? SwarmStatusCommand.line(session) : "";
-    show(session, arguments, info, InfoText.of(info, quorum));
+    show(session, arguments, DaemonInfo.class, info, InfoText.of(info, quorum));
     info.get("Warnings").texts().forEach(session::warn);
     return Exit.OK;
   }
@@ -104,7 +105,7 @@ public final class SystemCommands {
     var server = session.get("version");
     if (arguments.has("--format")) {
       var both = Value.noFields().with("Client", client).with("Server", server);
-      show(session, arguments, both, "");
+      show(session, arguments, Object.class, both, "");
       return Exit.OK;
     }
     session
@@ -120,12 +121,12 @@ public final class SystemCommands {
   }
 
   private static void show(
-      CommandContext session, Arguments arguments, Value document, String text) {
+      CommandContext session, Arguments arguments, Class<?> type, Value document, String text) {
     var format = arguments.text("--format");
     if (format.isEmpty()) {
       session.console().out().print(text);
     } else {
-      session.console().data(OutputFlags.document(format, document));
+      session.console().data(OutputFlags.document(format, type, document));
     }
   }
 

@@ -166,6 +166,7 @@ public final class VolumeCommands {
     return OutputFlags.inspect(
         session,
         arguments,
+        VolumeInfo.class,
         name -> JsonText.read(ModelJson.write(new VolumeClient(session).getWithSizes(name))),
         document -> {
           var volume = ModelJson.read(VolumeInfo.class, JsonText.write(document));
