@@ -20,6 +20,7 @@ import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Shell;
 import skep.shell.kit.SystemPacer.InterruptiblePacer;
+import skep.shell.kit.UserError;
 import skep.shell.line.Completer;
 import skep.shell.line.Completer.Candidate;
 import skep.shell.line.LineShell;
@@ -45,6 +46,14 @@ final class DashboardCommands implements Dashboard.CommandRunner {
     this.session = session;
     this.daemon = daemon;
     this.lines = new LineShell(table, this::command, new Behind());
+    lines
+        .jobs()
+        .printTo(
+            (_, _) -> {
+              throw UserError.usage(
+                  "the dashboard cannot show the output of a job",
+                  "use --detach, or & at the prompt");
+            });
   }
 
   @Override

@@ -98,7 +98,7 @@ final class ScriptsAndPrompt {
         faces.table(),
         Shell.GLOBALS,
         swarm,
-        List.of(swarm.builtin()),
+        swarm.builtins(),
         new ProcessShell(),
         swarm,
         console.environment(),
@@ -198,6 +198,18 @@ final class ScriptsAndPrompt {
         change(DaemonEndpoint.of(List.of(), environment));
       }
       return exit;
+    }
+
+    @Override
+    public synchronized CommandRunner fork() {
+      var fork = new CurrentContext(faces, pacers);
+      fork.all.putAll(all);
+      return fork;
+    }
+
+    @Override
+    public List<Builtin> builtins() {
+      return List.of(builtin());
     }
 
     /// `use CONTEXT`

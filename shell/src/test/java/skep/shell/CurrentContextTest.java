@@ -82,6 +82,14 @@ class CurrentContextTest {
   }
 
   @Test
+  void a_job_has_its_own_context() {
+    line("use one; node ls --format name & use two; fg");
+    line("use one; use two && node ls --format name & fg; node ls --format name");
+
+    assertThat(printed()).isEqualTo("one\ntwo\none\n");
+  }
+
+  @Test
   void use_is_for_all_lines_that_follow() {
     int exit = line("use one\nnode ls --format name\nuse two\nnode ls --format name");
 

@@ -41,6 +41,11 @@ final class ManPage {
       page.item(name(command) + "(1)", command.summary());
     }
     page.options(globals);
+    page.section("SCRIPTS");
+    page.text(
+        "At the prompt and with -c or -f, commands can be joined with ; && and ||. A final & starts"
+            + " a job: jobs lists them, fg waits for one, and a script waits for all before it"
+            + " ends. From the first | or > on, the rest of the line goes to /bin/sh.");
     page.section("ENVIRONMENT");
     page.item("SKEP_HOST", "The daemon's socket; unix:///run/skep/skep.sock when not set");
     page.item("SKEP_STATE", "Where the daemon keeps its state; /var/lib/skep when not set");

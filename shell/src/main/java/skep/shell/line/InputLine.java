@@ -4,28 +4,48 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A line of the prompt or of a script: one command of skep, and what `/bin/sh` does with its
-/// output.
+/// One command of the prompt or of a script, and what `/bin/sh` does with its output.
 ///
 /// Words are cut as a POSIX shell does, with quotes and backslashes, without expansion. From the
-/// first unquoted `|` or `>` on, the text belongs to `/bin/sh`. A line goes on behind a backslash,
-/// in open quotes and behind a last `|`.
+/// first unquoted `|` or `>` on, the rest of the line belongs to `/bin/sh`, except a final `&`. A
+/// line continues after a backslash, in open quotes and after a final `|`, `&&` or `||`.
 ///
 /// @param words of the command; empty for `!COMMAND`
 /// @param answers `< FILE`: its first line answers what the command asks
 /// @param shell the part for `/bin/sh`, as it was written; for `!COMMAND` the whole command
 /// @param problem why this line cannot run; the words before it are kept, for completion
 /// @param number of its first line, from 1
-/// @param text as it was written
+/// @param text as it was written, without the operator
+/// @param operator what follows the command
 public record InputLine(
     List<Word> words,
     Optional<Word> answers,
     Optional<Word> shell,
     Optional<Problem> problem,
     int number,
-    String text) {
+    String text,
+    Operator operator) {
   public InputLine {
     words = List.copyOf(words);
+  }
+
+  /// What ends a command, in the order of matching.
+  public enum Operator {
+    AND("&&"),
+    OR("||"),
+    BACKGROUND("&"),
+    SEQUENCE(";"),
+    NONE("");
+
+    final String symbol;
+
+    Operator(String symbol) {
+      this.symbol = symbol;
+    }
+
+    boolean isConditional() {
+      return this == AND || this == OR;
+    }
   }
 
   /// A piece of a line.
@@ -48,24 +68,28 @@ public record InputLine(
     return words.isEmpty() && shell.isPresent();
   }
 
-  /// The lines of `source`, without blank ones and comments.
+  /// The commands of `source`. Only the last one can have a problem.
   ///
   /// @param firstNumber number of the first line
   public static List<InputLine> parse(String source, int firstNumber) {
     var scanner = new Scanner(source, firstNumber);
     var lines = new ArrayList<InputLine>();
-    while (scanner.skipToCommand()) {
+    while (scanner.skipToCommand() || scanner.operator.isConditional()) {
       lines.add(scanner.line());
     }
     return lines;
   }
 
-  /// The line that is being typed at the end of `source`.
+  /// The command that is being typed at the end of `source`.
   public static InputLine last(String source) {
     var lines = parse(source, 1);
-    boolean isNext = lines.isEmpty() || (source.endsWith("\n") && !lines.getLast().isOpen());
+    boolean isNext =
+        lines.isEmpty()
+            || lines.getLast().operator() != Operator.NONE
+            || (source.endsWith("\n") && !lines.getLast().isOpen());
     return isNext
-        ? new InputLine(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 1, "")
+        ? new InputLine(
+            List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 1, "", Operator.NONE)
         : lines.getLast();
   }
 
@@ -74,9 +98,6 @@ public record InputLine(
   }
 
   private static final class Scanner {
-    private static final String ONE_COMMAND =
-        "for ; & && and || use the shell around skep, or a script with a command a line";
-
     private final String source;
     private int at;
     private int number;
@@ -85,6 +106,8 @@ public record InputLine(
     private Optional<Word> answers = Optional.empty();
     private Optional<Word> shell = Optional.empty();
     private Optional<Problem> problem = Optional.empty();
+    private Operator operator = Operator.NONE;
+    private int operatorNumber;
 
     Scanner(String source, int firstNumber) {
       this.source = source;
@@ -97,7 +120,9 @@ public record InputLine(
         char c = source.charAt(at);
         if (c == '#') {
           skipComment();
-        } else if (Character.isWhitespace(c)) {
+        } else if (continuation() > 0 && at + continuation() < source.length()) {
+          skipContinuation();
+        } else if (Character.isWhitespace(c) || (c == ';' && !operator.isConditional())) {
           number += c == '\n' ? 1 : 0;
           at++;
         } else {
@@ -114,7 +139,11 @@ public record InputLine(
       problem = Optional.empty();
       int start = at;
       int first = number;
-      if (source.charAt(at) == '!') {
+      if (at == source.length()) {
+        incomplete("a command must follow " + operator.symbol, operatorNumber);
+      } else if (nextOperator() != Operator.NONE) {
+        wrong("no command before " + nextOperator().symbol, "");
+      } else if (source.charAt(at) == '!') {
         at++;
         shell();
         if (problem.isEmpty() && shell.orElseThrow().text().isEmpty()) {
@@ -128,8 +157,20 @@ public record InputLine(
         // the rest of the line cannot be read either
         at = source.length();
       }
+      operator = nextOperator();
+      operatorNumber = number;
+      at += operator.symbol.length();
       return new InputLine(
-          words, answers, shell, problem, first, source.substring(start, end).strip());
+          words, answers, shell, problem, first, source.substring(start, end).strip(), operator);
+    }
+
+    private Operator nextOperator() {
+      for (var candidate : Operator.values()) {
+        if (source.startsWith(candidate.symbol, at)) {
+          return candidate;
+        }
+      }
+      return Operator.NONE;
     }
 
     private void command() {
@@ -141,8 +182,10 @@ public record InputLine(
           at++;
         } else if (c == '#') {
           skipComment();
-        } else if (c == ';' || c == '&' || source.startsWith("||", at)) {
-          wrong("one command a line", ONE_COMMAND);
+        } else if (source.startsWith("&>", at)) {
+          wrong("&> is not supported", "use > FILE 2>&1");
+        } else if (nextOperator() != Operator.NONE) {
+          return;
         } else if (c == '<') {
           answers();
         } else if (c == '|' || c == '>') {
@@ -197,6 +240,9 @@ public record InputLine(
       while (at < source.length()
           && (quote != 0 || source.charAt(at) != '\n' || isPipeOpen(start))) {
         char c = source.charAt(at);
+        if (c == '&' && quote == 0 && !words.isEmpty() && isFinalAmpersand()) {
+          break;
+        }
         if (c == '#' && quote == 0 && Character.isWhitespace(source.charAt(at - 1))) {
           skipComment();
           continue;
@@ -220,6 +266,15 @@ public record InputLine(
         incomplete("a command must follow |", number);
       }
       shell = Optional.of(new Word(source.substring(start, at).strip(), start, at));
+    }
+
+    private boolean isFinalAmpersand() {
+      int next = at + 1;
+      while (next < source.length() && " \t\r".indexOf(source.charAt(next)) >= 0) {
+        next++;
+      }
+      return "&|<>".indexOf(source.charAt(at - 1)) < 0
+          && (next == source.length() || "\n#".indexOf(source.charAt(next)) >= 0);
     }
 
     private boolean isPipeOpen(int start) {

@@ -34,15 +34,22 @@ public final class LineShell {
   private final LineWords words;
   private final LastFailure lastFailure = new LastFailure();
   private final SequencedMap<String, Builtin> builtins;
+  private final BackgroundJobs jobs = new BackgroundJobs();
   private volatile boolean isOver;
 
   /// @param commands runs what is in the table
   public LineShell(CommandTable table, CommandRunner commands, LocalShell local) {
+    this(new LineWords(table), commands, local);
+  }
+
+  private LineShell(LineWords words, CommandRunner commands, LocalShell local) {
     this.commands = commands;
     this.local = local;
-    this.words = new LineWords(table);
+    this.words = words;
     this.builtins = new Builtins(words, lastFailure).all();
     add(new Builtin("exit", "[CODE]", "Leave", this::exit));
+    add(new Builtin("fg", "[NUMBER]", "Wait for a job", jobs::foreground));
+    add(new Builtin("jobs", "", "List what runs in the background", jobs::list));
     add(new Builtin("source", "FILE", "Run the lines of a file", this::source));
   }
 
@@ -59,18 +66,22 @@ public final class LineShell {
     return words;
   }
 
+  public BackgroundJobs jobs() {
+    return jobs;
+  }
+
   /// Whether `exit` was said.
   public boolean isOver() {
     return isOver;
   }
 
-  /// Runs a script.
+  /// Runs a script and waits for its jobs.
   ///
   /// @param name for messages
   /// @return exit code
   public int script(InputStream in, String name, boolean keepsGoing, Console console)
       throws IOException {
-    return new ScriptRunner(this, name, keepsGoing).run(in, console);
+    return jobs.awaitAll(new ScriptRunner(this, name, keepsGoing).run(in, console));
   }
 
   /// Runs what a person typed or pasted, each line whatever became of the one before, and remembers
@@ -79,7 +90,8 @@ public final class LineShell {
   /// @return exit code of the last line
   public int typed(String text, Console console) {
     int exit = 0;
-    for (var line : InputLine.parse(text, 1)) {
+    jobs.forgetFinished();
+    for (var line : AndOrList.parse(text, 1)) {
       var errors = new KeptErrors(console.err());
       long began = System.nanoTime();
       exit =
@@ -98,17 +110,56 @@ public final class LineShell {
       if (words.setting("timing").filter("on"::equals).isPresent()) {
         console.warn("%d ms".formatted(Duration.ofNanos(System.nanoTime() - began).toMillis()));
       }
-      if (isOver || Thread.currentThread().isInterrupted()) {
+      if (isOver || exit == Exit.INTERRUPTED.code() || Thread.currentThread().isInterrupted()) {
         return exit;
       }
     }
     return exit;
   }
 
-  /// Runs one line. Nothing of it is run when it has a problem.
+  /// Runs text without timing it or recording a failure for `why`.
+  public void runUnrecorded(String text, Console console) {
+    AndOrList.parse(text, 1).forEach(list -> run(list, console));
+  }
+
+  /// Runs a list, or starts it as a job in a subshell, which later lines do not affect.
+  int run(AndOrList list, Console console) {
+    if (!list.isBackground()) {
+      return runInOrder(list, console);
+    }
+    var subshell = new LineShell(words.copy(), commands.fork(), local);
+    subshell.commands.builtins().forEach(subshell::add);
+    builtins.forEach(subshell.builtins::putIfAbsent);
+    try {
+      jobs.start(list.text(), console, to -> subshell.jobs.awaitAll(subshell.runInOrder(list, to)));
+      return Exit.OK.code();
+    } catch (UserError e) {
+      return show(e, console);
+    }
+  }
+
+  private int runInOrder(AndOrList list, Console console) {
+    int exit = 0;
+    boolean isSkipped = false;
+    for (var command : list.commands()) {
+      if (Thread.currentThread().isInterrupted()) {
+        return Exit.INTERRUPTED.code();
+      }
+      if (!isSkipped) {
+        exit = runCommand(command, console);
+      }
+      if (isOver || exit == Exit.INTERRUPTED.code()) {
+        break;
+      }
+      isSkipped = command.operator() == InputLine.Operator.AND ? exit != 0 : exit == 0;
+    }
+    return exit;
+  }
+
+  /// Runs one command. Nothing of it is run when it has a problem.
   ///
   /// @return exit code
-  public int run(InputLine line, Console console) {
+  private int runCommand(InputLine line, Console console) {
     try {
       if (line.problem().isPresent()) {
         var problem = line.problem().get();
@@ -307,6 +358,16 @@ public final class LineShell {
     /// @param words without the program's name
     /// @return exit code
     int run(List<String> words, Console console);
+
+    /// A runner for a job. It stays with the current swarm when this one switches to another.
+    default CommandRunner fork() {
+      return this;
+    }
+
+    /// The builtins that change this runner.
+    default List<Builtin> builtins() {
+      return List.of();
+    }
 
     /// `DOCKER_HOST` for Docker's own client, so that it asks the same node; empty: as it is.
     default String dockerHost() {

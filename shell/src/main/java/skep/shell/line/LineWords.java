@@ -38,6 +38,13 @@ public final class LineWords {
     this.table = table;
   }
 
+  LineWords copy() {
+    var copy = new LineWords(table);
+    copy.aliases.putAll(aliases);
+    copy.settings.putAll(settings);
+    return copy;
+  }
+
   /// By name, what each stands for.
   public Map<String, String> aliases() {
     return aliases;
@@ -128,6 +135,7 @@ public final class LineWords {
     var lines = InputLine.parse(text, 1);
     boolean isPlain =
         lines.size() == 1
+            && lines.getFirst().operator() == InputLine.Operator.NONE
             && lines.getFirst().problem().isEmpty()
             && lines.getFirst().shell().isEmpty()
             && lines.getFirst().answers().isEmpty();

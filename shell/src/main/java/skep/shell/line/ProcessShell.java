@@ -24,9 +24,10 @@ public final class ProcessShell implements LocalShell {
 
   /// Stands for the command of skep in the shell: prints what comes through two named pipes in the
   /// directory `$1`. It runs, and removes the file `waiting`, only once the shell has read the
-  /// whole line and opened its files.
+  /// whole line and opened its files. The trap keeps the shell alive if the line puts it in the
+  /// background.
   private static final String STAND_IN =
-      "{ rm \"$1/waiting\"; cat \"$1/errors\" >&2 & cat \"$1/output\"; wait; } ";
+      "trap wait EXIT; { rm \"$1/waiting\"; cat \"$1/errors\" >&2 & cat \"$1/output\"; wait; } ";
 
   @Override
   public int run(String command, Console console) throws IOException, InterruptedException {

@@ -55,7 +55,7 @@ final class ScriptRunner {
         firstLine = lines.number() + 1;
         continue;
       }
-      for (var read : InputLine.parse(pending.toString(), firstLine)) {
+      for (var read : AndOrList.parse(pending.toString(), firstLine)) {
         var problem = read.problem();
         if (problem.isPresent() && (isEnd || !problem.get().isIncomplete())) {
           return broken(
@@ -79,7 +79,7 @@ final class ScriptRunner {
   }
 
   /// False: this was the last one.
-  private boolean step(InputLine line, Console console) {
+  private boolean step(AndOrList line, Console console) {
     int exit = shell.run(line, console);
     if (shell.isOver()) {
       lastFailure = exit;

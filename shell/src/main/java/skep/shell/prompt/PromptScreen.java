@@ -285,6 +285,12 @@ final class PromptScreen implements AutoCloseable {
     return new Console(out, out, false, parts.environment(), new WhileBusy(person));
   }
 
+  /// A console without a keyboard that passes on whole lines.
+  Console lineConsole(Consumer<String> lines) {
+    var out = new PrintStream(new LineSplitter(lines), false, UTF_8);
+    return new Console(out, out, false, parts.environment(), Keyboard.NOBODY);
+  }
+
   private synchronized boolean isBusy() {
     return isBusy;
   }

@@ -135,6 +135,15 @@ public final class Repl implements AutoCloseable {
     this.foreground = new Foreground(terminal, surface);
     addBuiltins();
     prepareEditor();
+    shell.jobs().printTo((prefix, _) -> surface.lineConsole(line -> printJobLine(prefix + line)));
+  }
+
+  private void printJobLine(String line) {
+    if (shell.jobs().isWaiting()) {
+      console.warn(line);
+    } else {
+      surface.tell(line);
+    }
   }
 
   private void addBuiltins() {
@@ -208,11 +217,19 @@ public final class Repl implements AutoCloseable {
     history.open(editor, parts.environment()).ifPresent(console::warn);
     connect();
     surface.start();
+    boolean hasWarned = false;
     while (!shell.isOver()) {
       var line = read();
       if (line.isEmpty()) {
-        break;
+        var running = shell.jobs().lines();
+        if (running.isEmpty() || hasWarned) {
+          break;
+        }
+        running.forEach(console::line);
+        console.warn("these run in the background and end with this shell; Ctrl-D again leaves");
+        hasWarned = true;
       } else if (!line.get().isBlank()) {
+        hasWarned = false;
         lastExit = run(line.get());
       }
     }
@@ -288,7 +305,8 @@ public final class Repl implements AutoCloseable {
       to.line(
           """
 
-          A line is one command. From the first | or > on, the rest goes to /bin/sh, as in
+          Join commands with ; && or ||. A final & runs them in the background.
+          From the first | or > on, the rest of the line goes to /bin/sh, as in
           service ls | grep web. !COMMAND runs a command of this machine. # begins a comment.
           Tab completes, Alt-h shows help.\
           """);

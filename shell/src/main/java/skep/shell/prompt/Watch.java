@@ -17,7 +17,6 @@ import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.line.InputLine;
 import skep.shell.line.LineShell;
 import skep.text.ShellWords;
 import skep.view.SafeText;
@@ -87,8 +86,7 @@ final class Watch {
   private int draw(String line, Console console, int before) throws InterruptedException {
     var bytes = new ByteArrayOutputStream();
     var out = new PrintStream(bytes, false, UTF_8);
-    shell.run(
-        InputLine.last(line), new Console(out, out, false, console.environment(), Keyboard.NOBODY));
+    shell.runUnrecorded(line, new Console(out, out, false, console.environment(), Keyboard.NOBODY));
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }

@@ -27,7 +27,8 @@ class InputLineTest {
     var words = line.words().stream().map(InputLine.Word::text).toList();
     return (line.isLocal() ? "!" : words.toString())
         + line.answers().map(file -> " < " + file.text()).orElse("")
-        + line.shell().map(rest -> " {" + rest.text() + "}").orElse("");
+        + line.shell().map(rest -> " {" + rest.text() + "}").orElse("")
+        + (" " + line.operator().symbol).stripTrailing();
   }
 
   @ParameterizedTest
@@ -56,6 +57,10 @@ class InputLineTest {
           a <f | wc >g                     ~ [a] < f {| wc >g}
           a < 'my file' --force            ~ [a, --force] < my file
           !ls -l | wc > x; echo            ~ ! {ls -l | wc > x; echo}
+          a&&b||c&d                        ~ [a] && ; [b] || ; [c] & ; [d]
+          a > f 2>&1 & # later             ~ [a] {> f 2>&1} &
+          a | grep \\&                     ~ [a] {| grep \\&}
+          !a &                             ~ ! {a &}
           a !b                             ~ [a, !b]
           """)
   void parses(String source, String expected) {
@@ -99,11 +104,11 @@ class InputLineTest {
           a |                 ~ a command must follow | at 1, incomplete
           | a                 ~ no command before | at 1
           > a                 ~ no command before > at 1
-          a && b              ~ one command a line at 1
-          a || b              ~ one command a line at 1
-          a; b                ~ one command a line at 1
-          a &                 ~ one command a line at 1
-          a &> f              ~ one command a line at 1
+          a &&                ~ [a] && ; a command must follow && at 1, incomplete
+          a || ; b            ~ [a] || ; no command before ; at 1
+          && a                ~ no command before && at 1
+          a & &               ~ [a] & ; no command before & at 1
+          a &> f              ~ &> is not supported at 1
           a <                 ~ a file name must follow < at 1
           a << f              ~ << is not supported by skep yet at 1
           a <(b)              ~ <( is not supported by skep yet at 1

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,17 +57,81 @@ class LineShellTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lines a && lines b", "lines a || b", "lines a; b", "lines a &"})
-  void two_commands_in_a_line_are_refused_before_anything_runs(String line) {
+  @CsvSource({
+    "note a; note b, ab, 0",
+    "; note a;; note b;, ab, 0",
+    "note a && note b || note c, ab, 0",
+    "fail 3 && note b || note c, c, 0",
+    "note a || note b && note c, ac, 0",
+    "note a && fail 3 && note b, a, 3",
+    "fail 3 || exit 4 || note a; note b, '', 4",
+    "fail 130 || note a; note b, '', 130",
+    "'note a; note b &&\n\n note c', abc, 0",
+    "'note a && \\\n !exit 7', a, 7",
+    "note a; note b && && note c, '', 2",
+    "note a; note b ||, '', 2",
+    "note a && fail 5 & fg, a, 5",
+    "exit 4 & fail 5 & fg %1 || note a; fg 2, a, 5",
+    "alias n='note a'; n & unalias n; fg, a, 0",
+    "note a > /dev/null & true, a, 0",
+    "alias n='note a &', '', 2",
+    "fg, '', 3",
+    "fg x, '', 3"
+  })
+  void operators_join_commands(String text, String noted, int exit) throws Exception {
+    for (var lined : List.of(new Lined().line(text), new Lined().script(text, false))) {
+      assertThat(String.join("", lined.exits(exit).noted)).isEqualTo(noted);
+    }
+  }
+
+  @Test
+  void a_failure_before_a_semicolon_stops_only_a_script() throws Exception {
+    new Lined().line("fail 3; lines a").exits(0).prints("a\n");
+    new Lined().script("fail 3; lines a", false).exits(3).prints("");
+    new Lined().script("fail 3; lines a", true).prints("a\n");
+  }
+
+  @Test
+  void a_script_waits_for_its_jobs() throws Exception {
     new Lined()
-        .line(line)
-        .exits(2)
-        .prints("")
-        .complains(
-            """
-            error: one command a line
-            hint:  for ; & && and || use the shell around skep, or a script with a command a line
-            """);
+        .script("lines a | cat &\nexit", false)
+        .exits(0)
+        .prints("a\n")
+        .complains("[1] lines a | cat\n[1] done  lines a | cat\n");
+  }
+
+  @Test
+  void jobs_lists_a_job_until_it_ends() {
+    var gate = new Semaphore(0);
+    var lined = new Lined();
+    lined.shell.add(
+        new Builtin(
+            "block",
+            "",
+            "",
+            (_, _) -> {
+              gate.acquire();
+              return 0;
+            }));
+    lined.shell.add(
+        new Builtin(
+            "release",
+            "",
+            "",
+            (_, _) -> {
+              gate.release();
+              return 0;
+            }));
+
+    lined.line("block & jobs").prints("[1] running  block\n");
+    lined.line("release; fg && jobs").exits(0).prints("");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a;", "a && ", "a ||", "a & "})
+  void completion_starts_again_after_an_operator(String head) {
+    assertThat(Completer.place(head, head.length()).words()).isEmpty();
+    assertThat(Completer.place(head + "node l", head.length() + 6).words()).containsExactly("node");
   }
 
   @Test

@@ -39,6 +39,11 @@ class ReplTest {
   }
 
   @Test
+  void the_output_of_a_job_carries_its_number() throws IOException {
+    assertThat(typed("echo x & fg", "exit").screen()).contains("[1] x\n", "[1] done  echo x\n");
+  }
+
+  @Test
   void the_first_screen_names_the_ways_to_begin() throws IOException {
     assertThat(typed("!sleep 0.5", "exit").screen())
         .contains("No daemon answers here. Ways to begin:", "swarm init", "swarm join", "demo")
