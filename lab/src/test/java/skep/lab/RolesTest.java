@@ -98,6 +98,8 @@ final class RolesTest {
 
     assertThat(demoted.ok()).isEqualTo("Manager " + name + " demoted in the swarm.");
     assertThat(demoted.stderr()).startsWith("managers 3 -> 2, can lose 1 -> 0\n");
+    // Until the node has learned its role, it may answer from its own log, with a warning.
+    Await.within(Skep.SOON, "its log is gone", () -> !hasLog(leader));
     assertThat(row(name)).matches(ID + " .{3} " + name + " +Ready +Active +\\d.*");
     assertThat(skep().ok(leader, "node", "ls")).containsOnlyOnce(" Leader ");
     assertThat(List.of(web(1), web(2), web(3))).isEqualTo(before);
