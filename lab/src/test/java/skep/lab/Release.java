@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// A released version of skep, as listed in `lab/releases`.
+/// A released version of skep, as listed in `lab/releases.txt`.
 record Release(int level) {
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
 
   /// Oldest first.
   static List<Release> all() {
     try {
-      return Files.readAllLines(Path.of("releases")).stream()
+      return Files.readAllLines(Path.of("releases.txt")).stream()
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
           .map(line -> new Release(Integer.parseInt(line.split(" ")[0])))
           .toList();

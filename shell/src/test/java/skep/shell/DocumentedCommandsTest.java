@@ -23,7 +23,17 @@ class DocumentedCommandsTest {
 
   /// Programs that are not part of this project; their lines are not checked.
   private static final List<String> FOREIGN =
-      List.of("apt", "curl", "docker", "journalctl", "man", "scp", "source", "ssh");
+      List.of(
+          "apt",
+          "cp",
+          "curl",
+          "docker",
+          "journalctl",
+          "man",
+          "scp",
+          "source",
+          "ssh",
+          "update-ca-certificates");
 
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
   private static final Pattern OURS =
@@ -191,7 +201,7 @@ class DocumentedCommandsTest {
           faults.add("other modules have no such test: -Dsurefire.failIfNoSpecifiedTests=false");
         }
       }
-      if (word.startsWith("-P") && !word.equals("-Pslow")) {
+      if (word.startsWith("-P") && !List.of("-Plab", "-Pslow").contains(word)) {
         faults.add("no profile " + word);
       }
     }
