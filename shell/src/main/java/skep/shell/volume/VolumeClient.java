@@ -68,12 +68,12 @@ public record VolumeClient(CommandContext session) {
     return listIfFound(VolumeInfo.class, path().filter("service", service));
   }
 
-  /// The volumes that removing a service leaves behind. Empty if the read is refused, as without a
+  /// The volumes that removing a service leaves behind. Empty if the read fails, as without a
   /// quorum: the removal reports its own error.
   public List<VolumeInfo> leftByRemovalOf(String service) {
     try {
       return ofService(service);
-    } catch (ApiException _) {
+    } catch (ApiException | UnreachableException _) {
       return List.of();
     }
   }
