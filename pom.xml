@@ -13,6 +13,7 @@
     <module>patched/picocli</module>
     <module>patched/microraft</module>
     <module>api</module>
+    <module>ingress</module>
     <module>cluster</module>
     <module>ssh-bootstrap</module>
     <module>tui</module>
@@ -117,6 +118,11 @@
       <dependency>
         <groupId>skep</groupId>
         <artifactId>skep-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-ingress</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -181,7 +181,7 @@ class FloorsTest {
             .resideInAnyPackage("skep.node..", "skep.loop")
             .orShould()
             // what describes the module, and the list of its JSON adapters
-            .resideInAnyPackage("skep", "skep.jsonb"));
+            .resideInAnyPackage("skep", "skep.jsonb", "skep.ingress.jsonb"));
   }
 
   @Test

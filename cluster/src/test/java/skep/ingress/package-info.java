@@ -1,4 +1,4 @@
-/// Tests of the data paths: one contract for all of them, on real sockets.
+/// Tools for benchmarks of the data path.
 @NullMarked
 package skep.ingress;
 
