@@ -17,7 +17,8 @@ class RequestLogStreamTest {
   private final RequestLog log = new RequestLog();
 
   private void request(String host, String path) {
-    var request = log.of("10.1.1.1");
+    var request = log.open();
+    request.from("10.1.1.1");
     request.begin("GET", host, path);
     request.answered(200, "t1");
     request.end(false);

@@ -95,15 +95,14 @@ public final class RequestLog {
     return new Unseen(unseen, Math.max(count, from), first - from);
   }
 
-  /// @param client address
-  public OpenRequest of(String client) {
-    return new OpenRequest(client);
+  public OpenRequest open() {
+    return new OpenRequest();
   }
 
   /// The request that a client's connection has at the moment; after its end, the next one. For one
   /// thread at a time.
   public final class OpenRequest {
-    private final String client;
+    private String client = "";
     private String method = "";
     private String host = "";
     private String path = "";
@@ -113,8 +112,11 @@ public final class RequestLog {
     private long begunNanos;
     private boolean isOpen;
 
-    private OpenRequest(String client) {
-      this.client = client;
+    private OpenRequest() {}
+
+    /// Sets the client's address, for this request and the next ones.
+    public void from(String address) {
+      client = address;
     }
 
     /// @param path without the query

@@ -2,13 +2,12 @@ package skep.ingress;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.DataPath.DataPathSettings;
-import skep.ingress.http.BadMessage;
 import skep.ingress.http.RouteTable;
+import skep.ingress.http.Routing;
 import skep.ingress.password.Passwords;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
@@ -26,11 +25,11 @@ public final class ServedRoutes {
   private final List<ServedRoute> leaving = new ArrayList<>();
 
   private @Nullable Passwords passwords;
-  private volatile RouteTable<ServedRoute> current = table(List.of());
-  private volatile HttpPorts ports = HttpPorts.DEFAULT;
+  private volatile Routing<ServedRoute> routing;
 
   public ServedRoutes(DataPathSettings settings) {
     this.settings = settings;
+    this.routing = routing(List.of(), HttpPorts.DEFAULT, settings);
   }
 
   public synchronized void apply(IngressTable table) {
@@ -46,8 +45,7 @@ public final class ServedRoutes {
       }
     }
     settings.certificates().chooseFor(table.httpRoutes().stream().map(HttpRoute::spec).toList());
-    ports = table.httpPorts();
-    current = table(new ArrayList<>(byMatch.values()));
+    routing = routing(new ArrayList<>(byMatch.values()), table.httpPorts(), settings);
   }
 
   /// Begins with the first route that has users.
@@ -60,17 +58,9 @@ public final class ServedRoutes {
     return known;
   }
 
-  /// The node's own answer on plain HTTP, for certificate authorities; empty for requests of
-  /// others.
-  public Optional<String> ownAnswer(String path) {
-    return settings.certificates().answer(path);
-  }
-
-  /// The route for a request.
-  ///
-  /// @throws BadMessage if the path is ambiguous
-  public Optional<ServedRoute> find(String host, String path, boolean isTls) throws BadMessage {
-    return current.find(host, path, isTls);
+  /// The decisions of the current table.
+  public Routing<ServedRoute> routing() {
+    return routing;
   }
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.
@@ -98,10 +88,6 @@ public final class ServedRoutes {
     return settings.requests();
   }
 
-  public HttpPorts ports() {
-    return ports;
-  }
-
   private ServedRoute served(@Nullable ServedRoute before, HttpRoute route) {
     if (before == null) {
       return new ServedRoute(route, settings);
@@ -110,7 +96,9 @@ public final class ServedRoutes {
     return before;
   }
 
-  private static RouteTable<ServedRoute> table(List<ServedRoute> routes) {
-    return new RouteTable<>(routes, ServedRoute::spec);
+  private static Routing<ServedRoute> routing(
+      List<ServedRoute> routes, HttpPorts ports, DataPathSettings settings) {
+    var table = new RouteTable<>(routes, ServedRoute::spec);
+    return new Routing<>(table, ServedRoute::spec, ports, settings.certificates()::answer);
   }
 }

@@ -6,7 +6,7 @@ import skep.ingress.http2.Http2Stream;
 import skep.ingress.http2.Http2Violation;
 
 /// A connection that speaks HTTP/2, to a client or a task. Each of its streams is an {@link
-/// Http2Exchange}. Loop thread only.
+/// Http2ByteStream}. Loop thread only.
 abstract class Http2Connection extends HttpEnd {
   private static final System.Logger LOG = System.getLogger(Http2Connection.class.getName());
 

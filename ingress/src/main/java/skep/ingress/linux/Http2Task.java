@@ -25,9 +25,9 @@ final class Http2Task extends Http2Connection {
 
   HttpTask begin() {
     var stream = session.open();
-    var exchange = new Http2Exchange(this, stream);
-    var task = new HttpTask(http, target, exchange);
-    stream.listen(() -> exchange.tell(task));
+    var bytes = new Http2ByteStream(this, stream);
+    var task = new HttpTask(http, target, bytes);
+    stream.listen(() -> bytes.tell(task));
     return task;
   }
 

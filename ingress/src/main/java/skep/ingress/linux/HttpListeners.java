@@ -133,7 +133,7 @@ final class HttpListeners {
       var http = byLoop.get(loop);
       if (http != null) {
         var stream = isTls ? http.encrypted(client) : new ClientStream.Plain(loop.sys(), client);
-        HttpClient.begin(http, stream, isTls);
+        ServerConnection.accept(http, stream, isTls);
       }
     }
   }

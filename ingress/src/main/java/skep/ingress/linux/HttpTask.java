@@ -6,7 +6,7 @@ import skep.ingress.Target;
 /// A connection to a task, which serves one request after the other. Loop thread only.
 final class HttpTask extends HttpEnd {
   private final Target target;
-  private @Nullable HttpClient client;
+  private @Nullable Exchange exchange;
 
   long idleSinceNanos;
 
@@ -27,8 +27,8 @@ final class HttpTask extends HttpEnd {
   }
 
   /// Serves `next` from now on; null: nobody.
-  void serve(@Nullable HttpClient next) {
-    client = next;
+  void serve(@Nullable Exchange next) {
+    exchange = next;
   }
 
   /// Whether the task has closed the idle connection, which epoll may not have said yet. A task
@@ -40,8 +40,8 @@ final class HttpTask extends HttpEnd {
 
   @Override
   void goOn() {
-    if (client != null) {
-      client.taskReady(this);
+    if (exchange != null) {
+      exchange.taskReady(this);
     } else if (hasEnded()) {
       http.forget(this);
       release(false);
@@ -50,13 +50,12 @@ final class HttpTask extends HttpEnd {
 
   @Override
   void broken(boolean isReadToEnd) {
-    if (client == null) {
+    if (exchange == null) {
       goOn();
     } else if (isReadToEnd) {
-      client.taskBroke();
+      exchange.taskBroke();
     } else {
-      // What it sent before is still there to be read.
-      client.goOn();
+      exchange.readRest();
     }
   }
 

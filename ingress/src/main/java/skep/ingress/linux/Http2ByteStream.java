@@ -9,13 +9,13 @@ import skep.ingress.linux.Syscalls.Errno;
 
 /// One stream of an {@link Http2Connection}, which is read and written like a connection of its
 /// own. Buffers are those of the loop. Loop thread only.
-final class Http2Exchange implements ClientStream {
-  private static final System.Logger LOG = System.getLogger(Http2Exchange.class.getName());
+final class Http2ByteStream implements ClientStream {
+  private static final System.Logger LOG = System.getLogger(Http2ByteStream.class.getName());
 
   private final Http2Connection connection;
   private final Http2Stream stream;
 
-  Http2Exchange(Http2Connection connection, Http2Stream stream) {
+  Http2ByteStream(Http2Connection connection, Http2Stream stream) {
     this.connection = connection;
     this.stream = stream;
   }

@@ -1,0 +1,64 @@
+package skep.ingress.http;
+
+import java.util.Optional;
+import java.util.function.Function;
+import skep.ingress.table.IngressTable.HttpPorts;
+import skep.model.RouteSpec;
+
+/// Decides what happens to a request, from its head and its origin alone.
+///
+/// @param specOf the current options of a route
+/// @param ports to which redirects lead
+/// @param challenges the response to an ACME challenge by its path; empty for other paths
+/// @param <R> a route
+public record Routing<R>(
+    RouteTable<R> table,
+    Function<R, RouteSpec> specOf,
+    HttpPorts ports,
+    Function<String, Optional<String>> challenges) {
+
+  /// What the proxy does with a request.
+  public sealed interface Decision<R> {}
+
+  /// No task sees the request.
+  public record Respond<R>(OwnResponse response) implements Decision<R> {}
+
+  /// The request goes to a task, if it passes the route's access checks.
+  ///
+  /// @param spec the options on which the decision rests; those of `route` may change meanwhile
+  public record Forward<R>(R route, RouteSpec spec) implements Decision<R> {}
+
+  /// @throws BadMessage if the path is ambiguous
+  public Decision<R> decide(RequestHead request, Origin origin) throws BadMessage {
+    var challenge = origin.isTls() ? Optional.<String>empty() : challenges.apply(request.path());
+    if (challenge.isPresent()) {
+      return new Respond<>(new OwnResponse(200, "", challenge.get()));
+    }
+    var found = table.find(request.host(), request.path(), origin.isTls());
+    if (found.isEmpty()) {
+      return refuse(404, "no route has this host name and path");
+    }
+    var spec = specOf.apply(found.get());
+    if (!spec.closed().isEmpty()) {
+      return refuse(503, "this route is closed; skep route ls says why");
+    }
+    if (!spec.redirect().isEmpty()) {
+      return redirect(request, spec.redirect(), spec.wantsTls());
+    }
+    if (spec.wantsTls() && !origin.isTls() && !spec.isPlainToo()) {
+      return redirect(request, request.host(), true);
+    }
+    return new Forward<>(found.get(), spec);
+  }
+
+  private Decision<R> refuse(int status, String reason) {
+    return new Respond<>(OwnResponse.refusal(status, reason));
+  }
+
+  private Decision<R> redirect(RequestHead request, String host, boolean isToTls) {
+    int port = isToTls ? ports.tls() : ports.plain();
+    var authority = port == (isToTls ? 443 : 80) ? host : host + ":" + port;
+    var scheme = isToTls ? "https://" : "http://";
+    return new Respond<>(OwnResponse.redirect(scheme + authority + request.target()));
+  }
+}

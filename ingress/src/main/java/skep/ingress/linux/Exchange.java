@@ -1,0 +1,424 @@
+package skep.ingress.linux;
+
+import org.jspecify.annotations.Nullable;
+import skep.ingress.ServedRoute;
+import skep.ingress.http.BadMessage;
+import skep.ingress.http.MessageBody;
+import skep.ingress.http.Origin;
+import skep.ingress.http.OwnResponse;
+import skep.ingress.http.RequestHead;
+import skep.ingress.http.Routing.Forward;
+import skep.model.Fields;
+import skep.model.RouteSpec;
+
+/// One request on its way to a task, and the response on its way back. Loop thread only.
+///
+/// A request that got no byte of a response is sent to another task if that is safe: a GET or HEAD,
+/// or one that no task has seen. Nothing is buffered beyond what one read gives, so a slow reader
+/// slows its sender.
+final class Exchange {
+  /// Read of a response at once, though its client may take less now.
+  private static final int READ_MIN = 4 * 1024;
+
+  /// How often a request may be sent again after a task closed without responding.
+  private static final int REPEATS = 2;
+
+  private final ServerConnection client;
+  private final HttpLoop http;
+  private final EpollLoop loop;
+  private final ServedRoute route;
+  private final RouteSpec spec;
+  private final TaskConnector connector;
+  private final MessageBody requestBody;
+  private final MessageBody responseBody = new MessageBody();
+  private final boolean isHeadRequest;
+  private final boolean isVersion11;
+  private final boolean isRepeatable;
+  private final boolean isUpgrade;
+
+  private @Nullable HttpTask task;
+  private byte[] head = HttpEnd.NOTHING;
+  private boolean isSent;
+  private boolean isBodyRefused;
+  private boolean isResponding;
+  private boolean isTaskKept;
+  private boolean isAwaited;
+  private boolean isClosed;
+  private int repeatsLeft = REPEATS;
+
+  Exchange(ServerConnection client, Forward<ServedRoute> decision, RequestHead request) {
+    this.client = client;
+    this.http = client.http;
+    this.loop = client.loop;
+    this.route = decision.route();
+    this.spec = decision.spec();
+    this.requestBody = client.requestBody;
+    this.isHeadRequest = request.isHead();
+    this.isVersion11 = request.isVersion11();
+    this.isRepeatable = request.isRepeatable();
+    this.isUpgrade = request.isUpgrade();
+    var stickyTo = spec.cookie().isEmpty() ? "" : request.cookie(spec.cookie());
+    this.connector =
+        new TaskConnector(this, client, route.requests(), spec.isTaskHttp2(), stickyTo);
+  }
+
+  /// @param request valid only during this call
+  void start(RequestHead request, Origin origin) {
+    route.requests().accepted();
+    request.write(http.writer.clear(), spec, origin.address(), origin.isTls());
+    head = http.writer.toBytes();
+    if (AccessChecks.areNeeded(spec)) {
+      AccessChecks.run(http, spec, request, head, this::checked);
+    } else {
+      connector.connect();
+    }
+  }
+
+  private void checked(AccessChecks.Verdict verdict) {
+    if (isClosed) {
+      return;
+    }
+    switch (verdict) {
+      case AccessChecks.Allow allow -> {
+        head = allow.head();
+        connector.connect();
+      }
+      case AccessChecks.Deny deny -> client.respond(deny.response());
+    }
+    client.resumeLater();
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  boolean isRepeatable() {
+    return isRepeatable;
+  }
+
+  /// Whether the client has got the head of the task's response.
+  boolean isResponding() {
+    return isResponding;
+  }
+
+  /// Called once, by the connection. Closes the connection to a task that is still in use.
+  void close() {
+    isClosed = true;
+    leaveTask(false);
+    route.requests().closed();
+  }
+
+  /// No task responds to the request.
+  void fail(int status, String reason) {
+    route.requests().refused();
+    client.respond(OwnResponse.refusal(status, reason));
+  }
+
+  void sendRequest(HttpTask to) {
+    task = to;
+    isSent = false;
+    isBodyRefused = false;
+    to.serve(this);
+    to.target().accepted();
+    isAwaited = true;
+    to.target().await(1);
+    // A request that cannot be repeated needs to know at once whether the task has got it.
+    if (isRepeatable && to.mayDelay(head.length)) {
+      to.sendAtEndOfTurn(head);
+    } else if (!to.send(head, 0, head.length)) {
+      taskBroke();
+      return;
+    }
+    isSent = true;
+    route.requests().carriedIn(to.target(), head.length);
+  }
+
+  /// The task's connection can be read or written.
+  void taskReady(HttpTask from) {
+    if (isBodyRefused || from.flush()) {
+      client.goOn();
+    } else {
+      notSent(from);
+    }
+  }
+
+  /// The task's connection is broken, but what it sent before is still there to be read.
+  void readRest() {
+    client.goOn();
+  }
+
+  /// The task has closed, or reset, its connection before the end of its response.
+  void taskBroke() {
+    if (isResponding) {
+      client.abort();
+      return;
+    }
+    leaveTask(false);
+    if ((isRepeatable || !isSent) && repeatsLeft-- > 0) {
+      connector.reconnect();
+    } else {
+      fail(502, "the task closed the connection without an answer");
+      client.resumeLater();
+    }
+  }
+
+  /// The task takes no more of the request. It may have responded before, to refuse an upload.
+  private void notSent(HttpTask to) {
+    if (to.stream.isSocket()) {
+      isBodyRefused = true;
+      to.expectMore();
+      client.resumeLater();
+    } else {
+      taskBroke();
+    }
+  }
+
+  /// Moves data in both directions.
+  ///
+  /// @return how much it has done; 0: it has to wait
+  int step() throws BadMessage {
+    var by = task;
+    if (by == null) {
+      return 0;
+    }
+    int moved = sendRequestBody(by);
+    return task != by
+        ? moved
+        : moved + (isResponding ? sendResponseBody(by) : readResponseHead(by));
+  }
+
+  private int sendRequestBody(HttpTask by) throws BadMessage {
+    if (requestBody.isComplete() || isBodyRefused || !by.isDrained()) {
+      return 0;
+    }
+    if (client.unused() > 0) {
+      int taken =
+          requestBody.isChunked()
+              ? requestBody.take(client.in, client.inFrom, client.inTo)
+              : requestBody.take(client.unused());
+      boolean isAccepted = by.send(client.in, client.inFrom, client.inFrom + taken);
+      client.used(taken);
+      return sentBody(by, isAccepted, taken);
+    }
+    int bytes = client.receive(EpollLoop.BUFFER_BYTES);
+    if (bytes < 0) {
+      client.abort();
+      return 0;
+    }
+    if (bytes == 0) {
+      return client.isEnded() ? clientEnded(by) : waitForClient();
+    }
+    client.cancelTimeout();
+    int taken = takeBuffer(requestBody, bytes);
+    if (taken < bytes) {
+      loop.bytes().get(taken, http.scratch, 0, bytes - taken);
+      client.keep(http.scratch, 0, bytes - taken);
+    }
+    return sentBody(by, by.sendBuffer(taken), taken);
+  }
+
+  /// How many of the first `bytes` in the loop's buffer belong to `body`.
+  private int takeBuffer(MessageBody body, int bytes) throws BadMessage {
+    if (!body.isChunked()) {
+      return body.take(bytes);
+    }
+    loop.bytes().get(0, http.scratch, 0, bytes);
+    return body.take(http.scratch, 0, bytes);
+  }
+
+  private int sentBody(HttpTask by, boolean isAccepted, int bytes) {
+    if (!isAccepted) {
+      notSent(by);
+      return 0;
+    }
+    route.requests().carriedIn(by.target(), bytes);
+    return bytes;
+  }
+
+  /// The client ended its data in the middle of a body, or of another protocol.
+  private int clientEnded(HttpTask by) {
+    if (!requestBody.isUntilClose()) {
+      client.abort();
+      return 0;
+    }
+    requestBody.begin(0, false);
+    by.stream.shutdownOutput();
+    return 0;
+  }
+
+  private int waitForClient() {
+    // Both sides of a WebSocket or a gRPC stream may be silent for hours.
+    if (!requestBody.isUntilClose() && !spec.isTaskHttp2()) {
+      client.startSilenceTimeout();
+    }
+    return 0;
+  }
+
+  private int readResponseHead(HttpTask by) {
+    if (!client.isDrained()) {
+      return 0;
+    }
+    int bytes = by.receive(Math.max(client.stream.room(), READ_MIN));
+    if (bytes < 0 || (bytes == 0 && by.isEnded())) {
+      taskBroke();
+      return 0;
+    }
+    if (bytes == 0) {
+      return 0;
+    }
+    loop.bytes().get(0, http.scratch, 0, bytes);
+    // Usually all of a head comes at once, and is read where it is.
+    byte[] from = http.scratch;
+    int begin = 0;
+    int end = bytes;
+    if (by.unused() > 0) {
+      by.keep(http.scratch, 0, bytes);
+      from = by.in;
+      begin = by.inFrom;
+      end = by.inTo;
+    }
+    try {
+      int length = 1;
+      while (!isResponding && !isClosed && length > 0 && begin < end) {
+        length = http.response.read(from, begin, begin, end, isHeadRequest);
+        if (length > 0) {
+          begin += length;
+          begin += sendResponseHead(by, from, begin, end);
+        }
+      }
+    } catch (BadMessage bad) {
+      fail(502, "the task does not speak HTTP: " + bad.getMessage());
+      return 1;
+    }
+    by.used(by.unused());
+    if (isResponding) {
+      isTaskKept &= begin == end;
+    } else {
+      by.keep(from, begin, end);
+    }
+    return bytes;
+  }
+
+  /// Sends the head that was just read, with what follows of the body.
+  ///
+  /// @return bytes of the body that were sent
+  private int sendResponseHead(HttpTask by, byte[] from, int begin, int end) throws BadMessage {
+    var response = http.response;
+    var writer = http.writer.clear();
+    if (response.isInformational()) {
+      if (isVersion11) {
+        response.write(writer, false, Fields.map(null), "");
+        client.sendOrAbort(writer);
+      }
+      return 0;
+    }
+    boolean isSwitch = response.status() == 101;
+    if (isSwitch && !isUpgrade) {
+      throw new BadMessage(502, "101 without an Upgrade request");
+    }
+    isResponding = true;
+    isTaskKept = response.isKeptAlive();
+    route.answered(response.status(), client.logged.nanos());
+    client.logged.answered(response.status(), by.target().taskId());
+    if (isSwitch) {
+      requestBody.begin(MessageBody.UNTIL_CLOSE, false);
+    }
+    responseBody.begin(isSwitch ? MessageBody.UNTIL_CLOSE : response.length(), !isSwitch);
+    if (responseBody.isUntilClose() || !requestBody.isComplete()) {
+      client.leave();
+    }
+    if (isSwitch || response.isEventStream()) {
+      awaitNoMore(by);
+    }
+    var cookie =
+        spec.cookie().isEmpty() || connector.isStickyTo(by.target())
+            ? ""
+            : spec.cookieFor(by.target().taskId());
+    int body =
+        responseBody.isChunked()
+            ? responseBody.take(from, begin, end)
+            : responseBody.take(end - begin);
+    if (client.stream instanceof Http2ByteStream stream) {
+      countOut(by, stream.answer(response, spec.responseHeaders(), cookie));
+    } else {
+      response.write(writer, client.isLast(), spec.responseHeaders(), cookie);
+    }
+    writer.bytes(from, begin, begin + body);
+    if (responseBody.isComplete() && client.mayDelay(writer.length())) {
+      client.sendAtEndOfTurn(writer.toBytes());
+    } else {
+      client.sendOrAbort(writer);
+    }
+    countOut(by, writer.length());
+    return body;
+  }
+
+  private int sendResponseBody(HttpTask by) throws BadMessage {
+    if (responseBody.isComplete()) {
+      boolean isAllSent = requestBody.isComplete() && !isBodyRefused && by.isDrained();
+      leaveTask(isTaskKept && isAllSent && !by.isEnded());
+      client.responseComplete();
+      return 1;
+    }
+    int room = client.isDrained() ? client.stream.room() : 0;
+    if (room == 0) {
+      return waitForClient();
+    }
+    if (requestBody.isComplete()) {
+      // Only the task is waited for, which may take its time.
+      client.cancelTimeout();
+    }
+    int bytes = by.receive(Math.max(room, READ_MIN));
+    // After a failed write, a reset looks like a proper end.
+    boolean mayEnd = responseBody.isUntilClose() && !isBodyRefused;
+    if (bytes < 0 || (bytes == 0 && by.isEnded() && !mayEnd)) {
+      client.abort();
+      return 0;
+    }
+    if (bytes == 0 && by.isEnded()) {
+      responseBody.begin(0, false);
+      return 1;
+    }
+    if (bytes == 0) {
+      return 0;
+    }
+    int taken = takeBuffer(responseBody, bytes);
+    // Data behind the response belongs to no request.
+    isTaskKept &= taken == bytes;
+    if (!client.sendBuffer(taken)) {
+      client.abort();
+      return 0;
+    }
+    countOut(by, taken);
+    return bytes;
+  }
+
+  private void leaveTask(boolean isReusable) {
+    var left = task;
+    if (left == null) {
+      return;
+    }
+    task = null;
+    left.target().closed();
+    awaitNoMore(left);
+    left.serve(null);
+    if (isReusable) {
+      http.rest(left);
+    } else {
+      left.release(false);
+    }
+  }
+
+  /// The task may be stopped, whatever becomes of this request.
+  private void awaitNoMore(HttpTask by) {
+    if (isAwaited) {
+      isAwaited = false;
+      by.target().await(-1);
+    }
+  }
+
+  private void countOut(HttpTask by, int bytes) {
+    client.logged.sent(bytes);
+    route.requests().carriedOut(by.target(), bytes);
+  }
+}

@@ -1,0 +1,43 @@
+package skep.ingress.linux;
+
+import skep.ingress.http.Origin;
+import skep.ingress.http2.Http2Stream;
+
+/// The server side of an HTTP/2 connection. Each of its requests is a {@link ServerConnection}, so
+/// they have the same routes, rules and tasks as those of HTTP/1.1. Loop thread only.
+final class Http2ServerConnection extends Http2Connection {
+  private static final long IDLE_NANOS = 75_000_000_000L;
+
+  private final Origin peer;
+
+  private Http2ServerConnection(ServerConnection before, Origin peer) {
+    super(before);
+    this.peer = peer;
+  }
+
+  /// Goes on with a connection whose first bytes are those of HTTP/2.
+  static void takeOver(ServerConnection before, Origin peer) {
+    var client = new Http2ServerConnection(before, peer);
+    client.goOn();
+    if (!client.isClosed() && !client.isWatched() && !client.watch()) {
+      client.end(true);
+    }
+  }
+
+  @Override
+  void opened(Http2Stream stream) {
+    var bytes = new Http2ByteStream(this, stream);
+    var request = ServerConnection.begin(http, bytes, peer);
+    stream.listen(() -> bytes.tell(request));
+  }
+
+  @Override
+  long idleNanos() {
+    return IDLE_NANOS;
+  }
+
+  @Override
+  String peer() {
+    return peer.address();
+  }
+}

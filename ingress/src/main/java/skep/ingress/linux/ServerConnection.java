@@ -1,0 +1,339 @@
+package skep.ingress.linux;
+
+import org.jspecify.annotations.Nullable;
+import skep.ingress.RequestLog.OpenRequest;
+import skep.ingress.ServedRoute;
+import skep.ingress.http.BadMessage;
+import skep.ingress.http.HeadWriter;
+import skep.ingress.http.MessageBody;
+import skep.ingress.http.Origin;
+import skep.ingress.http.OwnResponse;
+import skep.ingress.http.Routing;
+import skep.ingress.http2.Http2Session;
+
+/// The server side of a client's HTTP/1 connection, or of one HTTP/2 stream. It reads one request
+/// head after the other, asks {@link Routing} what to do with it, and either responds itself or
+/// starts an {@link Exchange}. It owns the timeouts and the end of the connection. Loop thread
+/// only.
+final class ServerConnection extends HttpEnd {
+  private static final long HEAD_NANOS = 10_000_000_000L;
+  private static final long SILENT_NANOS = 60_000_000_000L;
+  private static final long KEEP_ALIVE_NANOS = 75_000_000_000L;
+
+  /// For a client that is still sending when its response is complete. Closing at once would reset
+  /// the connection and take the response from it.
+  private static final long LINGER_NANOS = 2_000_000_000L;
+
+  /// Bytes moved before other connections get their turn.
+  private static final int TURN_BYTES = 1024 * 1024;
+
+  private enum State {
+    /// Waits for a request, or for the rest of its head.
+    HEAD,
+    /// A request is with a task, or on its way.
+    EXCHANGE,
+    /// The last response is being sent.
+    LAST,
+    /// The response was sent, and the client may still be sending.
+    LINGERING
+  }
+
+  /// The log entry and the body of the current request.
+  final OpenRequest logged;
+
+  final MessageBody requestBody = new MessageBody();
+
+  /// The other end of the socket.
+  private final Origin peer;
+
+  private State state = State.HEAD;
+  private @Nullable Exchange exchange;
+  private long deadlineNanos;
+  private int seen;
+  private boolean isResumeQueued;
+  private boolean isHeadRequest;
+  private boolean isLast;
+
+  private ServerConnection(HttpLoop http, ClientStream stream, Origin peer) {
+    super(http, stream);
+    this.peer = peer;
+    this.logged = http.routes().requests().open();
+    logged.from(peer.address());
+    counted = stream.isSocket() ? peer.address() : "";
+  }
+
+  /// Serves a socket that was just accepted.
+  ///
+  /// @param stream counted in the budget with one descriptor
+  static void accept(HttpLoop http, ClientStream stream, boolean isTls) {
+    var loop = http.loop();
+    var scratch = loop.dialer().scratchAddress();
+    var address = loop.sys().peerAddress(stream.fd(), scratch) < 0 ? "" : scratch.host();
+    if (!address.isEmpty() && !http.limit().admits(address)) {
+      loop.sys().resetOnClose(stream.fd());
+      stream.free();
+      loop.sys().close(stream.fd());
+      loop.budget().give(1);
+      return;
+    }
+    var connection = begin(http, stream, new Origin(address, isTls));
+    if (!connection.isClosed() && !connection.watch()) {
+      connection.abort();
+    }
+  }
+
+  /// For a stream whose owner reports its events.
+  static ServerConnection begin(HttpLoop http, ClientStream stream, Origin peer) {
+    var connection = new ServerConnection(http, stream, peer);
+    connection.deadlineNanos = http.loop().nowNanos() + HEAD_NANOS;
+    http.add(connection);
+    // Usually the client sends first. Epoll reports whatever arrived in between.
+    connection.expectMore();
+    connection.goOn();
+    return connection;
+  }
+
+  @Override
+  void look(long now) {
+    if (deadlineNanos != 0 && now - deadlineNanos > 0) {
+      if (state == State.HEAD && unused() > 0) {
+        isLast = true;
+        respond(OwnResponse.refusal(408, "the request did not arrive in time"));
+        goOn();
+      } else {
+        end(state == State.EXCHANGE);
+      }
+    }
+  }
+
+  @Override
+  void leave() {
+    isLast = true;
+  }
+
+  @Override
+  public void cut() {
+    end(state == State.EXCHANGE);
+  }
+
+  /// Nothing can be sent to the client any more.
+  @Override
+  void broken(boolean isReadToEnd) {
+    end(state == State.EXCHANGE);
+  }
+
+  /// Resets the connection, so that half a response does not look like a whole one.
+  void abort() {
+    end(true);
+  }
+
+  private void end(boolean isReset) {
+    if (!isClosed()) {
+      logged.end(true);
+      dropExchange();
+      release(isReset);
+      http.remove(this);
+    }
+  }
+
+  @Override
+  void goOn() {
+    if (isClosed()) {
+      return;
+    }
+    if (!flush()) {
+      abort();
+      return;
+    }
+    try {
+      int moved = 0;
+      boolean isMoving = true;
+      while (isMoving && !isClosed()) {
+        if (moved > TURN_BYTES) {
+          resumeLater();
+          return;
+        }
+        // Each step returns how much it has done; 0: it has to wait.
+        int step =
+            switch (state) {
+              case HEAD -> readHead();
+              case EXCHANGE -> exchange == null ? 0 : exchange.step();
+              case LAST -> finish();
+              case LINGERING -> discard();
+            };
+        isMoving = step > 0;
+        moved += step;
+      }
+    } catch (BadMessage bad) {
+      if (exchange != null && exchange.isResponding()) {
+        abort();
+        return;
+      }
+      isLast = true;
+      respond(OwnResponse.refusal(bad.status(), String.valueOf(bad.getMessage())));
+      goOn();
+    }
+  }
+
+  /// Continues after the other ready connections.
+  void resumeLater() {
+    if (!isResumeQueued) {
+      isResumeQueued = true;
+      loop.again(
+          () -> {
+            isResumeQueued = false;
+            goOn();
+          });
+    }
+  }
+
+  /// Whether the connection ends after the current response.
+  boolean isLast() {
+    return isLast;
+  }
+
+  /// Ends the connection unless the client sends or accepts data soon.
+  void startSilenceTimeout() {
+    if (deadlineNanos == 0) {
+      deadlineNanos = loop.nowNanos() + SILENT_NANOS;
+    }
+  }
+
+  void cancelTimeout() {
+    deadlineNanos = 0;
+  }
+
+  /// Responds without a task, in place of the exchange if there is one.
+  void respond(OwnResponse response) {
+    isLast |= !requestBody.isComplete();
+    var writer = http.writer.clear();
+    response.write(writer, isHeadRequest, isLast);
+    logged.answered(response.status(), "");
+    logged.sent(writer.length());
+    responseComplete();
+    sendOrAbort(writer);
+  }
+
+  /// The whole response was sent, or waits to be.
+  void responseComplete() {
+    logged.end(false);
+    dropExchange();
+    state = isLast ? State.LAST : State.HEAD;
+    deadlineNanos = loop.nowNanos() + (isLast ? SILENT_NANOS : KEEP_ALIVE_NANOS);
+  }
+
+  void sendOrAbort(HeadWriter writer) {
+    if (!send(writer.buffer(), 0, writer.length())) {
+      abort();
+    }
+  }
+
+  private void dropExchange() {
+    var ended = exchange;
+    exchange = null;
+    if (ended != null) {
+      ended.close();
+    }
+  }
+
+  private int readHead() throws BadMessage {
+    if (!isDrained()) {
+      return 0;
+    }
+    skipEmptyLines();
+    if (unused() == 0 || seen == unused()) {
+      int bytes = receive(EpollLoop.BUFFER_BYTES);
+      if (bytes < 0 || (bytes == 0 && isEnded())) {
+        end(bytes < 0);
+        return 0;
+      }
+      if (bytes == 0) {
+        return 0;
+      }
+      if (unused() == 0) {
+        deadlineNanos = loop.nowNanos() + HEAD_NANOS;
+      }
+      loop.bytes().get(0, http.scratch, 0, bytes);
+      keep(http.scratch, 0, bytes);
+      skipEmptyLines();
+      if (unused() == 0) {
+        return bytes;
+      }
+    }
+    boolean isPossible = stream.isSocket() && in[inFrom] == 'P';
+    int isHttp2 = isPossible ? Http2Session.isBegin(in, inFrom, inTo) : -1;
+    if (isHttp2 > 0) {
+      http.remove(this);
+      Http2ServerConnection.takeOver(this, peer);
+      return 0;
+    }
+    isHeadRequest = false;
+    int length = isHttp2 == 0 ? 0 : http.request.read(in, inFrom, inFrom + seen, inTo);
+    if (length == 0) {
+      seen = unused();
+      return 1;
+    }
+    seen = 0;
+    dispatch(peer);
+    used(length);
+    return length;
+  }
+
+  /// Some clients send an empty line behind a body (RFC 9112, 2.2).
+  private void skipEmptyLines() {
+    while (seen == 0 && unused() >= 2 && in[inFrom] == '\r' && in[inFrom + 1] == '\n') {
+      used(2);
+    }
+  }
+
+  /// Acts on the head that was just read.
+  private void dispatch(Origin origin) throws BadMessage {
+    var request = http.request;
+    logged.from(origin.address());
+    logged.begin(request.method(), request.host(), request.path());
+    isHeadRequest = request.isHead();
+    isLast = !request.isKeptAlive() || !request.isVersion11() || http.isLeaving();
+    requestBody.begin(request.length(), false);
+    deadlineNanos = 0;
+    switch (http.routes().routing().decide(request, origin)) {
+      case Routing.Respond<ServedRoute> own -> respond(own.response());
+      case Routing.Forward<ServedRoute> forward -> {
+        if (forward.spec().bodyMax() > 0) {
+          requestBody.limit(forward.spec().bodyMax());
+        }
+        var begun = new Exchange(this, forward, request);
+        exchange = begun;
+        state = State.EXCHANGE;
+        begun.start(request, origin);
+      }
+    }
+  }
+
+  private int finish() {
+    if (!isDrained()) {
+      return 0;
+    }
+    if (!stream.isPlain()) {
+      stream.shutdownOutput();
+    }
+    boolean isMorePossible = stream.isSocket() && mayHaveMore();
+    if (isEnded() || (requestBody.isComplete() && unused() == 0 && !isMorePossible)) {
+      end(false);
+      return 0;
+    }
+    if (stream.isPlain()) {
+      stream.shutdownOutput();
+    }
+    state = State.LINGERING;
+    deadlineNanos = loop.nowNanos() + LINGER_NANOS;
+    return 1;
+  }
+
+  private int discard() {
+    int bytes = receive(EpollLoop.BUFFER_BYTES);
+    if (bytes < 0 || isEnded()) {
+      end(false);
+    }
+    return Math.max(bytes, 0);
+  }
+}

@@ -1,0 +1,145 @@
+package skep.ingress.linux;
+
+import java.util.Optional;
+import skep.ingress.ServedPort;
+import skep.ingress.Target;
+
+/// Gets a connection to a task for one {@link Exchange}: an idle or shared one, or a new one, from
+/// one task after the other. Loop thread only.
+final class TaskConnector implements Attempt.Dialing {
+  /// The only task refused; it may be back in a moment.
+  private static final long RETRY_NANOS = 50_000_000;
+
+  private final Exchange exchange;
+  private final ServerConnection client;
+  private final HttpLoop http;
+  private final EpollLoop loop;
+  private final ServedPort tasks;
+  private final boolean isHttp2;
+
+  private String stickyTo;
+  private boolean isFreshWanted;
+  private int attemptsLeft;
+
+  /// @param stickyTo id of the task that the client's cookie names; empty: none
+  TaskConnector(
+      Exchange exchange,
+      ServerConnection client,
+      ServedPort tasks,
+      boolean isHttp2,
+      String stickyTo) {
+    this.exchange = exchange;
+    this.client = client;
+    this.http = client.http;
+    this.loop = client.loop;
+    this.tasks = tasks;
+    this.isHttp2 = isHttp2;
+    this.stickyTo = stickyTo;
+  }
+
+  /// Whether the client's cookie names this task already.
+  boolean isStickyTo(Target target) {
+    return stickyTo.equals(target.taskId());
+  }
+
+  /// Ends in {@link Exchange#sendRequest} or {@link Exchange#fail}, now or later.
+  void connect() {
+    var ejected = tasks.rotation().dueProbe(loop.nowNanos());
+    if (ejected.isPresent()) {
+      loop.dialer().probe(ejected.get(), tasks);
+    }
+    attemptsLeft = tasks.rotation().attempts();
+    tryNext();
+  }
+
+  /// The same after a task has closed without a response. Other idle connections may be as stale.
+  void reconnect() {
+    isFreshWanted = true;
+    stickyTo = "";
+    attemptsLeft = tasks.rotation().attempts();
+    tryNextAndResume();
+  }
+
+  private void tryNext() {
+    if (exchange.isClosed()) {
+      return;
+    }
+    var rotation = tasks.rotation();
+    while (attemptsLeft-- > 0) {
+      var next = rotation.next(stickyTo);
+      if (next.isEmpty()) {
+        exchange.fail(503, "no task is running");
+        return;
+      }
+      var target = next.get();
+      Optional<HttpTask> kept = isFreshWanted ? Optional.empty() : kept(target);
+      if (kept.isPresent()) {
+        exchange.sendRequest(kept.get());
+        return;
+      }
+      if (!loop.budget().take(1)) {
+        exchange.fail(503, "this node has too many connections");
+        return;
+      }
+      switch (loop.dialer().dial(target, tasks, client.stream.fd(), this)) {
+        case WAITING -> {
+          return;
+        }
+        case UNREACHABLE -> {
+          loop.budget().give(1);
+          rotation.failed(target, loop.nowNanos());
+        }
+        case FAILED_HERE -> loop.budget().give(1);
+      }
+    }
+    exchange.fail(502, "no task accepts connections");
+  }
+
+  private void tryNextAndResume() {
+    tryNext();
+    client.resumeLater();
+  }
+
+  private Optional<HttpTask> kept(Target target) {
+    return isHttp2 ? http.takeShared(target) : http.take(target, exchange.isRepeatable());
+  }
+
+  @Override
+  public void connected(Target target, int fd, long ticket, int events) {
+    if (exchange.isClosed()) {
+      new HttpTask(http, target, fd, ticket).release(false);
+      return;
+    }
+    tasks.rotation().answered(target);
+    if (isHttp2) {
+      var shared = http.share(target, fd, ticket);
+      exchange.sendRequest(shared.begin());
+      shared.ready(events);
+      client.goOn();
+      return;
+    }
+    var connection = new HttpTask(http, target, fd, ticket);
+    exchange.sendRequest(connection);
+    if ((events & ~Libc.EPOLLOUT) == 0) {
+      client.goOn();
+    } else if (!connection.isClosed()) {
+      connection.ready(events);
+    }
+  }
+
+  @Override
+  public void failed(Target target) {
+    loop.budget().give(1);
+    if (exchange.isClosed()) {
+      return;
+    }
+    var rotation = tasks.rotation();
+    rotation.failed(target, loop.nowNanos());
+    stickyTo = "";
+    if (attemptsLeft > 0 && rotation.isAlone(target)) {
+      loop.schedule(RETRY_NANOS, this::tryNextAndResume);
+    } else {
+      tryNextAndResume();
+    }
+  }
+}
