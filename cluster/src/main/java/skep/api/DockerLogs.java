@@ -41,7 +41,7 @@ final class DockerLogs {
     if (!(response.body() instanceof Body.Lines(var lines))) {
       return response;
     }
-    boolean isPlain = response.headers().containsKey(TaskEndpoints.TTY);
+    boolean isPlain = response.headers().containsKey(LogEndpoints.TTY);
     boolean withTime = new Call(request, "").flag("timestamps");
     boolean withDetails = new Call(request, "").flag("details");
     return new ApiResponse(

@@ -57,6 +57,7 @@ final class NetworkEndpoints {
         Route.read("/networks", NetworkEndpoints::list),
         Route.read("/networks/{id}", NetworkEndpoints::one),
         Route.read("/skep/networks", (reads, call) -> reads.list(Network.KIND, call)),
+        Route.leader("/skep/networks/problems", (manager, _) -> problems(manager)),
         Route.write("POST", "/networks/create", NetworkEndpoints::create),
         Route.write("POST", "/networks/prune", NetworkEndpoints::prune),
         Route.write("DELETE", "/networks/{id}", NetworkEndpoints::remove),

@@ -31,7 +31,7 @@ record OutgoingEndpoint(PeerCalls peers, Executor executor) {
     var state = manager.state();
     var targets = OutgoingTarget.of(state);
     var self = manager.group().self();
-    var own = targets.stream().map(target -> test(ManagerEndpoints.nameOf(state, self), target));
+    var own = targets.stream().map(target -> test(Managers.nameOf(state, self), target));
     var others =
         state.nodes().values().stream()
             .filter(_ -> !targets.isEmpty() && !call.flag("local"))

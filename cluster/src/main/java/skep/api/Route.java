@@ -82,6 +82,11 @@ record Route(
     return of("GET", path, WorkerAccess.READ, new Answerer.Read(handler));
   }
 
+  /// A read without tokens and keys, of data that only the leader has.
+  static Route leader(String path, ManagerHandler handler) {
+    return of("GET", path, WorkerAccess.READ, new Answerer.Leader(handler));
+  }
+
   static Route write(String method, String path, WriteHandler handler) {
     return of(method, path, WorkerAccess.FULL, new Answerer.Write(handler, true));
   }

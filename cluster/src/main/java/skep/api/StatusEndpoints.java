@@ -11,8 +11,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import skep.api.ManagerReports.Answer;
 import skep.api.NodeControl.NodeInfo;
+import skep.api.Route.Answerer;
 import skep.client.ManagerReport;
 import skep.client.SwarmStatus;
+import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
@@ -33,6 +35,20 @@ final class StatusEndpoints {
   StatusEndpoints(ManagerReports reports, InstantSource clock) {
     this.reports = reports;
     this.clock = clock;
+  }
+
+  public List<Route> routes() {
+    return List.of(
+        Route.of(
+            "GET",
+            "/skep/status",
+            WorkerAccess.NONE,
+            new Answerer.Status((here, _) -> status(here))),
+        Route.of(
+            "GET",
+            ManagerReports.PATH,
+            WorkerAccess.NONE,
+            new Answerer.AnyManager((here, _) -> CompletableFuture.completedFuture(report(here)))));
   }
 
   /// The state as `here` alone sees it.
@@ -139,7 +155,7 @@ final class StatusEndpoints {
 
   private CompletableFuture<Boolean> confirmed(ManagerAccess here) {
     return here.group().isLeader()
-        ? ManagerEndpoints.barrier(here).handle((_, failure) -> failure == null)
+        ? Managers.barrier(here).handle((_, failure) -> failure == null)
         : CompletableFuture.completedFuture(false);
   }
 

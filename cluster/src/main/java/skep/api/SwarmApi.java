@@ -3,7 +3,6 @@ package skep.api;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,13 +19,6 @@ import skep.client.DaemonInfo.Peer;
 import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
 import skep.manager.StoreException;
-import skep.model.ClusterObject.Access;
-import skep.model.ClusterObject.ObjectKind;
-import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Node;
-import skep.model.StoredFile;
-import skep.model.StoredFile.Config;
-import skep.model.StoredFile.Secret;
 import skep.store.ClusterState;
 import skep.view.GroupView;
 import skep.view.LeaderStatus;
@@ -46,11 +38,6 @@ import skep.view.QuorumText;
 public final class SwarmApi {
   private static final System.Logger LOG = System.getLogger(SwarmApi.class.getName());
 
-  public static final String RESTORE = "/skep/restore";
-
-  /// Beginning of the paths that take whole stacks.
-  public static final String STACKS = "/skep/stacks/";
-
   /// Writing a list of all tasks needs several times its size in memory.
   private static final int READS_AT_WORK_MAX = 2;
 
@@ -59,14 +46,13 @@ public final class SwarmApi {
       List.of("build", "commit", "containers", "exec", "images", "volumes");
 
   private final Semaphore readsAtWork = new Semaphore(READS_AT_WORK_MAX);
-  private final TaskTexts taskTexts = new TaskTexts();
 
   private final NodeControl node;
   private final Executor executor;
   private final RequestForwarder forwarder;
   private final LeaderRetry retry;
   private final StatusEndpoints status;
-  private final ManagerEndpoints managers;
+  private final InstantSource clock;
   private final List<Route> routes;
 
   /// @param version of skep, for people
@@ -91,16 +77,8 @@ public final class SwarmApi {
     this.forwarder = new RequestForwarder(peers, reports);
     this.retry = new LeaderRetry(patience);
     this.status = new StatusEndpoints(reports, clock);
-    this.managers = new ManagerEndpoints(clock);
-    this.routes = new ArrayList<>(routes(new NodeEndpoints(node, version), managers, status));
-    routes.addAll(insideTasks(new TaskEndpoints(clock), new UsageEndpoints(clock)));
-    routes.addAll(NetworkEndpoints.routes(node));
-    routes.addAll(files(Secret.KIND));
-    routes.addAll(files(Config.KIND));
-    routes.addAll(CertificateEndpoints.routes());
-    routes.addAll(VolumeEndpoints.routes());
-    routes.add(new OutgoingEndpoint(peers, executor).route());
-    ObjectKind.all().forEach(this::addGeneric);
+    this.clock = clock;
+    this.routes = RouteList.all(node, peers, clock, executor, version, status);
   }
 
   public CompletableFuture<ApiResponse> handle(ApiRequest request) {
@@ -108,102 +86,6 @@ public final class SwarmApi {
     return DockerLogs.isWanted(request)
         ? answer.thenApply(response -> DockerLogs.dressed(request, response))
         : answer;
-  }
-
-  private static List<Route> routes(
-      NodeEndpoints self, ManagerEndpoints managers, StatusEndpoints status) {
-    return List.of(
-        Route.node("GET", "/_ping", self::ping),
-        Route.node("HEAD", "/_ping", self::ping),
-        Route.node("GET", "/version", _ -> self.daemonVersion()),
-        Route.node("GET", "/info", self::info),
-        Route.node("POST", "/swarm/init", self::init),
-        Route.node("POST", "/swarm/join", self::join),
-        Route.node("POST", "/swarm/leave", self::leave),
-        Route.node("POST", "/swarm/unlock", self::unlock),
-        Route.node("POST", "/skep/readdress", self::readdress),
-        Route.of(
-            "GET",
-            "/skep/status",
-            WorkerAccess.NONE,
-            new Answerer.Status((m, _) -> status.status(m))),
-        Route.of(
-            "GET",
-            ManagerReports.PATH,
-            WorkerAccess.NONE,
-            new Answerer.AnyManager((m, _) -> done(status.report(m)))),
-        Route.node("GET", "/skep/survey", _ -> self.survey()),
-        Route.node("POST", "/skep/recover", self::recover),
-        Route.node("GET", "/skep/backup", _ -> self.backup()),
-        Route.node("POST", RESTORE, self::restore),
-        Route.once("POST", "/skep/transfer-leader", ClusterWrites::transferLeader),
-        Route.of(
-            "GET", "/skep/events", WorkerAccess.READ, new Answerer.AnyManager(managers::events)),
-        Route.of(
-            "GET", "/events", WorkerAccess.READ, new Answerer.AnyManager(managers::dockerEvents)),
-        Route.of(
-            "GET",
-            "/skep/ingress",
-            WorkerAccess.READ,
-            new Answerer.Leader((m, _) -> managers.ingress(m))),
-        Route.of(
-            "GET",
-            "/metrics",
-            WorkerAccess.READ,
-            new Answerer.Leader((m, _) -> managers.metrics(m))),
-        Route.of(
-            "GET",
-            "/skep/routes",
-            WorkerAccess.READ,
-            new Answerer.Leader((m, _) -> managers.routes(m))),
-        Route.of(
-            "GET",
-            "/skep/networks/problems",
-            WorkerAccess.READ,
-            new Answerer.Leader((m, _) -> NetworkEndpoints.problems(m))),
-        Route.read("/swarm", ClusterReads::swarm),
-        Route.of(
-            "GET",
-            "/swarm/unlockkey",
-            WorkerAccess.FULL,
-            new Answerer.Read((reads, _) -> reads.unlockKey())),
-        Route.write("POST", "/swarm/update", ClusterWrites::updateSwarm),
-        Route.read("/nodes/{id}", (reads, call) -> reads.one(Node.KIND, call)).freeForOwnNode(),
-        Route.write("POST", "/nodes/{id}/update", ClusterWrites::updateNode),
-        Route.write("DELETE", "/nodes/{id}", ClusterWrites::removeNode),
-        Route.write("POST", "/skep/nodes/{id}/await", ClusterWrites::awaitNode).freeForOwnNode(),
-        Route.write("POST", "/services/create", ClusterWrites::createService),
-        Route.write("POST", "/services/{id}/update", ClusterWrites::updateService),
-        Route.write("POST", "/skep/tasks/{id}/restart", ClusterWrites::restartTask),
-        Route.write("POST", STACKS + "{id}", ClusterWrites::deployStack),
-        Route.read("/tasks", ClusterReads::tasks));
-  }
-
-  /// Docker's routes of secrets and configs, besides the generic ones.
-  private static List<Route> files(ObjectKind<? extends StoredFile> kind) {
-    var one = kind.path() + "/{id}";
-    return List.of(
-        Route.write("POST", kind.path() + "/create", (w, call) -> w.createFile(kind, call)),
-        Route.write("POST", one + "/update", (w, call) -> w.updateFile(kind, call)),
-        Route.write("DELETE", one, (w, call) -> w.removeFile(kind, call)));
-  }
-
-  /// Adds the generic routes of a kind of objects, unless it has its own.
-  private void addGeneric(ObjectKind<?> kind) {
-    var one = kind.path() + "/{id}";
-    if (kind.isReadable()) {
-      addNew(Route.read(kind.path(), (reads, call) -> reads.list(kind, call)));
-      addNew(Route.read(one, (reads, call) -> reads.one(kind, call)));
-    }
-    if (kind.access() == Access.FULL) {
-      addNew(Route.write("DELETE", one, (writes, call) -> writes.remove(kind, call)));
-    }
-  }
-
-  private void addNew(Route route) {
-    if (routes.stream().noneMatch(route::isSame)) {
-      routes.add(route);
-    }
   }
 
   /// Empty on a worker.
@@ -218,57 +100,7 @@ public final class SwarmApi {
 
   /// All endpoints.
   List<Route> routes() {
-    return List.copyOf(routes);
-  }
-
-  private static List<Route> insideTasks(TaskEndpoints tasks, UsageEndpoints usage) {
-    return List.of(
-        Route.of(
-            "GET",
-            "/services/{id}/logs",
-            WorkerAccess.READ,
-            new Answerer.Leader(tasks::serviceLogs)),
-        Route.of(
-            "GET", "/tasks/{id}/logs", WorkerAccess.READ, new Answerer.Leader(tasks::taskLogs)),
-        Route.of("GET", "/skep/logs", WorkerAccess.READ, new Answerer.Leader(tasks::logs)),
-        Route.of(
-            "GET", "/skep/routes/logs", WorkerAccess.READ, new Answerer.Leader(tasks::routeLogs)),
-        Route.of(
-            "GET",
-            "/skep/probes",
-            WorkerAccess.READ,
-            new Answerer.Leader((m, _) -> ProbeStream.get(m))),
-        Route.of(
-            "GET",
-            "/skep/blocked-ports",
-            WorkerAccess.READ,
-            new Answerer.Leader((m, _) -> BlockedPorts.get(m))),
-        Route.of("GET", "/skep/stats", WorkerAccess.READ, new Answerer.Leader(usage::usage)),
-        Route.of(
-            "GET",
-            "/skep/engine-sockets",
-            WorkerAccess.READ,
-            new Answerer.Leader((manager, _) -> EngineSockets.tasks(manager))),
-        Route.of(
-            "POST",
-            "/skep/tasks/{id}/exec",
-            WorkerAccess.FULL,
-            new Answerer.Leader(tasks::createExec)),
-        Route.of(
-            "GET",
-            "/skep/tasks/{id}/exec",
-            WorkerAccess.FULL,
-            new Answerer.Leader(tasks::readExec)),
-        Route.of(
-            "POST",
-            "/skep/tasks/{id}/exec/input",
-            WorkerAccess.FULL,
-            new Answerer.Leader(tasks::inputExec)),
-        Route.of(
-            "POST",
-            "/skep/tasks/{id}/exec/resize",
-            WorkerAccess.FULL,
-            new Answerer.Leader(tasks::resizeExec)));
+    return routes;
   }
 
   private CompletableFuture<ApiResponse> route(ApiRequest request) {
@@ -424,7 +256,7 @@ public final class SwarmApi {
     }
     return switch (LeaderStatus.of(here.group())) {
       case LeaderStatus.Led(var leader) when leader.equals(here.group().self()) ->
-          ManagerEndpoints.barrier(here)
+          Managers.barrier(here)
               .handle((state, failure) -> Optional.ofNullable(state).filter(_ -> failure == null))
               .thenApplyAsync(
                   fresh ->
@@ -453,14 +285,13 @@ public final class SwarmApi {
       boolean linearizable) {
     readsAtWork.acquireUninterruptibly();
     try {
-      var response =
-          handler.answer(new ClusterReads(state, here.group(), here.asOf(), taskTexts), call);
-      return managers.marked(response, here, state, linearizable);
+      var response = handler.answer(new ClusterReads(state, here.group(), here.asOf()), call);
+      return Managers.marked(response, here, state, linearizable, clock);
     } catch (ControlException refusal) {
       boolean isIgnorance =
           refusal.kind() == Kind.NOT_FOUND && !linearizable && !call.flag("local");
       var response = ApiResponse.refused(isIgnorance ? notKnown(here, refusal) : refusal);
-      return managers.marked(response, here, state, linearizable);
+      return Managers.marked(response, here, state, linearizable, clock);
     } finally {
       readsAtWork.release();
     }
@@ -472,8 +303,7 @@ public final class SwarmApi {
     return new ControlException(
         Kind.NO_QUORUM,
         "%s does not know whether this exists: it reaches no leader, and what it has says: %s"
-            .formatted(
-                ManagerEndpoints.nameOf(here.state(), here.group().self()), refusal.getMessage()),
+            .formatted(Managers.nameOf(here.state(), here.group().self()), refusal.getMessage()),
         "ask again once `skep swarm status` shows a leader");
   }
 
@@ -500,7 +330,7 @@ public final class SwarmApi {
                 quorum.reachable(),
                 quorum.voters(),
                 quorum.needed(),
-                QuorumText.missing(missing, id -> ManagerEndpoints.nameOf(here.state(), id))),
+                QuorumText.missing(missing, id -> Managers.nameOf(here.state(), id))),
         QuorumText.waysOut(quorum));
   }
 

@@ -1,153 +1,111 @@
 package skep.api;
 
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.ControlRequest;
 import skep.manager.Lookup;
+import skep.model.ClusterObject;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.Network;
+import skep.model.Node;
+import skep.model.Service;
 import skep.model.Task;
-import skep.model.Task.TaskState;
+import skep.model.Task.AttachedNetwork;
+import skep.model.Task.NetworkAttachment;
 import skep.store.ClusterState;
 
-/// Logs of tasks and routes, and commands in their containers. The leader checks the request and
-/// finds the node; the node carries it out.
-record TaskEndpoints(InstantSource clock) {
-  /// Header: the log is the output of a terminal.
-  static final String TTY = "Skep-Tty";
+/// Docker's `/tasks`, answered from one state.
+public final class TaskEndpoints {
+  private final ClusterState state;
 
-  /// A command or a piece of its input is sent in the node's session as one text, and earlier
-  /// versions accept at most 32 KiB.
-  private static final int BODY_CHARS_MAX = 30_000;
-
-  private static final Duration LIMIT = Duration.ofMillis(3_500);
-
-  CompletableFuture<ApiResponse> serviceLogs(ManagerAccess manager, Call call) {
-    var id = Lookup.service(manager.state(), call.id()).id();
-    return logs(
-        manager,
-        call,
-        state -> state.service(id).map(_ -> List.copyOf(state.tasksOfService(id).values())));
+  private TaskEndpoints(ClusterReads reads) {
+    state = reads.state();
   }
 
-  CompletableFuture<ApiResponse> taskLogs(ManagerAccess manager, Call call) {
-    var id = Lookup.find(manager.state(), Task.KIND, call.id()).id();
-    return logs(manager, call, state -> state.task(id).map(List::of));
+  public static List<Route> routes() {
+    var texts = new TaskTexts();
+    return List.of(
+        Route.read("/tasks", (reads, call) -> new TaskEndpoints(reads).list(call, texts)),
+        Route.read(
+            "/tasks/{id}",
+            (reads, call) ->
+                reads.one(Task.KIND, call, task -> new TaskEndpoints(reads).shown(task, call))),
+        Route.write("POST", "/skep/tasks/{id}/restart", TaskEndpoints::restartTask),
+        Route.leader("/skep/engine-sockets", (manager, _) -> EngineSockets.tasks(manager)));
   }
 
-  /// `GET /skep/logs?of=&match=&follow=&since=&until=&tail=&stdout=&stderr=`: of several services
-  /// and tasks, whose ids or names are separated by commas. Without `of`: of all tasks.
-  CompletableFuture<ApiResponse> logs(ManagerAccess manager, Call call) {
-    var names = call.request().query("of").filter(text -> !text.isEmpty());
-    if (names.isEmpty()) {
-      return logs(manager, call, state -> Optional.of(List.copyOf(state.tasks().values())));
-    }
-    var services = new TreeSet<String>();
-    var tasks = new TreeSet<String>();
-    for (var name : names.get().split(",")) {
-      var task = manager.state().task(name);
-      task.ifPresentOrElse(
-          found -> tasks.add(found.id()),
-          () -> services.add(Lookup.service(manager.state(), name).id()));
-    }
-    return logs(
-        manager,
-        call,
-        state ->
-            Optional.of(
-                state.tasks().values().stream()
-                    .filter(
-                        task -> tasks.contains(task.id()) || services.contains(task.serviceId()))
-                    .toList()));
+  private static CompletableFuture<ApiResponse> restartTask(ClusterWrites writes, Call call) {
+    return writes.submit(
+        call, new ControlRequest.RestartTask(call.id()), _ -> ApiResponse.empty(200));
   }
 
-  /// `GET /skep/routes/logs?route=&follow=&since=&tail=`
-  CompletableFuture<ApiResponse> routeLogs(ManagerAccess manager, Call call) {
-    return CompletableFuture.completedFuture(
-        ApiResponse.lines(
-            new LogStream(
-                manager,
-                clock,
-                LogQuery.ofRequests(call),
-                state ->
-                    Optional.of(state.nodes().values().stream().map(LogSource::of).toList()))));
+  /// With filters for few services or nodes, only their tasks are searched.
+  private ApiResponse list(Call call, TaskTexts taskTexts) {
+    var filters = Filters.of(call.request(), Task.KIND, List.of("service", "node", "_up-to-date"));
+    var services = filters.of("service").map(named -> ids(Service.KIND, named));
+    var nodes = filters.of("node").map(named -> ids(Node.KIND, named));
+    var tasks =
+        services.isPresent()
+            ? services.get().stream().flatMap(id -> state.tasksOfService(id).values().stream())
+            : nodes.isPresent()
+                ? nodes.get().stream().flatMap(id -> state.tasksOfNode(id).values().stream())
+                : state.tasks().values().stream();
+    var found =
+        tasks
+            .filter(
+                task ->
+                    nodes.map(ids -> ids.contains(task.nodeId().orElse(""))).orElse(true)
+                        && upToDate(filters, task))
+            .filter(task -> filters.match(Task.KIND, task, labels(task)))
+            .map(task -> shown(task.redacted(), call))
+            .toList();
+    return call.isForDocker()
+        ? ApiResponse.rawJson(200, taskTexts.list(found))
+        : call.answer(found);
   }
 
-  private CompletableFuture<ApiResponse> logs(
-      ManagerAccess manager, Call call, Function<ClusterState, Optional<List<Task>>> tasks) {
-    var query = LogQuery.of(call);
-    boolean isTty =
-        tasks.apply(manager.state()).orElse(List.of()).stream()
-            .anyMatch(task -> task.spec().containerSpec().tty());
-    var stream =
-        ApiResponse.lines(
-            new LogStream(
-                manager,
-                clock,
-                query,
-                state -> tasks.apply(state).map(all -> all.stream().map(LogSource::of).toList())));
-    return CompletableFuture.completedFuture(isTty ? stream.withHeader(TTY, "true") : stream);
+  private Task shown(Task task, Call call) {
+    var seen = isOfJob(task) ? task.ofJob() : task;
+    return call.isForDocker() && !task.networks().isEmpty()
+        ? seen.withNetworks(task.networks().stream().map(this::whole).toList())
+        : seen;
   }
 
-  /// `POST /skep/tasks/{id}/exec`
-  CompletableFuture<ApiResponse> createExec(ManagerAccess manager, Call call) {
-    var query = new TreeMap<String, String>();
-    query.put("task", running(manager, call).id());
-    return ask(manager, call, "/local/exec", query);
+  private NetworkAttachment whole(NetworkAttachment attachment) {
+    return state
+        .object(Network.KIND, attachment.network().id())
+        .map(AttachedNetwork::whole)
+        .map(network -> new NetworkAttachment(network, attachment.addresses()))
+        .orElse(attachment);
   }
 
-  /// `GET /skep/tasks/{id}/exec?exec=`
-  CompletableFuture<ApiResponse> readExec(ManagerAccess manager, Call call) {
-    return ask(manager, call, "/local/exec", new TreeMap<>());
+  private boolean isOfJob(Task task) {
+    return state.service(task.serviceId()).filter(of -> of.spec().mode().isJob()).isPresent();
   }
 
-  /// `POST /skep/tasks/{id}/exec/input?exec=&at=&end=`
-  CompletableFuture<ApiResponse> inputExec(ManagerAccess manager, Call call) {
-    return ask(manager, call, "/local/exec/input", new TreeMap<>());
+  private <T extends ClusterObject> List<String> ids(ObjectKind<T> kind, List<String> named) {
+    return named.stream().map(name -> Lookup.find(state, kind, name).id()).distinct().toList();
   }
 
-  /// `POST /skep/tasks/{id}/exec/resize?exec=&rows=&columns=`
-  CompletableFuture<ApiResponse> resizeExec(ManagerAccess manager, Call call) {
-    return ask(manager, call, "/local/exec/resize", new TreeMap<>());
+  /// A task also has the labels of its service.
+  private SortedMap<String, String> labels(Task task) {
+    var labels = new TreeMap<>(task.labels());
+    state.service(task.serviceId()).ifPresent(service -> labels.putAll(service.labels()));
+    return labels;
   }
 
-  private static Task running(ManagerAccess manager, Call call) {
-    var task = Lookup.find(manager.state(), Task.KIND, call.id());
-    if (task.state() != TaskState.RUNNING && task.state() != TaskState.STARTING) {
-      throw new ControlException(
-          Kind.PRECONDITION,
-          "task %s is %s, not running".formatted(task.name(), task.state().wire()),
-          "`skep service ps` shows which tasks run");
-    }
-    return task;
+  /// Whether the task matches its service's current spec; tasks of a removed service do not.
+  private boolean upToDate(Filters filters, Task task) {
+    var wanted = filters.of("_up-to-date");
+    return wanted.isEmpty() || wanted.get().contains(String.valueOf(isUpToDate(task)));
   }
 
-  private static CompletableFuture<ApiResponse> ask(
-      ManagerAccess manager, Call call, String path, TreeMap<String, String> more) {
-    var body = call.request().body();
-    if (body.length() > BODY_CHARS_MAX) {
-      throw new ControlException(
-          Kind.INVALID,
-          "a command for a task and its arguments may have no more than %d characters"
-              .formatted(BODY_CHARS_MAX),
-          "let the command read the rest from its standard input (-i)");
-    }
-    var node =
-        Lookup.find(manager.state(), Task.KIND, call.id())
-            .nodeId()
-            .orElseThrow(
-                () -> new ControlException(Kind.PRECONDITION, "the task is on no node yet"));
-    var query = new TreeMap<>(call.request().query());
-    query.putAll(more);
-    var request =
-        call.request().method().equals("GET")
-            ? NodeRequests.get(path, query)
-            : NodeRequests.post(path, query, body);
-    return manager.nodeCalls().call(node, request, LIMIT);
+  private boolean isUpToDate(Task task) {
+    return state
+        .service(task.serviceId())
+        .filter(service -> !service.isOutdated(task, state::node))
+        .isPresent();
   }
 }

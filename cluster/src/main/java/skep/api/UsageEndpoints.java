@@ -19,7 +19,25 @@ record UsageEndpoints(InstantSource clock) {
   static final String PATH = "/local/usage";
   static final Duration LIMIT = Duration.ofSeconds(3);
 
-  CompletableFuture<ApiResponse> usage(ManagerAccess manager, Call call) {
+  public List<Route> routes() {
+    return List.of(
+        Route.leader("/skep/stats", this::usage),
+        Route.leader("/metrics", (manager, _) -> metrics(manager)));
+  }
+
+  private CompletableFuture<ApiResponse> metrics(ManagerAccess manager) {
+    return manager
+        .ingress()
+        .thenCombine(
+            sample(manager),
+            (facts, usage) ->
+                ApiResponse.plain(
+                    200,
+                    new Metrics(manager.state(), manager.group(), manager.asOf(), facts, usage)
+                        .text()));
+  }
+
+  private CompletableFuture<ApiResponse> usage(ManagerAccess manager, Call call) {
     if (call.flag("follow")) {
       return CompletableFuture.completedFuture(ApiResponse.lines(new UsageFeed(manager, clock)));
     }

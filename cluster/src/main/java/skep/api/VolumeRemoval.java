@@ -34,7 +34,7 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
 
   CompletableFuture<ApiResponse> run() {
     // A deposed leader must not delete by an outdated state.
-    return ManagerEndpoints.barrier(manager)
+    return Managers.barrier(manager)
         .thenCompose(this::run)
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }

@@ -48,7 +48,7 @@ class TransferLeaderTest {
 
   private ApiResponse transfer(String query) {
     var request = SampleSwarm.request("POST", "/skep/transfer-leader" + query, "");
-    return new ClusterWrites(manager).transferLeader(new Call(request, "")).join();
+    return new LeaderTransfer(manager).transferLeader(new Call(request, "")).join();
   }
 
   private static LeaderTransferred read(ApiResponse response) {

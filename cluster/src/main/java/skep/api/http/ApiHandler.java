@@ -10,7 +10,8 @@ import org.eclipse.jetty.util.Fields;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
-import skep.api.SwarmApi;
+import skep.api.MembershipEndpoints;
+import skep.api.StackEndpoints;
 
 /// Serves the API over HTTP, with a virtual thread for each request.
 final class ApiHandler extends ResponseHandler {
@@ -55,11 +56,12 @@ final class ApiHandler extends ResponseHandler {
     for (var field : request.getHeaders()) {
       headers.put(field.getName(), field.getValue());
     }
-    boolean isBackup = from.get() instanceof Origin.Local && path.equals(SwarmApi.RESTORE);
+    boolean isBackup =
+        from.get() instanceof Origin.Local && path.equals(MembershipEndpoints.RESTORE);
     var limit =
         isBackup
             ? BodyLimit.BACKUP
-            : path.startsWith(SwarmApi.STACKS) ? BodyLimit.STACK : BodyLimit.MEMBER;
+            : path.startsWith(StackEndpoints.PATH) ? BodyLimit.STACK : BodyLimit.MEMBER;
     try (var body = limit.read(request)) {
       return await(
           api.apply(

@@ -1,0 +1,71 @@
+package skep.api;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import skep.client.SwarmStatus.Freshness;
+import skep.model.Node;
+import skep.store.ClusterState;
+import skep.view.QuorumState;
+
+/// What handlers need to know about managers: their names, and how current their data is.
+final class Managers {
+  private Managers() {}
+
+  /// Time limit for a leader to confirm that it still leads.
+  static final Duration BARRIER_PATIENCE = Duration.ofSeconds(2);
+
+  /// Adds headers with the age of the data to `response`.
+  static ApiResponse marked(
+      ApiResponse response,
+      ManagerAccess manager,
+      ClusterState state,
+      boolean now,
+      InstantSource clock) {
+    var asOf = now ? clock.instant() : manager.asOf();
+    var marked =
+        now
+            ? response
+            : response
+                .withHeader(Freshness.QUORUM, quorum(manager))
+                .withHeader(
+                    Freshness.AGE_MS,
+                    String.valueOf(Duration.between(asOf, clock.instant()).toMillis()));
+    return marked
+        .withHeader("Skep-As-Of", asOf.toString())
+        .withHeader("Skep-Source", hostname(manager))
+        .withHeader("Skep-Linearizable", String.valueOf(now))
+        .withHeader("Skep-Revision", String.valueOf(state.revision()));
+  }
+
+  /// A state that a majority of managers has confirmed to be up to date.
+  static CompletableFuture<ClusterState> barrier(ManagerAccess manager) {
+    // A copy, because cancelling it must not fail the original future.
+    return manager
+        .readBarrier()
+        .copy()
+        .orTimeout(BARRIER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /// `NO QUORUM 1/3`
+  private static String quorum(ManagerAccess manager) {
+    var sight = manager.group();
+    var quorum = sight.quorum();
+    return "%s %d/%d".formatted(QuorumState.of(sight).word(), quorum.reachable(), quorum.voters());
+  }
+
+  static String hostname(ManagerAccess manager) {
+    return nameOf(manager.state(), manager.group().self());
+  }
+
+  /// A manager's name for people.
+  static String nameOf(ClusterState state, String raftId) {
+    return state.nodes().values().stream()
+        .filter(node -> node.managerStatus().filter(s -> s.raftId().equals(raftId)).isPresent())
+        .map(Node::hostname)
+        .filter(name -> !name.isEmpty())
+        .findFirst()
+        .orElse(raftId);
+  }
+}
