@@ -63,6 +63,8 @@ class FloorsTest {
     "skep.ingress.password",
     "skep.ingress.tls..",
     "skep.api",
+    "skep.api.(ingress|json|local|logs|networks|nodes|secrets|server)",
+    "skep.api.(services|swarm|tasks|usage|view|volumes)",
     "skep.client",
     "skep.watch",
     "skep.heap",

@@ -37,11 +37,11 @@ public record ApiRequest(
   }
 
   /// The same request with another method, path and body.
-  ApiRequest with(String method, String path, String body) {
+  public ApiRequest with(String method, String path, String body) {
     return new ApiRequest(method, path, query, headers, body, origin);
   }
 
-  ApiRequest withQuery(SortedMap<String, String> query) {
+  public ApiRequest withQuery(SortedMap<String, String> query) {
     return new ApiRequest(method, path, query, headers, body, origin);
   }
 

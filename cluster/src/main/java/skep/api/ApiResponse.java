@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import skep.api.json.DockerJson;
 import skep.client.ApiException.ErrorBody;
 import skep.manager.ControlException;
 
@@ -100,7 +101,7 @@ public record ApiResponse(int status, SortedMap<String, String> headers, Body bo
     return new ApiResponse(status, more, body);
   }
 
-  ApiResponse withBody(Body body) {
+  public ApiResponse withBody(Body body) {
     return new ApiResponse(status, headers, body);
   }
 

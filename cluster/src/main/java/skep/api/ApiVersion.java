@@ -3,19 +3,19 @@ package skep.api;
 import java.util.Optional;
 
 /// Docker's API versions: those that skep supports, and the version in a path (`/v1.47/nodes`).
-final class ApiVersion {
-  static final String NEWEST = "1.51";
-  static final String OLDEST = "1.24";
+public final class ApiVersion {
+  public static final String NEWEST = "1.51";
+  public static final String OLDEST = "1.24";
 
   private ApiVersion() {}
 
   /// `path` without its version.
-  static String stripped(String path) {
+  public static String stripped(String path) {
     return asked(path).isPresent() ? path.substring(path.indexOf('/', 1)) : path;
   }
 
   /// Docker's refusal of the version in `path`; empty if it is supported or absent.
-  static Optional<String> refusal(String path) {
+  public static Optional<String> refusal(String path) {
     var asked = asked(path);
     if (asked.isEmpty()) {
       return Optional.empty();
@@ -37,14 +37,14 @@ final class ApiVersion {
   /// The newest version that both skep and its node's engine support.
   ///
   /// @param engine the engine's newest version
-  static String supportedByBoth(String engine) {
+  public static String supportedByBoth(String engine) {
     return engine.matches("[0-9]{1,3}\\.[0-9]{1,4}") && minor(engine) < minor(NEWEST)
         ? engine
         : NEWEST;
   }
 
   /// Whether `version` is one, and older than `other`.
-  static boolean isBefore(String version, String other) {
+  public static boolean isBefore(String version, String other) {
     return version.matches("[0-9]{1,3}\\.[0-9]{1,4}") && minor(version) < minor(other);
   }
 

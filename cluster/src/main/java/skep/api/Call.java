@@ -2,6 +2,7 @@ package skep.api;
 
 import java.util.Optional;
 import java.util.UUID;
+import skep.api.json.DockerJson;
 import skep.client.ApiClient;
 import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
@@ -10,10 +11,10 @@ import skep.model.Limits;
 /// A request with the variable part of its route.
 ///
 /// @param id variable part of the path; empty without one
-record Call(ApiRequest request, String id) {
+public record Call(ApiRequest request, String id) {
 
   /// As in Docker, `0`, `no`, `false` and `none` are false, and anything else is true.
-  boolean flag(String name) {
+  public boolean flag(String name) {
     var value = request.query(name).orElse("").strip().toLowerCase(java.util.Locale.ROOT);
     return switch (value) {
       case "", "0", "no", "false", "none" -> false;
@@ -22,19 +23,19 @@ record Call(ApiRequest request, String id) {
   }
 
   /// Whether the client is one of Docker's.
-  boolean isForDocker() {
+  public boolean isForDocker() {
     return request.header(ApiClient.FOR_DOCKER).isPresent();
   }
 
   /// An answer with `value` as this client reads it.
-  ApiResponse answer(Object value) {
+  public ApiResponse answer(Object value) {
     return isForDocker()
         ? ApiResponse.rawJson(200, DockerJson.writeForDocker(value))
         : ApiResponse.json(200, value);
   }
 
   /// The object's version that the client read.
-  long version(String kind) {
+  public long version(String kind) {
     var raw = request.query("version").orElse("");
     try {
       return Long.parseUnsignedLong(raw);
@@ -44,12 +45,12 @@ record Call(ApiRequest request, String id) {
     }
   }
 
-  <T> T body(Class<T> type) {
+  public <T> T body(Class<T> type) {
     return body(type, Optional.empty());
   }
 
   /// @param before the object that the body replaces; empty: none
-  <T> T body(Class<T> type, Optional<T> before) {
+  public <T> T body(Class<T> type, Optional<T> before) {
     try {
       // As in Docker, an empty body is an empty object.
       return DockerJson.read(type, request.body().isEmpty() ? "{}" : request.body(), before);
@@ -60,12 +61,12 @@ record Call(ApiRequest request, String id) {
     }
   }
 
-  String requestId() {
+  public String requestId() {
     return request.header(ApiClient.REQUEST_ID).orElseThrow();
   }
 
   /// The same call with a request id, so that it is done only once if it is forwarded twice.
-  Call identified() {
+  public Call identified() {
     Optional<String> given = request.header(ApiClient.REQUEST_ID).filter(id -> !id.isBlank());
     if (given.filter(id -> id.length() > Limits.REQUEST_ID_MAX).isPresent()) {
       throw new ControlException(

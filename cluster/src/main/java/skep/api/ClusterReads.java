@@ -13,15 +13,15 @@ import skep.view.GroupView;
 ///
 /// @param group for leadership and reachability, which are not in the state
 /// @param now time at which the state is known to be current
-record ClusterReads(ClusterState state, GroupView group, Instant now) {
+public record ClusterReads(ClusterState state, GroupView group, Instant now) {
 
   /// Lists the objects of a kind that match the request's filters.
-  <T extends ClusterObject> ApiResponse list(ObjectKind<T> kind, Call call) {
+  public <T extends ClusterObject> ApiResponse list(ObjectKind<T> kind, Call call) {
     return list(kind, call, UnaryOperator.identity());
   }
 
   /// @param shown adds values that are not stored
-  <T extends ClusterObject> ApiResponse list(
+  public <T extends ClusterObject> ApiResponse list(
       ObjectKind<T> kind, Call call, UnaryOperator<T> shown) {
     var filters = Filters.of(call.request(), kind, List.of());
     return call.answer(
@@ -31,17 +31,18 @@ record ClusterReads(ClusterState state, GroupView group, Instant now) {
             .toList());
   }
 
-  <T extends ClusterObject> ApiResponse one(ObjectKind<T> kind, Call call) {
+  public <T extends ClusterObject> ApiResponse one(ObjectKind<T> kind, Call call) {
     return one(kind, call, UnaryOperator.identity());
   }
 
   /// @param shown adds values that are not stored
-  <T extends ClusterObject> ApiResponse one(ObjectKind<T> kind, Call call, UnaryOperator<T> shown) {
+  public <T extends ClusterObject> ApiResponse one(
+      ObjectKind<T> kind, Call call, UnaryOperator<T> shown) {
     return call.answer(shown.apply(redacted(kind, Lookup.find(state, kind, call.id()))));
   }
 
   /// The object without its secrets.
-  static <T extends ClusterObject> T redacted(ObjectKind<T> kind, T object) {
+  public static <T extends ClusterObject> T redacted(ObjectKind<T> kind, T object) {
     return kind.type().cast(object.redacted());
   }
 }

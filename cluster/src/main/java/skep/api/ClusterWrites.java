@@ -5,27 +5,28 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import skep.api.view.DryRunView;
 import skep.manager.ControlRequest;
 import skep.model.ClusterObject.ObjectKind;
 
 /// Changes of the swarm, on the leader: submits requests to the leader loop, or previews them.
-record ClusterWrites(ManagerAccess manager) {
+public record ClusterWrites(ManagerAccess manager) {
 
   /// Shorter than a client's time limit. A leader without a quorum notices within a second.
-  static final Duration TIMEOUT = Duration.ofSeconds(8);
+  public static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-  CompletableFuture<ApiResponse> remove(ObjectKind<?> kind, Call call) {
+  public CompletableFuture<ApiResponse> remove(ObjectKind<?> kind, Call call) {
     return submit(call, new ControlRequest.Remove(kind, call.id()), _ -> ApiResponse.empty(200));
   }
 
   /// @param done makes the answer from the id of the created object
-  CompletableFuture<ApiResponse> submit(
+  public CompletableFuture<ApiResponse> submit(
       Call call, ControlRequest request, Function<String, ApiResponse> done) {
     return submit(call, request, List.of(), done);
   }
 
   /// @param warnings for a dry run
-  CompletableFuture<ApiResponse> submit(
+  public CompletableFuture<ApiResponse> submit(
       Call call,
       ControlRequest request,
       List<String> warnings,
@@ -39,7 +40,7 @@ record ClusterWrites(ManagerAccess manager) {
     return limited(answer);
   }
 
-  static <T> CompletableFuture<T> limited(CompletableFuture<T> answer) {
+  public static <T> CompletableFuture<T> limited(CompletableFuture<T> answer) {
     return answer.copy().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 }

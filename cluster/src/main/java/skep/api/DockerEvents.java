@@ -20,7 +20,7 @@ import skep.text.Value;
 /// The swarm's part of Docker's `GET /events`: which changes a client asks for, and their form.
 ///
 /// @param until the stream ends then; {@link Instant#MAX}: never
-record DockerEvents(Filters filters, Instant from, Instant until) {
+public record DockerEvents(Filters filters, Instant from, Instant until) {
   private static final List<String> KINDS =
       List.of(
           Service.KIND.word(),
@@ -44,7 +44,7 @@ record DockerEvents(Filters filters, Instant from, Instant until) {
           "volume");
 
   /// Without `since`, the stream begins now, or with the oldest known event if it has an end.
-  static DockerEvents of(ApiRequest request, Instant now) {
+  public static DockerEvents of(ApiRequest request, Instant now) {
     var until = request.query("until").flatMap(LogQuery::time).orElse(Instant.MAX);
     var from =
         request

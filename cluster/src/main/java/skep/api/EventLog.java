@@ -108,7 +108,7 @@ public final class EventLog implements Store.Listener {
   }
 
   /// Kept and new changes as Docker's events.
-  synchronized LineSource docker(DockerEvents events) {
+  public synchronized LineSource docker(DockerEvents events) {
     return new Reader(first(events.from()), 0, Long.MAX_VALUE, events.until(), events::line);
   }
 

@@ -20,7 +20,7 @@ import skep.model.JsonSyntax;
 
 /// Docker's `filters` parameter: `{"name":["a","b"]}`, or `{"name":{"a":true}}` from its clients.
 /// An object must match every name, and any value of it (for labels: every value).
-final class Filters {
+public final class Filters {
   private static final JsonType<Map<String, Object>> JSON =
       Jsonb.builder().build().type(Object.class).map();
 
@@ -34,7 +34,7 @@ final class Filters {
 
   /// @param more names that this endpoint supports besides those of `kind`
   /// @throws ControlException when the text has another form, an unknown name or an invalid value
-  static Filters of(ApiRequest request, ObjectKind<?> kind, List<String> more) {
+  public static Filters of(ApiRequest request, ObjectKind<?> kind, List<String> more) {
     var filters = unchecked(request);
     for (var entry : filters.values.entrySet()) {
       check(kind, more, entry.getKey(), entry.getValue());
@@ -93,22 +93,22 @@ final class Filters {
   }
 
   /// The values of filter `name`; empty without this filter.
-  Optional<List<String>> of(String name) {
+  public Optional<List<String>> of(String name) {
     return Optional.ofNullable(values.get(name)).filter(list -> !list.isEmpty());
   }
 
   /// Whether `actual` begins with one of the values of `name`, or there is no such filter.
-  boolean prefixed(String name, String actual) {
+  public boolean prefixed(String name, String actual) {
     return of(name).map(list -> list.stream().anyMatch(actual::startsWith)).orElse(true);
   }
 
   /// Whether one of the values of `name` is `actual`, or there is no such filter.
-  boolean equal(String name, String actual) {
+  public boolean equal(String name, String actual) {
     return of(name).map(list -> list.stream().anyMatch(actual::equalsIgnoreCase)).orElse(true);
   }
 
   /// Whether `object` matches the filters of its kind.
-  <T extends ClusterObject> boolean match(
+  public <T extends ClusterObject> boolean match(
       ObjectKind<T> kind, T object, SortedMap<String, String> labels) {
     return prefixed("id", object.id())
         && object.names().stream().anyMatch(name -> prefixed("name", name))
@@ -118,7 +118,7 @@ final class Filters {
   }
 
   /// Whether the labels match every value, `key` or `key=value`.
-  boolean labels(String name, SortedMap<String, String> labels) {
+  public boolean labels(String name, SortedMap<String, String> labels) {
     Predicate<String> has =
         wanted -> {
           int equals = wanted.indexOf('=');

@@ -5,19 +5,19 @@ import skep.manager.ControlException;
 
 /// Limit of forwarding a request. A worker forwards it to a manager, and that one to the leader; a
 /// third time means that the managers disagree about the leader.
-final class ForwardLimit {
+public final class ForwardLimit {
   static final String HEADER = "Skep-Hops";
   private static final int MAX = 2;
 
   private ForwardLimit() {}
 
   /// Whether the request must not be forwarded again.
-  static boolean isSpent(ApiRequest request) {
+  public static boolean isSpent(ApiRequest request) {
     return of(request) >= MAX;
   }
 
   /// `request` as it is sent to the next node.
-  static ApiRequest next(ApiRequest request) {
+  public static ApiRequest next(ApiRequest request) {
     int hops = of(request);
     if (hops >= MAX) {
       throw ControlException.noLeader();
@@ -26,7 +26,7 @@ final class ForwardLimit {
   }
 
   /// `request` for a manager that must not forward it.
-  static ApiRequest last(ApiRequest request) {
+  public static ApiRequest last(ApiRequest request) {
     return request.withHeader(HEADER, String.valueOf(MAX));
   }
 

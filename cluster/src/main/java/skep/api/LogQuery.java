@@ -18,7 +18,7 @@ import skep.model.Limits;
 /// @param pattern that lines must match; empty: all lines
 /// @param route a host name, perhaps with a path, whose requests are wanted; `*`: all; empty: the
 ///   logs of tasks are
-record LogQuery(
+public record LogQuery(
     boolean isFollowing,
     Optional<Instant> since,
     Optional<Instant> until,
@@ -31,7 +31,7 @@ record LogQuery(
   /// Larger numbers do not fit into an Instant.
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,10}(\\.[0-9]{0,9})?");
 
-  static LogQuery of(Call call) {
+  public static LogQuery of(Call call) {
     boolean withOut = call.flag("stdout");
     boolean withErr = call.flag("stderr");
     if (!withOut && !withErr) {
@@ -49,7 +49,7 @@ record LogQuery(
         Optional.empty());
   }
 
-  static LogQuery ofRequests(Call call) {
+  public static LogQuery ofRequests(Call call) {
     return new LogQuery(
         call.flag("follow"),
         call.request().query("since").flatMap(LogQuery::time),
@@ -62,7 +62,7 @@ record LogQuery(
   }
 
   /// Seconds since 1970, with a fraction. Docker's client sends `0` or nothing for no limit.
-  static Optional<Instant> time(String text) {
+  public static Optional<Instant> time(String text) {
     if (text.isBlank() || text.equals("0")) {
       return Optional.empty();
     }
@@ -96,17 +96,17 @@ record LogQuery(
   }
 
   /// Whether a line is wanted. Nodes of earlier versions send all lines.
-  boolean isWanted(LogLine line) {
+  public boolean isWanted(LogLine line) {
     return pattern.isEmpty() || pattern.get().isIn(line);
   }
 
   /// Of the request that a node answers.
-  String path() {
+  public String path() {
     return route.isPresent() ? "/local/requests" : "/local/logs";
   }
 
   /// The query for a node.
-  SortedMap<String, String> of(Iterable<String> tasks, Optional<Instant> from) {
+  public SortedMap<String, String> of(Iterable<String> tasks, Optional<Instant> from) {
     var query = new TreeMap<String, String>();
     query.put("follow", isFollowing ? "1" : "0");
     if (route.isPresent()) {

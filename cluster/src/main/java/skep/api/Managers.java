@@ -10,14 +10,14 @@ import skep.store.ClusterState;
 import skep.view.QuorumState;
 
 /// What handlers need to know about managers: their names, and how current their data is.
-final class Managers {
+public final class Managers {
   private Managers() {}
 
   /// Time limit for a leader to confirm that it still leads.
   static final Duration BARRIER_PATIENCE = Duration.ofSeconds(2);
 
   /// Adds headers with the age of the data to `response`.
-  static ApiResponse marked(
+  public static ApiResponse marked(
       ApiResponse response,
       ManagerAccess manager,
       ClusterState state,
@@ -40,7 +40,7 @@ final class Managers {
   }
 
   /// A state that a majority of managers has confirmed to be up to date.
-  static CompletableFuture<ClusterState> barrier(ManagerAccess manager) {
+  public static CompletableFuture<ClusterState> barrier(ManagerAccess manager) {
     // A copy, because cancelling it must not fail the original future.
     return manager
         .readBarrier()
@@ -55,12 +55,12 @@ final class Managers {
     return "%s %d/%d".formatted(QuorumState.of(sight).word(), quorum.reachable(), quorum.voters());
   }
 
-  static String hostname(ManagerAccess manager) {
+  public static String hostname(ManagerAccess manager) {
     return nameOf(manager.state(), manager.group().self());
   }
 
   /// A manager's name for people.
-  static String nameOf(ClusterState state, String raftId) {
+  public static String nameOf(ClusterState state, String raftId) {
     return state.nodes().values().stream()
         .filter(node -> node.managerStatus().filter(s -> s.raftId().equals(raftId)).isPresent())
         .map(Node::hostname)

@@ -10,23 +10,23 @@ import skep.api.ApiRequest.Origin;
 import skep.model.ModelJson;
 
 /// Requests from managers to nodes, and the texts of their failures.
-final class NodeRequests {
+public final class NodeRequests {
   private NodeRequests() {}
 
-  static ApiRequest get(String path, SortedMap<String, String> query) {
+  public static ApiRequest get(String path, SortedMap<String, String> query) {
     return of("GET", path, query, "");
   }
 
-  static ApiRequest post(String path, SortedMap<String, String> query, String body) {
+  public static ApiRequest post(String path, SortedMap<String, String> query, String body) {
     return of("POST", path, query, body);
   }
 
-  static ApiRequest delete(String path, SortedMap<String, String> query) {
+  public static ApiRequest delete(String path, SortedMap<String, String> query) {
     return of("DELETE", path, query, "");
   }
 
   /// The list with which a node responds; empty if it fails or does not respond in time.
-  static <T> CompletableFuture<List<T>> list(
+  public static <T> CompletableFuture<List<T>> list(
       ManagerAccess manager, String nodeId, ApiRequest request, Class<T> type, Duration timeout) {
     return manager
         .nodeCalls()
@@ -42,7 +42,7 @@ final class NodeRequests {
     return new ApiRequest(method, path, query, new TreeMap<>(), body, new Origin.Local());
   }
 
-  static String reason(Throwable failure) {
+  public static String reason(Throwable failure) {
     var cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()

@@ -11,7 +11,7 @@ import skep.model.ClusterSpec.WorkerAccess;
 /// @param pattern path segments; `{id}` matches any one
 /// @param workers access that a worker needs
 /// @param isFreeForOwnNode whether a worker needs no access to ask about its own node
-record Route(
+public record Route(
     String method,
     List<String> pattern,
     Answerer answerer,
@@ -19,7 +19,7 @@ record Route(
     boolean isFreeForOwnNode) {
 
   /// Component that answers the request; a handler may throw {@link skep.manager.ControlException}.
-  sealed interface Answerer {
+  public sealed interface Answerer {
 
     /// This node; only for an operator on this host.
     record Node(NodeHandler handler) implements Answerer {}
@@ -45,69 +45,69 @@ record Route(
 
   /// Answers for this node.
   @FunctionalInterface
-  interface NodeHandler {
+  public interface NodeHandler {
     CompletableFuture<ApiResponse> answer(Call call);
   }
 
   /// Answers for this manager.
   @FunctionalInterface
-  interface ManagerHandler {
+  public interface ManagerHandler {
     CompletableFuture<ApiResponse> answer(ManagerAccess manager, Call call);
   }
 
   /// Answers from a state.
   @FunctionalInterface
-  interface ReadHandler {
+  public interface ReadHandler {
     ApiResponse answer(ClusterReads reads, Call call);
   }
 
   /// Answers after a change.
   @FunctionalInterface
-  interface WriteHandler {
+  public interface WriteHandler {
     CompletableFuture<ApiResponse> answer(ClusterWrites writes, Call call);
   }
 
   /// @param workers access that a worker needs
-  static Route of(String method, String path, WorkerAccess workers, Answerer answerer) {
+  public static Route of(String method, String path, WorkerAccess workers, Answerer answerer) {
     return new Route(method, segments(path), answerer, workers, false);
   }
 
   /// A request that each node answers for its own operator, never for another node.
-  static Route node(String method, String path, NodeHandler handler) {
+  public static Route node(String method, String path, NodeHandler handler) {
     return of(method, path, WorkerAccess.FULL, new Answerer.Node(handler));
   }
 
   /// A read without tokens and keys.
-  static Route read(String path, ReadHandler handler) {
+  public static Route read(String path, ReadHandler handler) {
     return of("GET", path, WorkerAccess.READ, new Answerer.Read(handler));
   }
 
   /// A read without tokens and keys, of data that only the leader has.
-  static Route leader(String path, ManagerHandler handler) {
+  public static Route leader(String path, ManagerHandler handler) {
     return of("GET", path, WorkerAccess.READ, new Answerer.Leader(handler));
   }
 
-  static Route write(String method, String path, WriteHandler handler) {
+  public static Route write(String method, String path, WriteHandler handler) {
     return of(method, path, WorkerAccess.FULL, new Answerer.Write(handler, true));
   }
 
   /// A change that is not in the log, so it is never retried.
-  static Route once(String method, String path, WriteHandler handler) {
+  public static Route once(String method, String path, WriteHandler handler) {
     return of(method, path, WorkerAccess.FULL, new Answerer.Write(handler, false));
   }
 
   /// The same route, without required access for a worker that asks about its own node.
-  Route freeForOwnNode() {
+  public Route freeForOwnNode() {
     return new Route(method, pattern, answerer, workers, true);
   }
 
   /// Whether both match the same requests.
-  boolean isSame(Route other) {
+  public boolean isSame(Route other) {
     return method.equals(other.method) && pattern.equals(other.pattern);
   }
 
   /// The variable part of the path (empty without one), if this route matches.
-  Optional<String> match(String asked, List<String> segments) {
+  public Optional<String> match(String asked, List<String> segments) {
     if (!asked.equals(method) || segments.size() != pattern.size()) {
       return Optional.empty();
     }
@@ -122,7 +122,7 @@ record Route(
     return Optional.of(id);
   }
 
-  static List<String> segments(String path) {
+  public static List<String> segments(String path) {
     var segments = new ArrayList<String>();
     for (var segment : path.split("/", -1)) {
       if (!segment.isEmpty()) {

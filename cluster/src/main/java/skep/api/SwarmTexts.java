@@ -3,10 +3,10 @@ package skep.api;
 /// Docker's messages of a node that cannot answer for the swarm; scripts search for them. The
 /// commands in them are skep's, because Docker's own would create a Docker swarm on this host.
 public final class SwarmTexts {
-  static final String NOT_IN_SWARM =
+  public static final String NOT_IN_SWARM =
       "This node is not a swarm manager. Use \"skep swarm init\" or \"skep swarm join\" to"
           + " connect this node to swarm and try again.";
-  static final String NOT_READY =
+  public static final String NOT_READY =
       "This node is not a swarm manager. Manager is being prepared or has trouble connecting to"
           + " the cluster.";
   static final String WORKER =
@@ -25,7 +25,7 @@ public final class SwarmTexts {
           + " message.";
   public static final String EXPIRED =
       "Swarm certificates have expired. To replace them, leave the swarm and join again.";
-  static final String NO_AUTOLOCK = "cannot rotate because autolock is not turned on";
+  public static final String NO_AUTOLOCK = "cannot rotate because autolock is not turned on";
 
   /// Message of a manager whose log lacks acknowledged entries.
   ///

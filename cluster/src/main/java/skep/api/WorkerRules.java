@@ -14,11 +14,11 @@ import skep.model.Node.NodeRole;
 import skep.store.ClusterState;
 
 /// Decides whether a worker's request may be answered. Pure.
-final class WorkerRules {
+public final class WorkerRules {
   private WorkerRules() {}
 
   /// Access of the sender of a request.
-  static WorkerAccess accessOf(Call call, ClusterState state) {
+  public static WorkerAccess accessOf(Call call, ClusterState state) {
     if (!(call.request().origin() instanceof Origin.Forwarded from) || !isWorker(from, state)) {
       return WorkerAccess.FULL;
     }
@@ -27,7 +27,7 @@ final class WorkerRules {
   }
 
   /// The refusal of a request, naming the managers to ask instead; empty if it is allowed.
-  static Optional<ControlException> refusal(Route route, Call call, ClusterState state) {
+  public static Optional<ControlException> refusal(Route route, Call call, ClusterState state) {
     var access = accessOf(call, state);
     boolean isOwnNode =
         call.request().origin() instanceof Origin.Forwarded from && from.nodeId().equals(call.id());

@@ -1,9 +1,9 @@
-/// The daemon's API without its transport: Docker's swarm endpoints and skep's own, the ports that
-/// they need, and the routing of requests (this node, any manager, the leader).
+/// The daemon's API without its transport. This package has what all resources share: requests,
+/// responses, routes, filters, and the ports to the node and the manager. Each resource has a
+/// subpackage with its routes and handlers, and `server` takes requests to them.
 ///
-/// What belongs here: routes, filters, error texts, the stream of changes. What does not: HTTP, TLS
-/// and sockets (api.http), and the meaning of a change (manager and below). Adapters and the
-/// composition root may import it.
+/// What does not belong here: HTTP, TLS and sockets (api.http), and the meaning of a change
+/// (manager and below). Adapters and the composition root may import it.
 @NullMarked
 package skep.api;
 

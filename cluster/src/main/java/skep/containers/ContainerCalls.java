@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
-import skep.api.TimeMerge;
+import skep.api.logs.TimeMerge;
 import skep.client.LogLine;
 import skep.client.LogPattern;
 import skep.containers.UsageSampler.HostLoad;

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import skep.api.server.SwarmApi;
 import skep.client.SwarmEvent;
 import skep.manager.ControlRequest;
 import skep.model.ClusterObject;

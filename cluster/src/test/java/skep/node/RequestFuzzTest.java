@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.agent.Ingress;
-import skep.api.Endpoints;
+import skep.api.server.Endpoints;
 import skep.ca.SwarmTls;
 import skep.client.ApiClient;
 import skep.client.SwarmRequests.InitRequest;

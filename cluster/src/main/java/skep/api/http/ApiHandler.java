@@ -10,8 +10,8 @@ import org.eclipse.jetty.util.Fields;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
-import skep.api.MembershipEndpoints;
-import skep.api.StackEndpoints;
+import skep.api.nodes.MembershipEndpoints;
+import skep.api.services.StackEndpoints;
 
 /// Serves the API over HTTP, with a virtual thread for each request.
 final class ApiHandler extends ResponseHandler {

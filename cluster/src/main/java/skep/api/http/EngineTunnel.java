@@ -19,7 +19,7 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import skep.api.ApiResponse;
-import skep.api.NodeApi;
+import skep.api.local.NodeApi;
 import skep.engine.EngineDialer.EngineConnection;
 
 /// Passes requests on to the node's Docker Engine. Only the head of a request is read; then the

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import skep.api.Admission;
 import skep.api.ApiRequest.Origin;
 import skep.api.ManagerAccess.GroupReporter;
-import skep.api.SwarmApi;
+import skep.api.server.SwarmApi;
 import skep.ca.CaException;
 import skep.ca.PeerIdentity;
 import skep.ca.StrangerLimit;

@@ -23,7 +23,7 @@ import org.eclipse.jetty.util.Callback;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
-import skep.api.NodeApi;
+import skep.api.local.NodeApi;
 
 /// The API of a node on its unix socket, with that of its Docker Engine. Everybody who can open the
 /// socket is an operator.

@@ -1,0 +1,247 @@
+package skep.api.ingress;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import skep.certificates.RouteCertificates;
+import skep.client.RouteInfo;
+import skep.client.RouteInfo.RequestsOfNode;
+import skep.client.RouteInfo.RouteTask;
+import skep.ingress.table.IngressFacts;
+import skep.ingress.table.IngressFacts.NodeFacts;
+import skep.ingress.table.IngressFacts.PortFault;
+import skep.ingress.table.IngressFacts.RouteCounters;
+import skep.ingress.table.IngressRouter;
+import skep.ingress.table.IngressTable.HttpPorts;
+import skep.ingress.table.IngressTable.HttpRoute;
+import skep.model.Node;
+import skep.model.RouteLabels;
+import skep.model.RouteSpec;
+import skep.model.RouteSpec.Match;
+import skep.model.Service;
+import skep.model.Task;
+import skep.store.ClusterState;
+
+/// State of the HTTP routes for people: what services ask for, with the nodes' reports.
+record RouteView(ClusterState state, IngressFacts facts) {
+
+  List<RouteInfo> routes(Instant now) {
+    var certificates = new RouteCertificates(state, now);
+    var owners = new TreeMap<Match, HttpRoute>();
+    IngressRouter.wantedRoutes(state).forEach(route -> owners.put(route.match(), route));
+    var taken = IngressRouter.httpPortOwner(state);
+    var shared = IngressRouter.sharedLabels(state);
+    var all = new ArrayList<RouteInfo>();
+    for (var service : state.services().values()) {
+      var read = RouteLabels.read(service.labels(), shared);
+      var notes = new ArrayList<>(read.faults());
+      notes.addAll(read.notes());
+      for (var spec : read.routes()) {
+        all.add(info(service, spec, owners.get(spec.match()), taken, certificates, notes));
+      }
+      if (read.routes().isEmpty() && !notes.isEmpty()) {
+        var nothing = RouteSpec.of(new Match("", ""), 0);
+        all.add(info(service, nothing, null, taken, certificates, notes));
+      }
+    }
+    all.sort(Comparator.comparing(RouteInfo::route).thenComparing(RouteInfo::service));
+    return all;
+  }
+
+  private RouteInfo info(
+      Service service,
+      RouteSpec spec,
+      @Nullable HttpRoute owner,
+      Optional<Service> taken,
+      RouteCertificates certificates,
+      List<String> labelNotes) {
+    var notes = new ArrayList<String>();
+    var state = RouteInfo.SERVING;
+    if (owner == null) {
+      state = RouteInfo.UNUSED;
+    } else if (!owner.serviceId().equals(service.id())) {
+      state = RouteInfo.UNUSED;
+      notes.add("service " + owner.serviceName() + " has it");
+    } else if (taken.isPresent()) {
+      state = RouteInfo.SLEEPING;
+      notes.add("service " + taken.get().name() + " publishes port 80 or 443");
+      if (needsMiddlewaresOf(taken.get(), service, spec)) {
+        notes.add(
+            "it closes without the middlewares of service %s: copy their labels to service %s"
+                .formatted(taken.get().name(), service.name()));
+      }
+    } else if (!spec.closed().isEmpty()) {
+      state = RouteInfo.CLOSED;
+    } else if (owner.backends().isEmpty() && spec.targetPort() != 0) {
+      notes.add(whyNoTask(service));
+    }
+    notes.addAll(labelNotes);
+    boolean isServed = state.equals(RouteInfo.SERVING) || state.equals(RouteInfo.CLOSED);
+    if (state.equals(RouteInfo.SERVING)) {
+      var health = certificates.of(spec);
+      notes.addAll(health.notes());
+      state =
+          switch (health.coverage()) {
+            case COVERED -> RouteInfo.SERVING;
+            case ORDERING -> RouteInfo.ORDERING;
+            case MISSING -> RouteInfo.NO_CERTIFICATE;
+          };
+      var blocked = new BlockedPorts(state(), facts).stateOf(spec);
+      if (state.equals(RouteInfo.SERVING) || blocked.equals(Optional.of(RouteInfo.BLOCKED))) {
+        state = blocked.orElse(state);
+      }
+    }
+    var recent = isServed ? recent(spec.match()) : List.<Recent>of();
+    return new RouteInfo(
+        spec.match().toString(),
+        service.id(),
+        service.name(),
+        spec.targetPort(),
+        spec.tls(),
+        options(spec),
+        state,
+        notes,
+        recent.stream().mapToDouble(one -> one.perSecond(one.answered())).sum(),
+        recent.stream().mapToDouble(one -> one.perSecond(one.errors())).sum(),
+        p95(recent),
+        recent.stream().mapToLong(one -> one.counters().active()).sum(),
+        isServed && owner != null ? tasks(owner) : List.of(),
+        isServed ? nodes(spec) : List.of());
+  }
+
+  /// Whether an open route closes when the proxy's service is removed.
+  private boolean needsMiddlewaresOf(Service proxy, Service service, RouteSpec spec) {
+    var left = new TreeMap<String, String>();
+    state.services().values().stream()
+        .filter(other -> !other.id().equals(proxy.id()))
+        .forEach(other -> left.putAll(RouteLabels.shared(other.labels())));
+    return spec.closed().isEmpty()
+        && RouteLabels.read(service.labels(), left).routes().stream()
+            .anyMatch(route -> route.match().equals(spec.match()) && !route.closed().isEmpty());
+  }
+
+  /// Tasks that were created before the labels have no port for the route.
+  private String whyNoTask(Service service) {
+    boolean isRunning =
+        state.tasksOfService(service.id()).values().stream()
+            .anyMatch(task -> IngressRouter.isServing(state, task));
+    return isRunning
+        ? "the tasks are older than the route: skep service update --force " + service.name()
+        : "no task runs";
+  }
+
+  private static List<String> options(RouteSpec spec) {
+    var options = new ArrayList<String>();
+    if (!spec.redirect().isEmpty()) {
+      options.add("redirect=" + spec.redirect());
+    }
+    if (!spec.strip().isEmpty()) {
+      options.add("strip");
+    }
+    if (!spec.users().isEmpty()) {
+      options.add("auth");
+    }
+    if (!spec.cookie().isEmpty()) {
+      options.add("sticky");
+    }
+    if (spec.bodyMax() > 0) {
+      options.add("max-body=" + spec.bodyMax());
+    }
+    return options;
+  }
+
+  private List<RouteTask> tasks(HttpRoute route) {
+    return route.backends().stream()
+        .map(
+            backend ->
+                new RouteTask(
+                    backend.taskId(),
+                    state.task(backend.taskId()).map(Task::name).orElse(""),
+                    state.node(backend.nodeId()).map(Node::name).orElse(backend.nodeId()),
+                    backend.address() + ":" + backend.port()))
+        .toList();
+  }
+
+  private List<RequestsOfNode> nodes(RouteSpec spec) {
+    var match = spec.match();
+    return state.nodes().values().stream()
+        .map(
+            node -> {
+              var said = Optional.ofNullable(facts.nodes().get(node.id()));
+              var counters =
+                  said.stream()
+                      .flatMap(heard -> heard.routes().stream())
+                      .filter(route -> route.match().equals(match))
+                      .findFirst();
+              return new RequestsOfNode(
+                  node.id(),
+                  node.name(),
+                  said.map(heard -> fault(heard, spec)).orElse("the node has no session"),
+                  counters.map(RouteCounters::answers).orElse(List.of()),
+                  counters.map(RouteCounters::unanswered).orElse(0L),
+                  counters.map(RouteCounters::active).orElse(0L),
+                  counters.map(RouteCounters::bytesIn).orElse(0L),
+                  counters.map(RouteCounters::bytesOut).orElse(0L));
+            })
+        .toList();
+  }
+
+  private static String fault(NodeFacts node, RouteSpec spec) {
+    return node.faults().stream()
+        .filter(fault -> HttpPorts.DEFAULT.of(spec).contains(fault.port()))
+        .map(PortFault::text)
+        .distinct()
+        .collect(Collectors.joining("; "));
+  }
+
+  /// Counters of one node for the seconds between its last reports.
+  private record Recent(double seconds, RouteCounters counters) {
+    long answered() {
+      return counters.answers().stream().mapToLong(count -> count).sum();
+    }
+
+    long errors() {
+      return counters.unanswered()
+          + (counters.answers().size() < 5 ? 0 : counters.answers().get(4));
+    }
+
+    double perSecond(long count) {
+      return count / seconds;
+    }
+  }
+
+  private List<Recent> recent(Match match) {
+    return facts.nodes().values().stream()
+        .flatMap(
+            node ->
+                node.recent().routes().stream()
+                    .filter(route -> route.match().equals(match))
+                    .map(route -> new Recent(node.recent().seconds(), route)))
+        .toList();
+  }
+
+  private static int p95(List<Recent> recent) {
+    var limits = RouteCounters.LIMITS_MILLIS;
+    var counts = new long[limits.size() + 1];
+    long all = 0;
+    for (var one : recent) {
+      for (int i = 0; i < one.counters().times().size(); i++) {
+        counts[i] += one.counters().times().get(i);
+        all += one.counters().times().get(i);
+      }
+    }
+    long seen = 0;
+    for (int i = 0; i < limits.size(); i++) {
+      seen += counts[i];
+      if (all > 0 && seen >= 0.95 * all) {
+        return limits.get(i);
+      }
+    }
+    return all == 0 ? 0 : limits.getLast();
+  }
+}

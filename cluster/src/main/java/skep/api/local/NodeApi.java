@@ -1,0 +1,203 @@
+package skep.api.local;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import skep.api.ApiRequest;
+import skep.api.ApiResponse;
+import skep.api.ApiResponse.Body;
+import skep.api.ApiVersion;
+import skep.api.CommandHandler;
+import skep.api.ReadAccess;
+import skep.api.Route;
+import skep.api.server.SwarmApi;
+import skep.client.ApiClient;
+import skep.engine.EngineDialer;
+import skep.model.SocketAccess;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// The whole Docker API of a node, for its own socket only: the swarm's requests are answered by
+/// {@link SwarmApi}, some by both, and all others by the node's Docker Engine. Requests of other
+/// nodes never come here, so they never reach the engine.
+///
+/// skep's own commands are about the swarm; {@link SwarmApi} alone answers them.
+public final class NodeApi {
+  private static final String DISTRIBUTION = "distribution";
+  private static final List<String> LINE = List.of("skep", "line");
+
+  private final SwarmApi swarm;
+  private final EngineDialer dialer;
+  private final EngineClient engine;
+  private final HostNetworks networks;
+  private final NodeEvents events;
+  private final ImageEndpoints images;
+  private final CommandHandler commands;
+  private final ReadAccess reads;
+
+  /// Without commands.
+  public NodeApi(SwarmApi swarm, EngineDialer engine, Executor executor) {
+    this(swarm, engine, executor, CommandHandler.NONE);
+  }
+
+  /// @param engine {@link EngineDialer#NONE}: only the swarm's requests are answered
+  /// @param executor runs calls to the engine, each on its own thread
+  /// @param commands runs the command lines of operators on this host
+  public NodeApi(SwarmApi swarm, EngineDialer engine, Executor executor, CommandHandler commands) {
+    this.swarm = swarm;
+    this.commands = commands;
+    this.reads = new LocalReads(swarm);
+    this.dialer = engine;
+    this.engine = new EngineClient(engine, executor);
+    this.networks = new HostNetworks(swarm, this.engine);
+    this.events = new NodeEvents(swarm, engine, executor);
+    this.images = new ImageEndpoints(engine, executor);
+  }
+
+  /// Connections to the engine.
+  public EngineDialer engine() {
+    return dialer;
+  }
+
+  private boolean hasEngine() {
+    return !dialer.equals(EngineDialer.NONE);
+  }
+
+  /// Whether the engine answers this request alone: skep has nothing under the first part of its
+  /// path.
+  public boolean isForEngine(String path) {
+    var segments = Route.segments(ApiVersion.stripped(path));
+    return hasEngine()
+        && !segments.isEmpty()
+        && !segments.getFirst().equals(DISTRIBUTION)
+        && !swarm.isKnown(segments.getFirst());
+  }
+
+  /// Never blocks; any thread may call it. Futures never fail: failures are responses.
+  public CompletableFuture<ApiResponse> handle(ApiRequest given) {
+    boolean isForSwarm = given.header(ApiClient.SCOPE).isPresent();
+    var request = isForSwarm ? given : given.withHeader(ApiClient.FOR_DOCKER, "1");
+    var segments = Route.segments(ApiVersion.stripped(request.path()));
+    if (segments.equals(ImageEndpoints.RESOLVE) && request.method().equals("POST")) {
+      return images.resolve(request);
+    }
+    if (segments.equals(LINE) && request.method().equals("POST")) {
+      return CompletableFuture.completedFuture(commands.answer(request.body(), reads));
+    }
+    if (isForSwarm || segments.isEmpty() || ApiVersion.refusal(request.path()).isPresent()) {
+      return swarm.handle(request);
+    }
+    if (segments.equals(List.of("events")) && request.method().equals("GET")) {
+      return events.answer(request);
+    }
+    if (!hasEngine()) {
+      return swarm.handle(request);
+    }
+    return switch (segments.getFirst()) {
+      case "_ping" -> ping(request);
+      case "version" -> both(request, NodeApi::version);
+      case "info" -> both(request, NodeApi::info);
+      case DISTRIBUTION -> images.distribution(request, segments);
+      case "services" ->
+          ImageEndpoints.isDigestWanted(request)
+              ? images.withDigest(request, swarm::handle)
+              : swarm.handle(request);
+      case "networks" -> networks.answer(request, segments.subList(1, segments.size()));
+      default -> swarm.handle(request);
+    };
+  }
+
+  /// Answers a request of a container that may read the swarm and the node's containers.
+  public CompletableFuture<ApiResponse> read(ApiRequest request) {
+    var path = Route.segments(ApiVersion.stripped(request.path()));
+    if (!ReadOnlyRequests.isAllowed(request.method(), path)) {
+      return CompletableFuture.completedFuture(
+          ApiResponse.error(
+              403,
+              "%s /%s is not allowed on this socket, which is for reading: give the service the label"
+                      .formatted(request.method(), String.join("/", path))
+                  + " %s=full to let it control the swarm and this host, or allow it to all services: "
+                      .formatted(SocketAccess.LABEL)
+                  + "skep swarm update --socket-access full"));
+    }
+    var answer =
+        path.getFirst().equals("containers") && hasEngine()
+            ? engine.send(request)
+            : handle(request);
+    return answer.thenApply(NodeApi::forReading);
+  }
+
+  private static ApiResponse forReading(ApiResponse response) {
+    return switch (response.body()) {
+      case Body.Text(var text, var type) when type.equals("application/json") ->
+          response.withBody(
+              new Body.Text(
+                  JsonText.write(ReadOnlyRequests.withoutValues(JsonText.read(text))), type));
+      case Body.Text _ -> response;
+      case Body.Bytes(var events, var type, var bytes) ->
+          response.withBody(
+              new Body.Bytes(
+                  events, type, event -> bytes.apply(ReadOnlyRequests.withoutCommand(event))));
+      case Body.Lines _ ->
+          throw new IllegalStateException("no stream of skep's own is allowed for reading");
+    };
+  }
+
+  /// Clients use the newest API version that both support.
+  private CompletableFuture<ApiResponse> ping(ApiRequest request) {
+    return swarm
+        .handle(request)
+        .thenCombine(
+            engine.ping(),
+            (response, headers) -> {
+              var answer = response;
+              for (var name : List.of("Builder-Version", "Docker-Experimental", "Ostype")) {
+                var value = headers.get(name);
+                answer = value == null ? answer : answer.withHeader(name, value);
+              }
+              var version = headers.get("Api-Version");
+              return version == null
+                  ? answer
+                  : answer.withHeader("Api-Version", ApiVersion.supportedByBoth(version));
+            });
+  }
+
+  /// Combines the answers of the swarm and of the engine.
+  @FunctionalInterface
+  private interface Combination {
+    Value of(Value swarm, Value engine);
+  }
+
+  private CompletableFuture<ApiResponse> both(ApiRequest request, Combination combination) {
+    return swarm
+        .handle(request)
+        .thenCombine(
+            engine.send(request),
+            (ours, theirs) ->
+                ours.status() == 200 && theirs.status() == 200
+                    ? ApiResponse.rawJson(
+                        200,
+                        JsonText.write(
+                            combination.of(
+                                JsonText.read(ours.text()), JsonText.read(theirs.text()))))
+                    : ours);
+  }
+
+  private static Value version(Value swarm, Value engine) {
+    var components = new ArrayList<>(engine.get("Components").items());
+    components.add(
+        Value.noFields().with("Name", "skep").with("Version", swarm.get("Version").text()));
+    return engine
+        .with("ApiVersion", ApiVersion.supportedByBoth(engine.get("ApiVersion").text()))
+        .with("Components", new Value.Items(components));
+  }
+
+  private static Value info(Value swarm, Value engine) {
+    var warnings = new ArrayList<>(engine.get("Warnings").items());
+    warnings.addAll(swarm.get("Warnings").items());
+    return engine
+        .with("Swarm", swarm.get("Swarm"))
+        .with("Warnings", warnings.isEmpty() ? Value.nothing() : new Value.Items(warnings));
+  }
+}

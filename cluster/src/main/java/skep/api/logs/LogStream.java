@@ -1,0 +1,209 @@
+package skep.api.logs;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import skep.api.ApiResponse.LineSource;
+import skep.api.LogQuery;
+import skep.api.ManagerAccess;
+import skep.client.LogLine;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.store.ClusterState;
+
+/// Merged logs of several tasks or nodes, read from the nodes and ordered by time. A node that does
+/// not answer leaves a gap, which is reported. While following, such a node is asked again from the
+/// last line on, and new sources are added.
+///
+/// Lines are ordered by their nodes' clocks.
+final class LogStream implements LineSource {
+  /// Longest wait for a node that sends nothing.
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  /// The same while following; a line is delayed by at most this.
+  private static final Duration FOLLOWING_PATIENCE = Duration.ofMillis(300);
+
+  private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+
+  private final ManagerAccess manager;
+  private final InstantSource clock;
+  private final LogQuery query;
+  private final Function<ClusterState, Optional<List<LogSource>>> sources;
+  private final TimeMerge<LogLine> merge;
+  private final List<NodeLog> logs = new ArrayList<>();
+  private final TreeSet<String> covered = new TreeSet<>();
+
+  /// Nodes with a gap, by id, with the time of the last line before it.
+  private final TreeMap<String, Optional<Instant>> gaps = new TreeMap<>();
+
+  private long lookedNanos;
+  private boolean hasLooked;
+  private boolean isSealed;
+  private boolean isEndSaid;
+  private volatile boolean isClosed;
+
+  /// @param sources the logs to read; empty when there will be no more
+  LogStream(
+      ManagerAccess manager,
+      InstantSource clock,
+      LogQuery query,
+      Function<ClusterState, Optional<List<LogSource>>> sources) {
+    this.manager = manager;
+    this.clock = clock;
+    this.query = query;
+    this.sources = sources;
+    this.merge =
+        new TimeMerge<>(LogLine::time, query.isFollowing() ? FOLLOWING_PATIENCE : PATIENCE);
+  }
+
+  @Override
+  public Optional<List<String>> next(Duration atMost) throws InterruptedException {
+    long deadline = System.nanoTime() + atMost.toNanos();
+    while (true) {
+      look();
+      var left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+      var lines = merge.next(left.compareTo(LOOK_EVERY) < 0 ? left : LOOK_EVERY);
+      if (lines.isEmpty()) {
+        return end();
+      }
+      if (!lines.get().isEmpty() || left.isZero()) {
+        return lines.map(list -> list.stream().map(ModelJson::write).toList());
+      }
+    }
+  }
+
+  /// Tells the reader that the log is complete, not cut off.
+  private Optional<List<String>> end() {
+    boolean isSaid = isEndSaid;
+    isEndSaid = true;
+    return isSaid || isClosed
+        ? Optional.empty()
+        : Optional.of(List.of(ModelJson.write(LogLine.end(clock.instant(), List.of()))));
+  }
+
+  private synchronized void look() throws InterruptedException {
+    long now = System.nanoTime();
+    if (hasLooked && now - lookedNanos < LOOK_EVERY.toNanos()) {
+      return;
+    }
+    boolean isFirst = !hasLooked;
+    hasLooked = true;
+    lookedNanos = now;
+    var state = manager.state();
+    settle(state);
+    var wanted = sources.apply(state);
+    if (isFirst || query.isFollowing()) {
+      open(state, wanted.orElse(List.of()));
+    }
+    if (!isSealed && (!query.isFollowing() || isOver(wanted))) {
+      isSealed = true;
+      merge.seal();
+    }
+  }
+
+  /// Whether no more lines can come: the service was removed, or the only task has ended.
+  private boolean isOver(Optional<List<LogSource>> wanted) {
+    return wanted.isEmpty()
+        || wanted.get().stream()
+            .allMatch(source -> source.isComplete() && covered.contains(source.id()));
+  }
+
+  /// Handles logs that ended or were cut off, and disconnects from removed nodes.
+  private void settle(ClusterState state) {
+    for (var log : logs) {
+      if (isDown(state, log.nodeId())) {
+        log.close();
+      }
+    }
+    var ended = logs.stream().filter(NodeLog::isDone).toList();
+    logs.removeAll(ended);
+    for (var log : ended) {
+      if (log.isBroken()) {
+        gaps.put(log.nodeId(), log.lastLine().or(() -> Optional.of(clock.instant())));
+        covered.removeAll(log.sourceIds());
+      } else {
+        log.absent().stream()
+            .filter(id -> state.task(id).filter(LogStream::mayStillStart).isPresent())
+            .forEach(covered::remove);
+      }
+    }
+  }
+
+  private static boolean mayStillStart(Task task) {
+    return task.state().compareTo(TaskState.RUNNING) < 0;
+  }
+
+  private void open(ClusterState state, List<LogSource> wanted) throws InterruptedException {
+    var byNode = new TreeMap<String, SortedMap<String, LogSource>>();
+    for (var source : wanted) {
+      if (source.hasBegun() && !covered.contains(source.id())) {
+        byNode.computeIfAbsent(source.nodeId(), _ -> new TreeMap<>()).put(source.id(), source);
+      }
+    }
+    for (var each : byNode.entrySet()) {
+      open(state, each.getKey(), each.getValue());
+    }
+  }
+
+  private void open(ClusterState state, String nodeId, SortedMap<String, LogSource> of)
+      throws InterruptedException {
+    var node = state.node(nodeId);
+    var name = node.map(Node::hostname).orElse(nodeId);
+    boolean hasGap = gaps.containsKey(nodeId);
+    var known = gaps.getOrDefault(nodeId, Optional.empty());
+    Optional<String> reason =
+        node.isEmpty()
+            ? Optional.of("the node was removed from the swarm")
+            : isDown(state, nodeId)
+                ? Optional.of("the node is down: " + node.get().status().message())
+                : Optional.empty();
+    var lane = merge.lane();
+    if (reason.isPresent()) {
+      if (!hasGap) {
+        gaps.put(nodeId, Optional.empty());
+        lane.put(LogLine.note(clock.instant(), LogLine.GAP, nodeId, name, reason.get()));
+      }
+      lane.end();
+      return;
+    }
+    if (hasGap) {
+      gaps.remove(nodeId);
+    }
+    covered.addAll(of.keySet());
+    var from = known.map(time -> time.plusNanos(1));
+    var log =
+        new NodeLog(
+            nodeId, name, of.keySet(), task -> task(of, task), query::isWanted, lane, clock);
+    logs.add(log);
+    log.open(manager.nodeCalls(), query.path(), query.of(of.keySet(), from), hasGap);
+  }
+
+  private Optional<Task> task(SortedMap<String, LogSource> of, String id) {
+    return Optional.ofNullable(of.get(id))
+        .flatMap(LogSource::task)
+        .or(() -> manager.state().task(id));
+  }
+
+  private static boolean isDown(ClusterState state, String nodeId) {
+    return state.node(nodeId).filter(n -> n.status().state() != NodeState.DOWN).isEmpty();
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    merge.close();
+    synchronized (this) {
+      logs.forEach(NodeLog::close);
+    }
+  }
+}

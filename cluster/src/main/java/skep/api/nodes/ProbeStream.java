@@ -1,0 +1,88 @@
+package skep.api.nodes;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import skep.api.ApiResponse;
+import skep.api.ApiResponse.LineSource;
+import skep.api.ManagerAccess;
+import skep.api.NodeRequests;
+import skep.client.ApiException.ErrorBody;
+import skep.client.ProbeReport;
+import skep.model.ModelJson;
+
+/// Has every ready node run its probes, and streams one {@link ProbeReport} for each. It is a
+/// stream because probes that time out take longer than a forwarded request may.
+public final class ProbeStream implements LineSource {
+  /// Of the request to a node.
+  public static final String PATH = "/local/probes";
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final BlockingQueue<ProbeReport> reports = new LinkedBlockingQueue<>();
+  private final AtomicInteger remaining;
+
+  private ProbeStream(int nodes) {
+    remaining = new AtomicInteger(nodes);
+  }
+
+  static CompletableFuture<ApiResponse> get(ManagerAccess manager) {
+    // Not on the dispatcher's loop, which completes the facts.
+    return manager
+        .ingress()
+        .thenApplyAsync(
+            facts -> start(manager, new ProbePlan(manager.state(), facts)),
+            Thread::startVirtualThread);
+  }
+
+  private static ApiResponse start(ManagerAccess manager, ProbePlan plan) {
+    var stream = new ProbeStream(plan.nodes().size());
+    for (var node : plan.nodes()) {
+      var request = NodeRequests.post(PATH, new TreeMap<>(), ModelJson.write(plan.of(node)));
+      var _ =
+          manager
+              .nodeCalls()
+              .call(node.id(), request, TIMEOUT)
+              .thenApply(response -> report(node.id(), response))
+              .exceptionally(e -> ProbeReport.notRun(node.id(), NodeRequests.reason(e)))
+              .thenAccept(stream.reports::add);
+    }
+    return ApiResponse.lines(stream);
+  }
+
+  private static ProbeReport report(String nodeId, ApiResponse response) {
+    if (response.status() == 404) {
+      return ProbeReport.notRun(nodeId, "its skep is too old; skep bootstrap apply upgrades it");
+    }
+    if (response.status() != 200) {
+      return ProbeReport.notRun(
+          nodeId, ErrorBody.parse(response.status(), response.text()).message());
+    }
+    var report = ModelJson.read(ProbeReport.class, response.text());
+    return new ProbeReport(nodeId, report.error(), report.firewall(), report.results());
+  }
+
+  @Override
+  public Optional<List<String>> next(Duration atMost) throws InterruptedException {
+    if (remaining.get() <= 0) {
+      return Optional.empty();
+    }
+    var report = reports.poll(atMost.toNanos(), TimeUnit.NANOSECONDS);
+    if (report == null) {
+      return Optional.of(List.of());
+    }
+    remaining.decrementAndGet();
+    return Optional.of(List.of(ModelJson.write(report)));
+  }
+
+  @Override
+  public void close() {
+    remaining.set(0);
+  }
+}

@@ -1,0 +1,82 @@
+package skep.api.server;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import skep.api.NodeControl;
+import skep.api.PeerCalls;
+import skep.api.Route;
+import skep.api.ingress.CertificateEndpoints;
+import skep.api.ingress.IngressEndpoints;
+import skep.api.logs.LogEndpoints;
+import skep.api.networks.NetworkEndpoints;
+import skep.api.nodes.MembershipEndpoints;
+import skep.api.nodes.NodeEndpoints;
+import skep.api.nodes.OutgoingEndpoint;
+import skep.api.secrets.SecretEndpoints;
+import skep.api.services.ServiceEndpoints;
+import skep.api.services.StackEndpoints;
+import skep.api.swarm.EventEndpoints;
+import skep.api.swarm.StatusEndpoints;
+import skep.api.swarm.SwarmEndpoints;
+import skep.api.tasks.ExecEndpoints;
+import skep.api.tasks.TaskEndpoints;
+import skep.api.usage.UsageEndpoints;
+import skep.api.volumes.VolumeEndpoints;
+import skep.model.ClusterObject.Access;
+import skep.model.ClusterObject.ObjectKind;
+
+/// All routes of the swarm's API: those of each resource, then the generic ones.
+final class RouteList {
+  private RouteList() {}
+
+  static List<Route> all(
+      NodeControl node,
+      PeerCalls peers,
+      InstantSource clock,
+      Executor executor,
+      String version,
+      StatusEndpoints status) {
+    var routes = new ArrayList<Route>();
+    routes.addAll(CertificateEndpoints.routes());
+    routes.addAll(new EventEndpoints(clock).routes());
+    routes.addAll(ExecEndpoints.routes());
+    routes.addAll(new IngressEndpoints(clock).routes());
+    routes.addAll(new LogEndpoints(clock).routes());
+    routes.addAll(new MembershipEndpoints(node, version).routes());
+    routes.addAll(NetworkEndpoints.routes(node));
+    routes.addAll(NodeEndpoints.routes());
+    routes.add(new OutgoingEndpoint(peers, executor).route());
+    routes.addAll(SecretEndpoints.routes());
+    routes.addAll(ServiceEndpoints.routes());
+    routes.addAll(StackEndpoints.routes());
+    routes.addAll(status.routes());
+    routes.addAll(SwarmEndpoints.routes());
+    routes.addAll(TaskEndpoints.routes());
+    routes.addAll(new UsageEndpoints(clock).routes());
+    routes.addAll(VolumeEndpoints.routes());
+    for (var kind : ObjectKind.all()) {
+      for (var route : generic(kind)) {
+        if (routes.stream().noneMatch(route::isSame)) {
+          routes.add(route);
+        }
+      }
+    }
+    return List.copyOf(routes);
+  }
+
+  /// The routes that a kind of objects gets unless it has its own.
+  private static List<Route> generic(ObjectKind<?> kind) {
+    var routes = new ArrayList<Route>();
+    var one = kind.path() + "/{id}";
+    if (kind.isReadable()) {
+      routes.add(Route.read(kind.path(), (reads, call) -> reads.list(kind, call)));
+      routes.add(Route.read(one, (reads, call) -> reads.one(kind, call)));
+    }
+    if (kind.access() == Access.FULL) {
+      routes.add(Route.write("DELETE", one, (writes, call) -> writes.remove(kind, call)));
+    }
+    return routes;
+  }
+}

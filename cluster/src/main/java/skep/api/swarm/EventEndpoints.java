@@ -1,0 +1,63 @@
+package skep.api.swarm;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import skep.api.ApiResponse;
+import skep.api.Call;
+import skep.api.DockerEvents;
+import skep.api.LogQuery;
+import skep.api.ManagerAccess;
+import skep.api.Managers;
+import skep.api.Route;
+import skep.api.Route.Answerer;
+import skep.manager.ControlException;
+import skep.manager.ControlException.Kind;
+import skep.model.ClusterSpec.WorkerAccess;
+
+/// The stream of changes, which every manager sends from its own data.
+public record EventEndpoints(InstantSource clock) {
+
+  public List<Route> routes() {
+    return List.of(
+        Route.of("GET", "/skep/events", WorkerAccess.READ, new Answerer.AnyManager(this::events)),
+        Route.of("GET", "/events", WorkerAccess.READ, new Answerer.AnyManager(this::dockerEvents)));
+  }
+
+  private CompletableFuture<ApiResponse> events(ManagerAccess manager, Call call) {
+    var log = manager.events();
+    var from = call.request().query("from");
+    if (from.isPresent()) {
+      var lines = log.from(LogQuery.time(from.get()).orElse(Instant.EPOCH), call.flag("follow"));
+      return CompletableFuture.completedFuture(
+          ApiResponse.lines(lines).withHeader("Skep-Source", Managers.hostname(manager)));
+    }
+    long since = call.request().query("since").map(EventEndpoints::revision).orElse(log.newest());
+    var response =
+        log.since(since)
+            .map(ApiResponse::lines)
+            .orElseGet(
+                () ->
+                    ApiResponse.error(
+                        410,
+                        "changes since revision %d are no longer kept".formatted(since),
+                        "read the objects again, then ask for changes since the `Skep-Revision` of"
+                            + " that answer"));
+    return CompletableFuture.completedFuture(
+        response.withHeader("Skep-Source", Managers.hostname(manager)));
+  }
+
+  private CompletableFuture<ApiResponse> dockerEvents(ManagerAccess manager, Call call) {
+    var events = DockerEvents.of(call.request(), clock.instant());
+    return CompletableFuture.completedFuture(ApiResponse.lines(manager.events().docker(events)));
+  }
+
+  private static long revision(String text) {
+    try {
+      return Long.parseUnsignedLong(text);
+    } catch (NumberFormatException e) {
+      throw new ControlException(Kind.INVALID, "invalid since '" + text + "': not a revision");
+    }
+  }
+}

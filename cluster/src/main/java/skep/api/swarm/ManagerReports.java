@@ -1,0 +1,98 @@
+package skep.api.swarm;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import skep.api.ApiRequest;
+import skep.api.ApiRequest.Origin;
+import skep.api.ApiResponse;
+import skep.api.ForwardLimit;
+import skep.api.PeerCalls;
+import skep.client.ApiException.ErrorBody;
+import skep.client.ManagerReport;
+import skep.model.ModelJson;
+
+/// Asks managers for their reports and keeps the last one of each. Thread-safe.
+public final class ManagerReports {
+  static final String PATH = "/skep/manager";
+
+  /// Enough for a manager on a busy host, and short enough for a person to wait.
+  private static final Duration LIMIT = Duration.ofMillis(700);
+
+  /// A later answer is kept for the next request.
+  private static final Duration LATE_LIMIT = Duration.ofSeconds(4);
+
+  private final PeerCalls peers;
+  private final InstantSource clock;
+  private final ConcurrentSkipListMap<String, ManagerReport> remembered =
+      new ConcurrentSkipListMap<>();
+
+  public ManagerReports(PeerCalls peers, InstantSource clock) {
+    this.peers = peers;
+    this.clock = clock;
+  }
+
+  /// Result of asking a manager.
+  public sealed interface Answer {
+    /// @param skew its clock minus this node's, within the time of the request
+    record Told(ManagerReport report, Duration skew) implements Answer {}
+
+    record Silent(String reason) implements Answer {}
+  }
+
+  /// Completes within about 700 ms and never fails.
+  public CompletableFuture<Answer> ask(String address) {
+    var sent = clock.instant();
+    var request =
+        new ApiRequest(
+            "GET",
+            PATH,
+            Collections.emptySortedMap(),
+            Collections.emptySortedMap(),
+            "",
+            new Origin.Local());
+    return peers
+        .call(address, ForwardLimit.last(request), LATE_LIMIT)
+        .thenApply(response -> told(address, response, sent))
+        // A copy, because after a timeout the late answer must still be kept.
+        .copy()
+        .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(failure -> new Answer.Silent(reason(address, failure)));
+  }
+
+  /// The last report of each manager that has ever sent one, by raft id.
+  SortedMap<String, ManagerReport> remembered() {
+    return new TreeMap<>(remembered);
+  }
+
+  private Answer told(String address, ApiResponse response, Instant sent) {
+    if (response.status() != 200) {
+      return new Answer.Silent(
+          address + ": " + ErrorBody.parse(response.status(), response.text()).message());
+    }
+    try {
+      var report = ModelJson.read(ManagerReport.class, response.text());
+      var took = Duration.between(sent, clock.instant());
+      remembered.put(report.id(), report);
+      return new Answer.Told(report, Duration.between(sent.plus(took.dividedBy(2)), report.now()));
+    } catch (IllegalArgumentException e) {
+      return new Answer.Silent(address + ": " + e.getMessage());
+    }
+  }
+
+  private static String reason(String address, Throwable failure) {
+    Optional<Throwable> inner = Optional.ofNullable(failure.getCause());
+    var text = inner.orElse(failure).getMessage();
+    return failure instanceof TimeoutException || text == null
+        ? address + ": no answer within " + LIMIT.toMillis() + " ms"
+        : text;
+  }
+}

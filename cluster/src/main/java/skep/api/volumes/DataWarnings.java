@@ -1,0 +1,111 @@
+package skep.api.volumes;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import skep.api.ApiResponse;
+import skep.api.Call;
+import skep.api.ManagerAccess;
+import skep.api.NodeRequests;
+import skep.api.view.VolumeView;
+import skep.client.DataWarning;
+import skep.client.ImageVolumes;
+import skep.manager.Lookup;
+import skep.model.Service;
+import skep.model.SlotNodes;
+import skep.model.Task.TaskState;
+import skep.store.ClusterState;
+import skep.view.VolumeText;
+import skep.volumes.VolumeFacts;
+import skep.volumes.VolumeWarnings;
+
+/// Risks to a service's data that its spec does not show: leftover copies, bind mounts that a task
+/// has left behind, and volumes that only its image declares.
+public final class DataWarnings {
+  /// How long a move counts as a problem of the swarm. `service why` keeps reporting it.
+  private static final Duration RECENT = Duration.ofDays(1);
+
+  private static final Duration NODE_TIMEOUT = Duration.ofMillis(1500);
+
+  private DataWarnings() {}
+
+  static List<DataWarning> recentMoves(ClusterState state, Instant now) {
+    return state.all(SlotNodes.KIND).values().stream()
+        .filter(
+            stored ->
+                stored.slots().stream()
+                    .anyMatch(
+                        slot ->
+                            !slot.movedFrom().isEmpty() && slot.since().plus(RECENT).isAfter(now)))
+        .flatMap(
+            stored ->
+                Optional.ofNullable(state.serviceIds().get(stored.id()))
+                    .flatMap(state::service)
+                    .stream())
+        .flatMap(service -> named(service, VolumeWarnings.moves(state, service)).stream())
+        .toList();
+  }
+
+  static CompletableFuture<ApiResponse> ofService(ManagerAccess manager, Call call) {
+    var service = Lookup.service(manager.state(), call.id());
+    return texts(manager, service).thenApply(texts -> ApiResponse.json(200, named(service, texts)));
+  }
+
+  /// @param service may have a spec that is not stored yet
+  public static CompletableFuture<List<String>> texts(ManagerAccess manager, Service service) {
+    var state = manager.state();
+    var texts = new ArrayList<>(VolumeWarnings.moves(state, service));
+    new VolumeView(state)
+        .ofService(service)
+        .forEach(volume -> VolumeText.warning(volume).ifPresent(texts::add));
+    return unmountedPaths(manager, service)
+        .thenApply(
+            paths -> {
+              for (var path : paths) {
+                texts.add(
+                    "the image of service %s declares VOLUME %s, and nothing is mounted there: this data ends with each task; mount a named volume to keep it"
+                        .formatted(service.name(), path));
+              }
+              return texts;
+            });
+  }
+
+  /// Only a node that has the image knows its volumes, so one that runs it is asked.
+  private static CompletableFuture<List<String>> unmountedPaths(
+      ManagerAccess manager, Service service) {
+    var state = manager.state();
+    var container = service.spec().taskTemplate().containerSpec();
+    for (var task : state.tasksOfService(service.id()).values()) {
+      var node =
+          task.nodeId()
+              .flatMap(state::node)
+              .filter(VolumeFacts::isReady)
+              .filter(VolumeFacts::canReport);
+      var own = task.spec().containerSpec();
+      if (node.isPresent()
+          && task.isLive()
+          && task.state() == TaskState.RUNNING
+          && own.image().equals(container.image())
+          && own.mounts().equals(container.mounts())) {
+        var request = NodeRequests.get("/local/image-volumes", new TreeMap<>());
+        return NodeRequests.list(
+                manager, node.get().id(), request, ImageVolumes.class, NODE_TIMEOUT)
+            .thenApply(
+                all ->
+                    all.stream()
+                        .filter(each -> each.taskId().equals(task.id()))
+                        .flatMap(each -> each.paths().stream())
+                        .toList());
+      }
+    }
+    return CompletableFuture.completedFuture(List.of());
+  }
+
+  private static List<DataWarning> named(Service service, List<String> texts) {
+    return texts.stream().map(text -> new DataWarning(service.id(), service.name(), text)).toList();
+  }
+}
