@@ -75,6 +75,8 @@ class FloorsTest {
     "skep.engine",
     "skep.session..",
     "skep.containers..",
+    "skep.transfer",
+    "skep.api.transfers",
     "skep.command",
     "skep.overlay"
   };

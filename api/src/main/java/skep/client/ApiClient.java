@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import skep.client.ApiClient.LineHandler;
+import skep.model.ModelJson;
 
 /// Client of one daemon, with one connection per call. Every call blocks until the daemon answers,
 /// refuses ({@link ApiException}) or cannot be reached ({@link UnreachableException}).
@@ -39,6 +40,9 @@ public final class ApiClient {
 
   /// Three times the daemon's keep-alive period.
   private static final Duration STREAM_SILENCE = Duration.ofSeconds(15);
+
+  /// Longer than the daemon waits for a grant and for the target node.
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(35);
 
   private final String name;
   private final Supplier<String> hint;
@@ -134,6 +138,37 @@ public final class ApiClient {
     }
   }
 
+  /// Opens a byte stream to a handler on a node of the swarm. The caller closes it.
+  public TransferStream transfer(TransferRequest request) {
+    var call =
+        new Call(
+            new Request("POST", TransferRequest.PATH, ModelJson.write(request), ""),
+            TRANSFER_TIMEOUT);
+    boolean opened = false;
+    try {
+      var reader = call.open();
+      var error = reader.status() >= 400 ? new String(reader.body(), UTF_8) : "";
+      if (reader.status() == 404 && ApiException.of(404, error).kind().isEmpty()) {
+        throw new ApiException(501, "transfers need a newer version of skep at " + name, "", "");
+      }
+      refuseErrors(reader.status(), error);
+      call.watchdog.close();
+      var connection = new StreamConnection(reader.stream(), call.connection.out(), call::close);
+      var stream =
+          TransferStream.over(
+              connection,
+              request.node().isEmpty() ? "the skep daemon at " + name : "node " + request.node());
+      opened = true;
+      return stream;
+    } catch (IOException e) {
+      throw call.unreachable(e);
+    } finally {
+      if (!opened) {
+        call.close();
+      }
+    }
+  }
+
   private ApiAnswer call(Request request) {
     try (var call = new Call(request)) {
       try {
@@ -189,6 +224,7 @@ public final class ApiClient {
   /// A running request with its connection and its watchdog.
   final class Call implements AutoCloseable {
     private final Request request;
+    private final Duration responseTimeout;
     private final Thread caller = Thread.currentThread();
     private final Watchdog watchdog = new Watchdog(connectTimeout, this::giveUp);
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -197,12 +233,17 @@ public final class ApiClient {
     private volatile boolean interrupted;
 
     Call(Request request) {
+      this(request, timeout);
+    }
+
+    Call(Request request, Duration responseTimeout) {
       this.request = request;
+      this.responseTimeout = responseTimeout;
     }
 
     HttpReader open() throws IOException {
       connection = dialer.dial();
-      watchdog.extend(timeout);
+      watchdog.extend(responseTimeout);
       if (watchdog.hasBitten()) {
         connection.close();
         throw new IOException("too late");

@@ -15,6 +15,7 @@ import skep.client.SwarmRequests.RestoreRequest;
 import skep.model.Backup;
 import skep.model.NodeDescription;
 import skep.overlay.Overlay;
+import skep.transfer.Transfers;
 
 /// The API's port to this node's membership. Never blocks; any thread may call it. Refusals are
 /// {@link skep.manager.ControlException}s with Docker's text.
@@ -58,6 +59,11 @@ public interface NodeControl {
 
   /// This node's part in overlay networks; empty outside a swarm.
   Optional<Overlay> overlay();
+
+  /// This node's transfers; empty outside a swarm.
+  default Optional<Transfers> transfers() {
+    return Optional.empty();
+  }
 
   /// Operations of a manager; empty on a worker.
   Optional<ManagerAccess> manager();

@@ -50,7 +50,7 @@ public final class WorkerRules {
         || state.node(from.nodeId()).filter(node -> !node.isManagerOrToBe()).isPresent();
   }
 
-  private static ControlException refused(WorkerAccess access, ClusterState state) {
+  public static ControlException refused(WorkerAccess access, ClusterState state) {
     var managers =
         state.nodes().values().stream()
             .filter(node -> node.managerStatus().isPresent())

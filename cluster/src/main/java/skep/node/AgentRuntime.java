@@ -19,7 +19,9 @@ import skep.agent.Ingress;
 import skep.api.ApiResponse;
 import skep.api.http.ReverseCallClient;
 import skep.api.nodes.ProbeStream;
+import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;
+import skep.client.TransferGrant;
 import skep.containers.ContainerCalls;
 import skep.containers.VolumeCalls;
 import skep.engine.Engine;
@@ -29,6 +31,7 @@ import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
 import skep.overlay.Overlay;
 import skep.session.AgentMessage;
+import skep.transfer.Transfers;
 import skep.transport.WebSocketConnector;
 
 /// A running agent with its loop, its sessions and its engine.
@@ -44,6 +47,7 @@ final class AgentRuntime implements AutoCloseable {
   private final UnaryOperator<String> dialled;
   private final ContainerCalls desk;
   private final ReverseCallClient answers;
+  private final Transfers transfers;
 
   /// Tools of the agent on its node; closed with it, if it can be.
   record Means(Engine engine, Ingress ingress, Overlay overlay) implements AutoCloseable {
@@ -71,6 +75,7 @@ final class AgentRuntime implements AutoCloseable {
   /// @param onFailure told that a loop has ended by a bug: this must be closed
   AgentRuntime(
       SwarmTls tls,
+      SwarmApi api,
       Means means,
       String hostname,
       SavedNode saved,
@@ -90,6 +95,7 @@ final class AgentRuntime implements AutoCloseable {
             swarmPort,
             Addresses.raftPort(swarmPort),
             () -> tls.identity().role() == NodeRole.MANAGER);
+    this.transfers = NodeTransfers.create(tls, api, dialled);
     this.desk =
         new ContainerCalls(
             means.engine().streams(),
@@ -142,9 +148,15 @@ final class AgentRuntime implements AutoCloseable {
   }
 
   private ApiResponse response(AgentMessage.Call call) {
-    return call.path().equals(ProbeStream.PATH)
-        ? NodeProbes.run(call.body(), means)
-        : desk.answer(call);
+    return switch (call.path()) {
+      case ProbeStream.PATH -> NodeProbes.run(call.body(), means);
+      case TransferGrant.ANNOUNCE_PATH -> NodeTransfers.announced(transfers, call);
+      default -> desk.answer(call);
+    };
+  }
+
+  Transfers transfers() {
+    return transfers;
   }
 
   /// Whether skep opens its ports in the host's firewall, or does not know yet.
@@ -188,6 +200,7 @@ final class AgentRuntime implements AutoCloseable {
   @Override
   public void close() {
     agent.stop();
+    transfers.close();
     desk.close();
     answers.close();
     loop.close();

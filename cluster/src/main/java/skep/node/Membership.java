@@ -370,6 +370,7 @@ final class Membership {
     var agent =
         new AgentRuntime(
             tls,
+            api(),
             means,
             settings.hostname(),
             saved,

@@ -36,6 +36,7 @@ import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
 import skep.overlay.Overlay;
 import skep.seal.UnlockKey;
+import skep.transfer.Transfers;
 import skep.view.GroupView;
 
 /// Operations that operators run on this host: init, join, unlock, leave. One step at a time, on a
@@ -331,6 +332,11 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   @Override
   public Optional<Overlay> overlay() {
     return member.parts().map(parts -> parts.agent().overlay());
+  }
+
+  @Override
+  public Optional<Transfers> transfers() {
+    return member.parts().map(parts -> parts.agent().transfers());
   }
 
   @Override

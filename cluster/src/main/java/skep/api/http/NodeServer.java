@@ -73,6 +73,7 @@ public final class NodeServer implements AutoCloseable {
             new AdmissionHandler(routes.admission(), routes.isMember(), responder),
             new GroupHandler(routes.group(), responder),
             new ReverseCallHandler(routes.answers(), routes.isMember(), responder),
+            TransferAcceptor.ofNodes(routes.api()::transfers, routes.isMember(), responder),
             new ApiHandler(
                 routes.api()::handle,
                 API,

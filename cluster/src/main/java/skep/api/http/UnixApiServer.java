@@ -55,7 +55,10 @@ public final class UnixApiServer implements AutoCloseable {
     server.addConnector(reading);
     server.setHandler(
         new Handler.Sequence(
-            new OnlyFrom(reading, handler(api::read)), tunnel, handler(api::handle)));
+            new OnlyFrom(reading, handler(api::read)),
+            TransferAcceptor.ofClients(api::transfers, responder),
+            tunnel,
+            handler(api::handle)));
     try {
       JettyServers.start(server);
       publish(socketForReading);

@@ -2,6 +2,7 @@ package skep.api.local;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import skep.api.ApiRequest;
@@ -17,6 +18,7 @@ import skep.engine.EngineDialer;
 import skep.model.SocketAccess;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.transfer.Transfers;
 
 /// The whole Docker API of a node, for its own socket only: the swarm's requests are answered by
 /// {@link SwarmApi}, some by both, and all others by the node's Docker Engine. Requests of other
@@ -58,6 +60,11 @@ public final class NodeApi {
   /// Connections to the engine.
   public EngineDialer engine() {
     return dialer;
+  }
+
+  /// This node's transfers; empty outside a swarm.
+  public Optional<Transfers> transfers() {
+    return swarm.transfers();
   }
 
   private boolean hasEngine() {

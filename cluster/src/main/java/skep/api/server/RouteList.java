@@ -22,6 +22,7 @@ import skep.api.swarm.StatusEndpoints;
 import skep.api.swarm.SwarmEndpoints;
 import skep.api.tasks.ExecEndpoints;
 import skep.api.tasks.TaskEndpoints;
+import skep.api.transfers.TransferEndpoints;
 import skep.api.usage.UsageEndpoints;
 import skep.api.volumes.VolumeEndpoints;
 import skep.model.ClusterObject.Access;
@@ -56,6 +57,7 @@ final class RouteList {
     routes.addAll(TaskEndpoints.routes());
     routes.addAll(new UsageEndpoints(clock).routes());
     routes.addAll(VolumeEndpoints.routes());
+    routes.add(TransferEndpoints.route());
     for (var kind : ObjectKind.all()) {
       for (var route : generic(kind)) {
         if (routes.stream().noneMatch(route::isSame)) {

@@ -37,6 +37,7 @@ import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
 import skep.manager.StoreException;
 import skep.store.ClusterState;
+import skep.transfer.Transfers;
 import skep.view.GroupView;
 import skep.view.LeaderStatus;
 import skep.view.Quorum;
@@ -103,6 +104,11 @@ public final class SwarmApi {
     return DockerLogs.isWanted(request)
         ? answer.thenApply(response -> DockerLogs.dressed(request, response))
         : answer;
+  }
+
+  /// This node's transfers; empty outside a swarm.
+  public Optional<Transfers> transfers() {
+    return node.transfers();
   }
 
   /// Empty on a worker.

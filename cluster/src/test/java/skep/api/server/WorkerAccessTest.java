@@ -126,6 +126,7 @@ class WorkerAccessTest {
           "GET /swarm/unlockkey",
           "POST /swarm/update",
           "POST /skep/transfer-leader",
+          "POST /skep/transfers",
           "POST /nodes/w1/update",
           "DELETE /nodes/w1",
           "POST /skep/nodes/n1/await",

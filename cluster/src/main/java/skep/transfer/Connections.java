@@ -1,0 +1,62 @@
+package skep.transfer;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import skep.client.DaemonDialer.Connection;
+import skep.client.StreamConnection;
+
+/// Joins connections without reading the frames in them.
+final class Connections {
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  private Connections() {}
+
+  /// Two connected ends in this process.
+  record Pair(Connection near, Connection far) {}
+
+  static Pair pair() throws IOException {
+    var there = Pipe.open();
+    var back = Pipe.open();
+    return new Pair(end(back, there), end(there, back));
+  }
+
+  private static Connection end(Pipe from, Pipe to) {
+    return new StreamConnection(
+        Channels.newInputStream(from.source()),
+        Channels.newOutputStream(to.sink()),
+        () -> {
+          close(to.sink());
+          close(from.source());
+        });
+  }
+
+  /// Copies in both directions until one connection's input ends, then closes both.
+  static void relay(Connection a, Connection b) {
+    Thread.ofPlatform().daemon().name("skep-transfer-relay").start(() -> copy(b, a));
+    copy(a, b);
+  }
+
+  private static void copy(Connection from, Connection to) {
+    try (from;
+        to) {
+      var in = from.in();
+      var out = to.out();
+      var buffer = new byte[BUFFER_BYTES];
+      for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+        out.write(buffer, 0, n);
+      }
+    } catch (IOException ignored) {
+      // Both ends report the lost connection.
+    }
+  }
+
+  static void close(Closeable resource) {
+    try {
+      resource.close();
+    } catch (IOException ignored) {
+      // It is closed either way.
+    }
+  }
+}
