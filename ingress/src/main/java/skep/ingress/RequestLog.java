@@ -12,8 +12,8 @@ public final class RequestLog {
   /// Requests that are kept.
   public static final int SIZE = 1000;
 
-  /// Longer paths are shortened, which bounds the memory.
-  private static final int PATH_CHARS_MAX = 500;
+  /// Longer methods, host names and paths are shortened, which bounds the memory.
+  private static final int CHARS_MAX = 500;
 
   /// Entries are written over: new ones would live just long enough to fill the heap with garbage.
   private final List<Entry> kept = new ArrayList<>();
@@ -122,9 +122,18 @@ public final class RequestLog {
     /// @param path without the query
     public void begin(String method, String host, String path) {
       begin();
-      this.method = method;
-      this.host = host;
-      this.path = path.length() > PATH_CHARS_MAX ? path.substring(0, PATH_CHARS_MAX) + "..." : path;
+      this.method = shortened(method);
+      this.host = shortened(host);
+      this.path = shortened(path);
+    }
+
+    private static String shortened(String text) {
+      return text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
+    }
+
+    /// Memory for the texts of the last request.
+    public int heldBytes() {
+      return method.length() + host.length() + path.length();
     }
 
     private void begin() {

@@ -20,6 +20,12 @@ final class BoringConnection implements TlsConnection {
 
   private static final int PLAIN_BYTES = 16 * 1024;
 
+  /// Native memory of a connection during its handshake and after it, without a record. A handshake
+  /// takes 9 kB, and a client can make it keep a message of 16 kB.
+  private static final int HANDSHAKE_BYTES = 28 * 1024;
+
+  private static final int ESTABLISHED_BYTES = 8 * 1024;
+
   private final long ssl;
 
   /// Belongs to `ssl` and is freed with it, never by itself.
@@ -33,6 +39,10 @@ final class BoringConnection implements TlsConnection {
 
   private boolean isReady;
   private boolean isBlocked;
+
+  /// Whether the library may hold a part of a record, for which it allocates a whole one.
+  private boolean isMidRecord;
+
   private boolean isClosed;
 
   // The owner asks often, and each call of the library has its price.
@@ -48,11 +58,13 @@ final class BoringConnection implements TlsConnection {
   @Override
   public int read(ByteBuffer received, long plain, int room) throws TlsException {
     requireOpen();
-    if (received.hasRemaining()) {
+    boolean hasInput = received.hasRemaining();
+    if (hasInput) {
       SSL.bioSetByteBuffer(bio, receivedAt.of(received), received.remaining(), false);
     }
     int bytes = SSL.readFromSSL(ssl, plain, room);
     mayHaveMore = bytes == room;
+    isMidRecord = bytes > 0 ? mayHaveMore : isMidRecord || hasInput;
     mayOwe = true;
     if (received.hasRemaining()) {
       received.position(received.limit() - SSL.bioLengthByteBuffer(bio));
@@ -145,6 +157,11 @@ final class BoringConnection implements TlsConnection {
       isReady = SSL.isInInit(ssl) == 0;
     }
     return isReady;
+  }
+
+  @Override
+  public int heldBytes() {
+    return (isReady() ? ESTABLISHED_BYTES : HANDSHAKE_BYTES) + (isMidRecord ? RECORD_BYTES : 0);
   }
 
   @Override

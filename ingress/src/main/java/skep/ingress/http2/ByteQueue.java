@@ -12,6 +12,10 @@ final class ByteQueue {
     return to - from;
   }
 
+  int capacity() {
+    return bytes.length;
+  }
+
   void add(byte[] source, int begin, int end) {
     int more = end - begin;
     if (to + more > bytes.length) {

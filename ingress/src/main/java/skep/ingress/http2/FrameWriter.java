@@ -42,6 +42,12 @@ final class FrameWriter {
     }
   }
 
+  void trim() {
+    if (length == 0 && bytes.length > 0) {
+      bytes = new byte[0];
+    }
+  }
+
   /// Begins a frame, whose payload follows.
   FrameWriter frame(int type, int flags, int stream, int payload) {
     reserve(HEADER_BYTES + payload);

@@ -67,6 +67,10 @@ final class HpackReader {
     return head;
   }
 
+  int heldBytes() {
+    return 3 * tableBytes;
+  }
+
   private static boolean isTableSize(byte first) {
     return (first & 0xe0) == 0x20;
   }

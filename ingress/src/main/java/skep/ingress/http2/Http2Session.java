@@ -58,7 +58,6 @@ public final class Http2Session {
   private final ArrayDeque<Http2Stream> changed = new ArrayDeque<>();
   private final ArrayDeque<Http2Stream> waiting = new ArrayDeque<>();
 
-  private boolean isMemoryShort;
   private boolean isLeaving;
   private boolean isBroken;
   private int lastOfClient;
@@ -70,7 +69,6 @@ public final class Http2Session {
   private int allowed = WINDOW;
   private int growth;
   private int replies;
-  private long held;
   private int heldByHeads;
 
   private Http2Session(boolean isClient, HeadEncoder heads) {
@@ -125,24 +123,19 @@ public final class Http2Session {
     return streams.isEmpty();
   }
 
-  /// Bytes that were received and not read, and heads that were not answered.
-  public long held() {
-    return reader.held() + held;
-  }
-
-  void hold(int more) {
-    held += more;
-  }
-
   /// Counts a head, which its reader keeps as well.
   void holdHead(int more) {
     heldByHeads += more;
-    held += 2L * more;
   }
 
-  /// Whether new streams are refused while there are others.
-  public void limitMemory(boolean isShort) {
-    isMemoryShort = isShort;
+  /// Memory of the connection without that of its streams, see {@link Http2Stream#heldBytes}.
+  public int ownBytes() {
+    return reader.held() + out.buffer().length + hpack.buffer().length + hpackReader.heldBytes();
+  }
+
+  /// Frees buffers that an idle connection does not need.
+  public void trim() {
+    out.trim();
   }
 
   /// @param nowNanos of any clock that does not go back
@@ -419,8 +412,7 @@ public final class Http2Session {
       if (isLeaving) {
         return; // the client knows that nobody sees it
       }
-      boolean isFull = isMemoryShort || heldByHeads > HEADS_MAX;
-      if (streams.size() >= STREAMS_MAX || (isFull && !streams.isEmpty())) {
+      if (streams.size() >= STREAMS_MAX || heldByHeads > HEADS_MAX) {
         excess("requests at a time");
         Http2Session.this.reset(id, Http2Error.REFUSED_STREAM);
         return;

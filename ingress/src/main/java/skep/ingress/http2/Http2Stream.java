@@ -89,6 +89,11 @@ public final class Http2Stream {
     return isBroken;
   }
 
+  /// Memory for what was received and not read.
+  public int heldBytes() {
+    return head.length + received.capacity() + end.length;
+  }
+
   // Received.
 
   /// The head of a request.
@@ -164,7 +169,6 @@ public final class Http2Stream {
       }
     }
     received.add(bytes, from, to);
-    session.hold(to - from);
   }
 
   private void trailers(Http2Head lines) throws MalformedHead {
@@ -187,11 +191,6 @@ public final class Http2Stream {
   /// Ends the stream; its owner reads no more.
   void broken() {
     isBroken = true;
-    forget();
-  }
-
-  private void forget() {
-    session.hold(-received.size());
     received.clear();
   }
 
@@ -218,10 +217,8 @@ public final class Http2Stream {
       headRead = head.length == 0 ? 0 : headRead;
       return bytes;
     }
-    int waiting = received.size();
-    if (waiting > 0) {
+    if (received.size() > 0) {
       int bytes = length == MessageBody.CHUNKED ? chunk(to, max) : received.take(to, 0, max);
-      session.hold(received.size() - waiting);
       allowMore();
       return bytes;
     }
@@ -366,7 +363,7 @@ public final class Http2Stream {
   public void close() {
     if (!isClosed) {
       isClosed = true;
-      forget();
+      received.clear();
       session.holdHead(-headBytes);
       session.closed(this, window - WINDOW, isBroken || (isSent && isReceived), isSent);
     }

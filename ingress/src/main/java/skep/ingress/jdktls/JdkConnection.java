@@ -16,6 +16,11 @@ import skep.ingress.tls.TlsException;
 final class JdkConnection implements TlsConnection {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+  /// An engine during its handshake, whose messages may have 32 kB, and after it.
+  private static final int HANDSHAKE_BYTES = 64 * 1024;
+
+  private static final int ESTABLISHED_BYTES = 16 * 1024;
+
   private final SSLEngine engine;
 
   /// The beginning of a record of the client.
@@ -41,6 +46,7 @@ final class JdkConnection implements TlsConnection {
         int bytes = Math.min(surplus.remaining(), room);
         memory(plain, bytes).put(surplus.slice().limit(bytes));
         surplus.position(surplus.position() + bytes);
+        surplus = surplus.hasRemaining() ? surplus : NOTHING;
         return bytes;
       }
       if (owes()) {
@@ -135,6 +141,13 @@ final class JdkConnection implements TlsConnection {
   @Override
   public boolean isReady() {
     return isReady;
+  }
+
+  @Override
+  public int heldBytes() {
+    return (isReady ? ESTABLISHED_BYTES : HANDSHAKE_BYTES)
+        + partial.capacity()
+        + surplus.capacity();
   }
 
   @Override

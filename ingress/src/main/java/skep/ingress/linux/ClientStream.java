@@ -53,6 +53,11 @@ interface ClientStream {
   /// be given to {@link EpollTcpPair}.
   boolean isPlain();
 
+  /// Memory that the stream holds, on the heap or in a native library.
+  default int heldBytes() {
+    return 0;
+  }
+
   /// Tells the client that no more data follows.
   void shutdownOutput();
 

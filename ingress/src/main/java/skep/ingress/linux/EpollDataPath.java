@@ -31,8 +31,8 @@ final class EpollDataPath implements DataPath {
   private long refusalsTold;
   private boolean isClosed;
 
-  EpollDataPath(DataPathSettings settings) {
-    this.loops = new Loops(budget, settings);
+  EpollDataPath(DataPathSettings settings, long memoryBytes) {
+    this.loops = new Loops(budget, memoryBytes, settings);
     this.ports = new OpenPorts<>(settings, new Opening(settings.udpIdle().toNanos()));
     this.http = new HttpListeners(loops, sockets, settings, budget);
   }
@@ -163,6 +163,10 @@ final class EpollDataPath implements DataPath {
   static final class Sockets {
     private static final int BACKLOG = 4096;
 
+    /// Data that the kernel queues for a client beyond what is in flight. Without a limit, each
+    /// slow reader takes megabytes of the memory that all sockets of the host share.
+    private static final int UNSENT_BYTES = 128 * 1024;
+
     private final Syscalls sys;
     private final FileBudget budget;
     private final SocketAddress address;
@@ -236,6 +240,7 @@ final class EpollDataPath implements DataPath {
       }
       sys.setOption(fd, Libc.SOL_SOCKET, Libc.SO_REUSEADDR, 1);
       sys.setOption(fd, Libc.IPPROTO_TCP, Libc.TCP_NODELAY, 1);
+      sys.setOption(fd, Libc.IPPROTO_TCP, Libc.TCP_NOTSENT_LOWAT, UNSENT_BYTES);
       TaskDialer.keepAlive(sys, fd);
       int failure = sys.bind(fd, address);
       return failure < 0 ? failure : sys.listen(fd, BACKLOG);
@@ -385,6 +390,10 @@ final class EpollDataPath implements DataPath {
       }
 
       private void welcome(int client) {
+        // The newcomer needs two files, and a stalled connection may have only one.
+        for (int i = 0; i < 2 && loop.budget().isShort(); i++) {
+          loop.memory().evictStalled();
+        }
         if (!newcomers.admit(loop)) {
           loop.sys().resetOnClose(client);
           loop.sys().close(client);

@@ -28,10 +28,12 @@ final class EpollLoop {
   private static final int MAX_EVENTS = 256;
   private static final long IDLE_NANOS = 1_000_000_000;
   private static final long AGE_NANOS = 30_000_000_000L;
+  private static final long EVICTION_LOG_NANOS = 60_000_000_000L;
   private static final int CLOSE_TIMEOUT_MILLIS = 5000;
 
   private final Syscalls sys = new Syscalls();
   private final FileBudget budget;
+  private final MemoryBudget memory;
   private final Consumer<Throwable> onBug;
   private final PipePool pipes;
   private final Attempts attempts;
@@ -57,13 +59,16 @@ final class EpollLoop {
   private final PriorityQueue<Timed> timers =
       new PriorityQueue<>(Comparator.comparingLong(Timed::atNanos));
   private long nowNanos = System.nanoTime();
+  private long evictionLoggedNanos = nowNanos - EVICTION_LOG_NANOS;
   private boolean isTrimming;
   private boolean isAgeing;
 
   private record Timed(long atNanos, Runnable task) {}
 
-  EpollLoop(int number, FileBudget budget, DataPathSettings settings) {
+  /// @param memoryBytes its share of the memory for connections
+  EpollLoop(int number, FileBudget budget, long memoryBytes, DataPathSettings settings) {
     this.budget = budget;
+    this.memory = new MemoryBudget(memoryBytes, this::nowNanos);
     this.onBug = settings.onBug();
     this.pipes = new PipePool(sys, budget);
     this.attempts = new Attempts(settings.connectTimeout().toNanos());
@@ -85,6 +90,10 @@ final class EpollLoop {
 
   FileBudget budget() {
     return budget;
+  }
+
+  MemoryBudget memory() {
+    return memory;
   }
 
   PipePool pipes() {
@@ -262,11 +271,34 @@ final class EpollLoop {
       LOG.log(Level.ERROR, "bug on a connection", bug);
       watched.cut();
     }
+    enforceMemoryBudget();
   }
 
   private void guarded(Runnable task) {
     try {
       task.run();
+    } catch (RuntimeException | Error bug) {
+      onBug.accept(bug);
+    }
+    enforceMemoryBudget();
+  }
+
+  /// Runs between handlers, so that none finds its connection closed in the middle of a step.
+  private void enforceMemoryBudget() {
+    if (!memory.isExceeded()) {
+      return;
+    }
+    if (nowNanos - evictionLoggedNanos >= EVICTION_LOG_NANOS) {
+      evictionLoggedNanos = nowNanos;
+      LOG.log(
+          Level.WARNING,
+          "the memory for connections is used up, closing the slowest ones;"
+              + " unless this is a flood, give the proxy a larger heap");
+    }
+    try {
+      while (memory.isExceeded()) {
+        memory.evictSlowest();
+      }
     } catch (RuntimeException | Error bug) {
       onBug.accept(bug);
     }

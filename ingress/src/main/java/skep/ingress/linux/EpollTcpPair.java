@@ -20,6 +20,7 @@ final class EpollTcpPair implements Attempt.Dialing {
   private final EpollLoop loop;
   private final ServedPort port;
   private final int clientFd;
+  private final MemoryBudget.Account account;
   private int attemptsLeft;
   private Optional<ProxyEnd> client = Optional.empty();
   private Optional<Taken> taken = Optional.empty();
@@ -35,6 +36,7 @@ final class EpollTcpPair implements Attempt.Dialing {
     this.loop = loop;
     this.port = port;
     this.clientFd = clientFd;
+    this.account = loop.memory().open(this::abort);
     this.attemptsLeft = port.rotation().attempts();
   }
 
@@ -45,7 +47,9 @@ final class EpollTcpPair implements Attempt.Dialing {
     port.rotation()
         .dueProbe(loop.nowNanos())
         .ifPresent(target -> loop.dialer().probe(target, port));
-    new EpollTcpPair(loop, port, clientFd).dialNext();
+    var pair = new EpollTcpPair(loop, port, clientFd);
+    pair.recount();
+    pair.dialNext();
   }
 
   @Override
@@ -96,6 +100,20 @@ final class EpollTcpPair implements Attempt.Dialing {
 
   boolean isClosed() {
     return isClosed;
+  }
+
+  /// Updates the memory budget.
+  void recount() {
+    long pending =
+        (client.isPresent() ? client.get().heldBytes() : 0L)
+            + (taken.isPresent() ? taken.get().task().heldBytes() : 0);
+    account.set(
+        pending > 0 ? MemoryBudget.Kind.BLOCKED : MemoryBudget.Kind.STREAM,
+        MemoryBudget.CONNECTION_BYTES + request.length + pending);
+  }
+
+  void moved(int bytes) {
+    account.moved(bytes);
   }
 
   /// Called when `bytes` were read from one side into the loop's buffer and will be forwarded.
@@ -201,6 +219,7 @@ final class EpollTcpPair implements Attempt.Dialing {
       return;
     }
     isClosed = true;
+    account.close();
     if (client.isPresent()) {
       client.get().release(isReset);
     } else {

@@ -141,6 +141,7 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
     private final Datagrams.Client client;
     private final Target target;
     private final int upstream;
+    private final MemoryBudget.Account account = loop.memory().open(this::cut);
     private long sessionTicket = -1;
     private long usedNanos = loop.nowNanos();
 
@@ -160,6 +161,7 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
       if (sessionTicket < 0) {
         return false;
       }
+      account.set(MemoryBudget.Kind.UDP, MemoryBudget.CONNECTION_BYTES);
       port.accepted();
       target.accepted();
       return true;
@@ -167,7 +169,7 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
 
     /// Sends the loop's buffer; false if the task's socket reported an error.
     boolean send(long bytes) {
-      usedNanos = loop.nowNanos();
+      used();
       long sent = loop.sys().send(upstream, loop.buffer().address(), bytes);
       if (sent < 0 && sent != Errno.EAGAIN) {
         fail();
@@ -188,10 +190,16 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
           fail();
           return;
         }
-        usedNanos = loop.nowNanos();
+        used();
         loop.datagrams().reply(fd, client, bytes);
         port.carriedOut(target, bytes);
       }
+    }
+
+    /// Any datagram is progress: games and voice send small ones.
+    private void used() {
+      usedNanos = loop.nowNanos();
+      account.moved(MemoryBudget.PROGRESS_BYTES);
     }
 
     private void fail() {
@@ -202,6 +210,7 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
     @Override
     public void cut() {
       sessions.remove(client, this);
+      account.close();
       loop.forget(sessionTicket);
       loop.sys().close(upstream);
       loop.budget().give(1);

@@ -101,9 +101,31 @@ final class Exchange {
     return isResponding;
   }
 
+  MemoryBudget.Kind kind() {
+    boolean isStream = isResponding && (!isAwaited || spec.isTaskHttp2());
+    return isStream ? MemoryBudget.Kind.STREAM : MemoryBudget.Kind.EXCHANGE;
+  }
+
+  long heldBytes() {
+    return (long) head.length + connector.heldBytes();
+  }
+
+  /// Updates the memory budget for the task's connection.
+  void recount() {
+    if (task != null) {
+      task.recount();
+    }
+  }
+
+  /// Resets the connections to client and task.
+  void abort() {
+    client.abort();
+  }
+
   /// Called once, by the connection. Closes the connection to a task that is still in use.
   void close() {
     isClosed = true;
+    head = HttpEnd.NOTHING;
     leaveTask(false);
     route.requests().closed();
   }
@@ -200,7 +222,7 @@ final class Exchange {
       client.used(taken);
       return sentBody(by, isAccepted, taken);
     }
-    int bytes = client.receive(EpollLoop.BUFFER_BYTES);
+    int bytes = client.receive(loop.memory().readSize());
     if (bytes < 0) {
       client.abort();
       return 0;
@@ -254,11 +276,15 @@ final class Exchange {
     return 0;
   }
 
+  private int readSize(int room) {
+    return Math.clamp(room, READ_MIN, loop.memory().readSize());
+  }
+
   private int readResponseHead(HttpTask by) {
     if (!client.isDrained()) {
       return 0;
     }
-    int bytes = by.receive(Math.max(client.stream.room(), READ_MIN));
+    int bytes = by.receive(readSize(client.stream.room()));
     if (bytes < 0 || (bytes == 0 && by.isEnded())) {
       taskBroke();
       return 0;
@@ -317,6 +343,7 @@ final class Exchange {
       throw new BadMessage(502, "101 without an Upgrade request");
     }
     isResponding = true;
+    head = HttpEnd.NOTHING;
     isTaskKept = response.isKeptAlive();
     route.answered(response.status(), client.logged.nanos());
     client.logged.answered(response.status(), by.target().taskId());
@@ -368,7 +395,7 @@ final class Exchange {
       // Only the task is waited for, which may take its time.
       client.cancelTimeout();
     }
-    int bytes = by.receive(Math.max(room, READ_MIN));
+    int bytes = by.receive(readSize(room));
     // After a failed write, a reset looks like a proper end.
     boolean mayEnd = responseBody.isUntilClose() && !isBodyRefused;
     if (bytes < 0 || (bytes == 0 && by.isEnded() && !mayEnd)) {
@@ -403,6 +430,7 @@ final class Exchange {
     awaitNoMore(left);
     left.serve(null);
     if (isReusable) {
+      left.recount();
       http.rest(left);
     } else {
       left.release(false);

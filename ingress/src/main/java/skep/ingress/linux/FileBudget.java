@@ -37,6 +37,11 @@ final class FileBudget {
     return free.get() > total / 8 && take(count);
   }
 
+  /// Whether stalled connections should make room for new ones.
+  boolean isShort() {
+    return free.get() < total / 16;
+  }
+
   /// The most connections that one client address may have if nothing else is set.
   int quarter() {
     return Math.max(1, total / 4);

@@ -102,6 +102,11 @@ final class Http2ByteStream implements ClientStream {
   }
 
   @Override
+  public int heldBytes() {
+    return stream.heldBytes();
+  }
+
+  @Override
   public boolean isPlain() {
     return false;
   }

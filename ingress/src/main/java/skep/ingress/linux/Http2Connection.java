@@ -14,15 +14,11 @@ abstract class Http2Connection extends HttpEnd {
   /// once would reset the connection and take the reason from it.
   private static final long LAST_BYTES_NANOS = 2_000_000_000L;
 
-  /// Received bytes that a connection may keep though the memory for all is full.
-  private static final long HELD_ALWAYS = 128 * 1024;
-
   /// How often all streams may go on before other connections get their turn.
   private static final int TURNS = 16;
 
   final Http2Session session;
   private long deadlineNanos;
-  private long held;
   private boolean isBegun;
   private boolean isServing;
   private boolean isWaitingAgain;
@@ -93,7 +89,7 @@ abstract class Http2Connection extends HttpEnd {
       isOver = true;
       deadlineNanos = 0;
     }
-    hold(isClosed() ? 0 : session.held());
+    recount();
     if (isOver && !isClosed()) {
       finish();
     } else if (session.isLeaving() && session.isIdle() && isDrained()) {
@@ -103,11 +99,6 @@ abstract class Http2Connection extends HttpEnd {
 
   /// @return whether something was received
   private boolean read() throws Http2Violation {
-    boolean isShort = http.isMemoryShort();
-    session.limitMemory(isShort);
-    if (isShort && held > HELD_ALWAYS) {
-      return false; // until its streams have read what is here; the client has to wait
-    }
     if (!isBegun) {
       isBegun = true;
       used(session.receive(in, inFrom, inTo, loop.nowNanos()));
@@ -164,9 +155,18 @@ abstract class Http2Connection extends HttpEnd {
     }
   }
 
-  private void hold(long bytes) {
-    http.hold(bytes - held);
-    held = bytes;
+  @Override
+  long heldBytes() {
+    return session.ownBytes();
+  }
+
+  @Override
+  void evict() {
+    if (session.isIdle() && isDrained()) {
+      leaveNow();
+    } else {
+      end(true);
+    }
   }
 
   /// Waits for the client to read why its connection ends.
@@ -190,6 +190,8 @@ abstract class Http2Connection extends HttpEnd {
   @Override
   void look(long now) {
     if (isOver || session.isIdle()) {
+      session.trim();
+      recount();
       if (deadlineNanos == 0) {
         deadlineNanos = now + idleNanos();
       } else if (now - deadlineNanos > 0) {
@@ -197,9 +199,6 @@ abstract class Http2Connection extends HttpEnd {
       }
     } else {
       deadlineNanos = 0;
-      if (held > HELD_ALWAYS && mayHaveMore()) {
-        goOn();
-      }
     }
   }
 
@@ -238,6 +237,5 @@ abstract class Http2Connection extends HttpEnd {
     for (var next = session.next(); next.isPresent(); next = session.next()) {
       tell(next.get());
     }
-    hold(0);
   }
 }

@@ -32,6 +32,11 @@ final class Http2ServerConnection extends Http2Connection {
   }
 
   @Override
+  MemoryBudget.Kind kind() {
+    return session.isIdle() ? MemoryBudget.Kind.AWAITING_REQUEST : MemoryBudget.Kind.EXCHANGE;
+  }
+
+  @Override
   long idleNanos() {
     return IDLE_NANOS;
   }

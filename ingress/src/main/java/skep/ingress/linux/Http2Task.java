@@ -37,6 +37,11 @@ final class Http2Task extends Http2Connection {
   }
 
   @Override
+  MemoryBudget.Kind kind() {
+    return MemoryBudget.Kind.STREAM;
+  }
+
+  @Override
   long idleNanos() {
     return target.isLeaving() ? 0 : IDLE_NANOS;
   }

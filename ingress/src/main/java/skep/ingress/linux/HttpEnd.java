@@ -27,6 +27,7 @@ abstract class HttpEnd implements ReadyHandler {
   /// The client's address, which is counted while its connection is open; empty: not counted.
   String counted = "";
 
+  private final MemoryBudget.Account account;
   private long ticket = -1;
   private boolean isWide;
 
@@ -50,6 +51,7 @@ abstract class HttpEnd implements ReadyHandler {
     this.http = http;
     this.loop = http.loop();
     this.stream = stream;
+    this.account = loop.memory().open(this::evict);
   }
 
   /// Takes the place of `before`, which ends without closing its connection.
@@ -65,6 +67,7 @@ abstract class HttpEnd implements ReadyHandler {
     inFrom = before.inFrom;
     inTo = before.inTo;
     before.isClosed = true;
+    before.account.close();
     if (ticket >= 0) {
       loop.handOver(ticket, this);
     }
@@ -83,6 +86,27 @@ abstract class HttpEnd implements ReadyHandler {
   ///
   /// @param isReadToEnd whether all that was received has been read
   abstract void broken(boolean isReadToEnd);
+
+  /// Closes the connection, because memory or files are needed for faster ones.
+  abstract void evict();
+
+  /// What the connection waits for when it has nothing to send.
+  abstract MemoryBudget.Kind kind();
+
+  /// Memory that the subclass holds for this connection.
+  long heldBytes() {
+    return 0;
+  }
+
+  /// Updates the memory budget. Called after every step that may have changed a buffer.
+  final void recount() {
+    if (isClosed) {
+      return;
+    }
+    var kind = !isWritable && !isDrained() ? MemoryBudget.Kind.BLOCKED : kind();
+    long buffers = (long) in.length + out.length + stream.heldBytes();
+    account.set(kind, MemoryBudget.CONNECTION_BYTES + buffers + heldBytes());
+  }
 
   /// False if the loop cannot watch it.
   final boolean watch() {
@@ -119,6 +143,7 @@ abstract class HttpEnd implements ReadyHandler {
     } else {
       goOn();
     }
+    recount();
   }
 
   final boolean isEnded() {
@@ -154,6 +179,7 @@ abstract class HttpEnd implements ReadyHandler {
       full();
     }
     if (bytes > 0) {
+      account.moved(bytes);
       if (stream.isEmptied(bytes, max)) {
         // Epoll reports new data; only an end was reported already.
         isReadable = isEndNear;
@@ -177,7 +203,7 @@ abstract class HttpEnd implements ReadyHandler {
     }
     int kept = unused();
     if (inTo + more > in.length) {
-      var larger = new byte[Math.max(kept + more, 2 * in.length)];
+      var larger = new byte[Math.max(kept + more, 2 * kept)];
       System.arraycopy(in, inFrom, larger, 0, kept);
       in = larger;
       inFrom = 0;
@@ -285,6 +311,7 @@ abstract class HttpEnd implements ReadyHandler {
   /// @param result of a stream's `write`
   private int accepted(long result, int bytes) {
     int sent = (int) result;
+    account.moved(Math.max(sent, 0));
     if (stream.hasUnsent()) {
       full();
     }
@@ -323,6 +350,7 @@ abstract class HttpEnd implements ReadyHandler {
       return;
     }
     isClosed = true;
+    account.close();
     if (!stream.isSocket()) {
       stream.free();
       return;

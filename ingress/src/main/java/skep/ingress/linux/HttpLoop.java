@@ -27,9 +27,6 @@ final class HttpLoop {
 
   private static final long LOOK_NANOS = 500_000_000;
 
-  /// Bytes that connections of HTTP/2 may keep together before they have to wait.
-  private static final long HELD_MAX = 8 * 1024 * 1024;
-
   private final EpollLoop loop;
   private final ServedRoutes routes;
   private final HostCertificates certificates;
@@ -42,7 +39,6 @@ final class HttpLoop {
   private boolean isLeaving;
   private @Nullable HeadEncoder heads;
   private byte[] exchanged = HttpEnd.NOTHING;
-  private long held;
 
   final RequestHead request = new RequestHead();
   final ResponseHead response = new ResponseHead();
@@ -96,15 +92,6 @@ final class HttpLoop {
       exchanged = new byte[EpollLoop.BUFFER_BYTES];
     }
     return exchanged;
-  }
-
-  /// Counts bytes that wait in connections of HTTP/2.
-  void hold(long more) {
-    held += more;
-  }
-
-  boolean isMemoryShort() {
-    return held > HELD_MAX;
   }
 
   void add(HttpEnd client) {

@@ -60,6 +60,21 @@ final class HttpTask extends HttpEnd {
   }
 
   @Override
+  MemoryBudget.Kind kind() {
+    return exchange == null ? MemoryBudget.Kind.EXCHANGE : exchange.kind();
+  }
+
+  @Override
+  void evict() {
+    if (exchange != null) {
+      exchange.abort();
+    } else {
+      http.forget(this);
+      release(false);
+    }
+  }
+
+  @Override
   public void age() {
     TaskDialer.keepAlive(loop.sys(), stream.fd());
   }

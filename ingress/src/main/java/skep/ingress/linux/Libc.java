@@ -25,6 +25,7 @@ final class Libc {
   static final int TCP_NODELAY = 1;
   static final int TCP_KEEPIDLE = 4;
   static final int TCP_KEEPINTVL = 5;
+  static final int TCP_NOTSENT_LOWAT = 25;
   static final int IP_PKTINFO = 8;
   static final int IPPROTO_IPV6 = 41;
   static final int IPV6_V6ONLY = 26;

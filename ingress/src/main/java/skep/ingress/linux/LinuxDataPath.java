@@ -13,11 +13,18 @@ import skep.ingress.table.IngressTable;
 /// HTTP route, so a node without any has no threads and classes of it in memory.
 public final class LinuxDataPath implements DataPath {
   private final DataPathSettings settings;
+  private final long memoryBytes;
   private volatile Optional<DataPath> begun = Optional.empty();
   private boolean isClosed;
 
   public LinuxDataPath(DataPathSettings settings) {
+    this(settings, MemoryBudget.ofProcess());
+  }
+
+  /// @param memoryBytes that all connections may hold together
+  public LinuxDataPath(DataPathSettings settings, long memoryBytes) {
     this.settings = settings;
+    this.memoryBytes = memoryBytes;
   }
 
   /// Closes the ports that an earlier daemon has left open, for a node that serves none.
@@ -31,7 +38,7 @@ public final class LinuxDataPath implements DataPath {
       if (isClosed || table.isEmpty()) {
         return new AppliedTable(table.version(), List.of());
       }
-      begun = Optional.of(new EpollDataPath(settings));
+      begun = Optional.of(new EpollDataPath(settings, memoryBytes));
     }
     return begun.get().apply(table);
   }

@@ -19,11 +19,11 @@ final class Loops {
 
   private final List<EpollLoop> loops;
 
-  Loops(FileBudget budget, DataPathSettings settings) {
+  Loops(FileBudget budget, long memoryBytes, DataPathSettings settings) {
     int count = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, MAX_LOOPS);
     var opened = new ArrayList<EpollLoop>();
     for (int i = 0; i < count; i++) {
-      opened.add(new EpollLoop(i, budget, settings));
+      opened.add(new EpollLoop(i, budget, memoryBytes / count, settings));
     }
     loops = List.copyOf(opened);
     loops.forEach(EpollLoop::start);

@@ -172,6 +172,11 @@ final class ProxyEnd implements ReadyHandler {
 
   /// Forwards everything that can be forwarded now.
   private void pump() {
+    forward();
+    pair.recount();
+  }
+
+  private void forward() {
     long moved = 0;
     while (moved < TURN_BYTES) {
       if (isReleased || other == null) {
@@ -188,12 +193,14 @@ final class ProxyEnd implements ReadyHandler {
         returnPipe();
         return;
       }
-      int bytes = fullReads >= FULL_READS_TO_SPLICE && takePipe() ? fill() : copy();
+      boolean isBulk = fullReads >= FULL_READS_TO_SPLICE && !loop.memory().isTight();
+      int bytes = isBulk && takePipe() ? fill() : copy();
       if (bytes < 0) {
         pair.broke(this);
         return;
       }
       moved += bytes;
+      pair.moved(bytes);
     }
     if (!isWaitingAgain) {
       isWaitingAgain = true;
@@ -204,6 +211,11 @@ final class ProxyEnd implements ReadyHandler {
   private void resume() {
     isWaitingAgain = false;
     pump();
+  }
+
+  /// Memory for data that the other end has not accepted, in the kernel's pipe too.
+  int heldBytes() {
+    return rest.length + (piped > 0 ? PIPE_BYTES : 0);
   }
 
   private boolean isPending() {

@@ -122,6 +122,22 @@ final class ServerConnection extends HttpEnd {
     end(state == State.EXCHANGE);
   }
 
+  /// An idle connection gets a proper end: its last response may still be on its way.
+  @Override
+  void evict() {
+    end(state == State.EXCHANGE || unused() > 0 || !isDrained());
+  }
+
+  @Override
+  MemoryBudget.Kind kind() {
+    return exchange == null ? MemoryBudget.Kind.AWAITING_REQUEST : exchange.kind();
+  }
+
+  @Override
+  long heldBytes() {
+    return logged.heldBytes() + (exchange == null ? 0 : exchange.heldBytes());
+  }
+
   /// Resets the connection, so that half a response does not look like a whole one.
   void abort() {
     end(true);
@@ -138,9 +154,16 @@ final class ServerConnection extends HttpEnd {
 
   @Override
   void goOn() {
-    if (isClosed()) {
-      return;
+    if (!isClosed()) {
+      advance();
+      recount();
+      if (exchange != null) {
+        exchange.recount();
+      }
     }
+  }
+
+  private void advance() {
     if (!flush()) {
       abort();
       return;
@@ -242,7 +265,7 @@ final class ServerConnection extends HttpEnd {
     }
     skipEmptyLines();
     if (unused() == 0 || seen == unused()) {
-      int bytes = receive(EpollLoop.BUFFER_BYTES);
+      int bytes = receive(loop.memory().readSize());
       if (bytes < 0 || (bytes == 0 && isEnded())) {
         end(bytes < 0);
         return 0;

@@ -42,6 +42,10 @@ final class TaskConnector implements Attempt.Dialing {
     return stickyTo.equals(target.taskId());
   }
 
+  int heldBytes() {
+    return stickyTo.length();
+  }
+
   /// Ends in {@link Exchange#sendRequest} or {@link Exchange#fail}, now or later.
   void connect() {
     var ejected = tasks.rotation().dueProbe(loop.nowNanos());

@@ -284,6 +284,11 @@ final class TlsStream implements ClientStream {
   }
 
   @Override
+  public int heldBytes() {
+    return unread.length + unsent.length + (tls == null ? 0 : tls.heldBytes());
+  }
+
+  @Override
   public boolean isPlain() {
     return false;
   }

@@ -46,6 +46,9 @@ public interface TlsConnection extends AutoCloseable {
   /// Whether the handshake is over.
   boolean isReady();
 
+  /// An upper estimate of the memory that the connection holds now, native memory included.
+  int heldBytes();
+
   /// The protocol that client and server agreed on by ALPN; empty: none.
   String protocol();
 

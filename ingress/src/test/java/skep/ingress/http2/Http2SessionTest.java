@@ -164,7 +164,7 @@ class Http2SessionTest {
 
     assertThat(sentSlowly).isEqualTo(Http2Stream.WINDOW);
     assertThat(readFast).isGreaterThanOrEqualTo(large.length);
-    assertThat(client.held()).isLessThan(70_000);
+    assertThat(slow.heldBytes()).isLessThan(70_000);
     assertThat(read(slow)).startsWith("HTTP/1.1 200 ").endsWith("(...)");
   }
 
@@ -369,13 +369,17 @@ class Http2SessionTest {
     raw.frame(1, 5, 1, 6 + 3 + 3 + large.length);
     raw.bytes(new FrameBytes("828684410161 4001 78 7fa11e").bytes(), 0, 12);
     raw.bytes(large, 0, large.length);
-    var repeated = new FrameBytes("828684410161 bebebebebebebe").bytes();
+    var repeated = new FrameBytes("828684010161 bebebebebebebe").bytes();
     for (int i = 1; i < 100; i++) {
       raw.frame(1, 5, 2 * i + 1, repeated.length).bytes(repeated, 0, repeated.length);
     }
     server.receive(raw.buffer(), 0, raw.length(), nowNanos);
 
-    assertThat(server.held()).isLessThan(1_200_000);
+    int held = server.ownBytes();
+    for (var next = server.next(); next.isPresent(); next = server.next()) {
+      held += next.get().heldBytes();
+    }
+    assertThat(held).isBetween(100_000, 600_000);
   }
 
   /// Whatever arrives: an answer, a refusal or the end of the connection, but no other exception

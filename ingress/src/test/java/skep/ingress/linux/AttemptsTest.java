@@ -44,7 +44,7 @@ final class AttemptsTest {
         new PortRoute(PublishedPort.tcp(80), "s1", "web", 80, RouteOptions.NONE, List.of(backend));
     var settings = DataPathSettings.of("here", bugs::add);
     port = new ServedPort(route, settings);
-    loop = new EpollLoop(1, new FileBudget(1024), settings);
+    loop = new EpollLoop(1, new FileBudget(1024), 1 << 20, settings);
   }
 
   @AfterEach
@@ -69,7 +69,8 @@ final class AttemptsTest {
   void a_bug_outside_of_a_connection_is_told_to_the_owner() throws InterruptedException {
     var bug = new IllegalStateException("a bug");
     var turned = new CountDownLatch(1);
-    var running = new EpollLoop(2, new FileBudget(1024), DataPathSettings.of("here", bugs::add));
+    var running =
+        new EpollLoop(2, new FileBudget(1024), 1 << 20, DataPathSettings.of("here", bugs::add));
     running.execute(
         () -> {
           throw bug;
