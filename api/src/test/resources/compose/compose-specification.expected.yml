@@ -24,6 +24,7 @@ networks:
           Gateway: 10.1.0.1
           IPRange: 10.1.2.0/24
           Subnet: 10.1.0.0/16
+        - Subnet: "fd00:1::/64"
       Driver: ""
       Options:
         a: b

@@ -39,7 +39,7 @@ networks:
     enable_ipv4: true
     enable_ipv6: true
     ipam:
-      config: [{subnet: 10.1.0.0/16, ip_range: 10.1.2.0/24, gateway: 10.1.0.1, aux_addresses: {a: 10.1.0.9}}]
+      config: [{subnet: 10.1.0.0/16, ip_range: 10.1.2.0/24, gateway: 10.1.0.1, aux_addresses: {a: 10.1.0.9}}, {subnet: "fd00:1::/64"}]
       options: {a: b}
 volumes:
   data:

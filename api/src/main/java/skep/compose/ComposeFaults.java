@@ -6,12 +6,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import skep.compose.Interpolation.LimitExceeded;
 
 /// The faults and warnings of some compose files, each with its place, collected so that they can
 /// be said at once. Not thread-safe.
 public final class ComposeFaults {
   /// Nobody reads more; a file may have thousands.
   private static final int SHOWN_MAX = 50;
+
+  /// Characters of all values with variables: a few lines can multiply each other to gigabytes.
+  private static final int EXPANDED_MAX = 16 << 20;
 
   /// One fault or warning.
   ///
@@ -43,9 +49,35 @@ public final class ComposeFaults {
   private final Set<Fault> faults = new LinkedHashSet<>();
   private final Set<Fault> warnings = new LinkedHashSet<>();
   private final Set<String> unset = new LinkedHashSet<>();
+  private final Set<Fault> suspects = new LinkedHashSet<>();
+  private final Set<String> wrongPaths = new TreeSet<>();
+  private long expanded;
 
   void fault(ComposeNode.Place place, String path, String message) {
     faults.add(new Fault(place, path, message));
+    for (int end = path.length(); end > 0; end = path.lastIndexOf('.', end - 1)) {
+      wrongPaths.add(path.substring(0, end));
+    }
+  }
+
+  /// A likely cause of faults, reported only if there are any.
+  void suspect(ComposeNode.Place place, String message) {
+    suspects.add(new Fault(place, "", message));
+  }
+
+  /// A value with its variables filled in, counted against the limit of the whole reading.
+  String expanded(Supplier<String> fill) {
+    if (expanded > EXPANDED_MAX) {
+      throw new LimitExceeded("the files have more than 16 MiB with their variables filled in");
+    }
+    try {
+      var value = fill.get();
+      expanded += value.length();
+      return value;
+    } catch (LimitExceeded e) {
+      expanded += EXPANDED_MAX / 16;
+      throw e;
+    }
   }
 
   void fault(ComposeNode.Place place, String path, IllegalArgumentException e) {
@@ -66,8 +98,7 @@ public final class ComposeFaults {
   /// Whether the value of a key, or something in it, is wrong. What only follows from that is not
   /// said.
   boolean isWrong(String path) {
-    return faults.stream()
-        .anyMatch(fault -> fault.path().equals(path) || fault.path().startsWith(path + "."));
+    return wrongPaths.contains(path);
   }
 
   boolean isEmpty() {
@@ -83,7 +114,9 @@ public final class ComposeFaults {
     if (faults.isEmpty()) {
       return;
     }
-    var sorted = new ArrayList<>(sorted(faults));
+    var all = new LinkedHashSet<>(suspects);
+    all.addAll(faults);
+    var sorted = new ArrayList<>(sorted(all));
     int more = sorted.size() - SHOWN_MAX;
     if (more > 0) {
       sorted.subList(SHOWN_MAX, sorted.size()).clear();
@@ -99,8 +132,7 @@ public final class ComposeFaults {
 
   /// In the order of the files, each by line.
   private static List<Fault> sorted(Set<Fault> faults) {
-    var files = new ArrayList<String>();
-    faults.forEach(fault -> files.add(fault.place().file()));
+    var files = faults.stream().map(fault -> fault.place().file()).distinct().toList();
     return faults.stream()
         .sorted(
             Comparator.comparingInt((Fault fault) -> files.indexOf(fault.place().file()))

@@ -336,8 +336,7 @@ final class ComposeKeys {
     return struct(keys).longForm(LongForms::external);
   }
 
-  /// A whole file.
-  static final Shape FILE =
+  private static final Shape FILE =
       struct(
           key("version", TEXT),
           key("name", TEXT),
@@ -354,10 +353,50 @@ final class ComposeKeys {
           key("configs", map(stored(key("content", TEXT)))),
           key("models", ANY).refused("run the model as a service"));
 
+  private static final String BUILDER = "build the image yourself, and use `skep image push`";
+
+  private static final Shape BUILD =
+      struct(
+              key("context", TEXT),
+              key("dockerfile", TEXT),
+              key("dockerfile_inline", TEXT),
+              key("target", TEXT),
+              key("args", ENVIRONMENT),
+              key("labels", PAIRS),
+              key("secrets", FILES),
+              key("ssh", PAIRS),
+              key("additional_contexts", PAIRS),
+              key("cache_from", TEXTS),
+              key("cache_to", TEXTS),
+              key("no_cache", FLAG),
+              key("pull", FLAG),
+              key("network", TEXT),
+              key("extra_hosts", map(TEXTS).or(list(TEXT)).longForm(LongForms::hosts).unique()),
+              key("shm_size", SIZE),
+              key("tags", TEXTS),
+              key("platforms", TEXTS),
+              key("no_cache_filter", TEXTS).ignored(BUILDER),
+              key("entitlements", TEXTS).ignored(BUILDER),
+              key("privileged", FLAG).ignored(BUILDER),
+              key("ulimits", ANY).ignored(BUILDER),
+              key("provenance", TEXT).ignored("nodes get the image without attestations"),
+              key("sbom", TEXT).ignored("nodes get the image without attestations"),
+              key("isolation", TEXT).ignored("it is for Windows"))
+          .or(TEXT)
+          .longForm(node -> LongForms.named(node, "context"));
+
+  private static final Shape COMPOSE_SERVICE =
+      SERVICE.replacing(key("build", BUILD), key("volumes_from", TEXTS));
+
   private ComposeKeys() {}
 
+  /// What a whole file may say.
+  static Shape file(Dialect dialect) {
+    return FILE.replacing(key("services", map(service(dialect))));
+  }
+
   /// What one service may say.
-  static Shape service() {
-    return SERVICE;
+  static Shape service(Dialect dialect) {
+    return dialect == Dialect.STACK ? SERVICE : COMPOSE_SERVICE;
   }
 }

@@ -1,9 +1,11 @@
 package skep.compose;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -11,6 +13,10 @@ import java.util.TreeSet;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -24,6 +30,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
+import skep.text.TextFile;
 import skep.text.Value;
 
 /// Reads the YAML of one compose file. Scalars keep their text: what type they have is decided by
@@ -55,7 +62,12 @@ final class ComposeYaml {
       return Optional.empty();
     }
     try {
-      var text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      var charset = TextFile.isUtf16(bytes) ? UTF_16 : UTF_8;
+      var text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      TextFile.yamlNoBreakSpace(text)
+          .ifPresent(
+              line ->
+                  faults.suspect(new ComposeNode.Place(file, line, 1), TextFile.NO_BREAK_SPACE));
       var root = new ComposeYaml(file, faults).root(text);
       if (root.isPresent() && root.get() instanceof Mapping mapping) {
         return Optional.of(mapping);
@@ -90,17 +102,20 @@ final class ComposeYaml {
     return new Compose(settings).composeString(text).map(node -> node(node, place(node), 0));
   }
 
-  /// The library reads as deep as the file goes: a hundred thousand brackets overflow its stack.
+  /// The library reads as deep as the file goes: a hundred thousand brackets overflow its stack,
+  /// and it never finishes merging a mapping into itself.
   private static void requireFlat(Iterable<Event> events) {
-    int depth = 0;
+    var open = new ArrayDeque<String>();
     for (var event : events) {
-      depth +=
-          switch (event.getEventId()) {
-            case MappingStart, SequenceStart -> 1;
-            case MappingEnd, SequenceEnd -> -1;
-            case StreamStart, StreamEnd, DocumentStart, DocumentEnd, Scalar, Alias, Comment -> 0;
-          };
-      if (depth > DEPTH_MAX) {
+      if (event instanceof CollectionStartEvent start) {
+        open.push(start.getAnchor().map(Anchor::getValue).orElse(""));
+      } else if (event instanceof CollectionEndEvent) {
+        open.pop();
+      } else if (event instanceof AliasEvent alias && open.contains(alias.getAlias().getValue())) {
+        throw new YamlEngineException(
+            "the anchor %s contains itself".formatted(alias.getAlias().getValue()));
+      }
+      if (open.size() > DEPTH_MAX) {
         throw new YamlEngineException("more than %d levels".formatted(DEPTH_MAX));
       }
     }

@@ -92,14 +92,13 @@ final class ServiceConverter {
     var image = service.text("image");
     if (image.isEmpty() && service.has("build")) {
       fault(
-          "build",
-          "a swarm does not build images; build and push it first, and name it under image:");
+          "build", "`stack deploy` does not build images; use `skep up`, or name one under image:");
     } else if (image.isEmpty() && !faults.isWrong(path(""))) {
       fault("", "needs an image:");
     } else if (!image.isEmpty() && !ImageName.isValid(image)) {
       fault("image", "'%s' is not a name of an image".formatted(image));
     }
-    ignored("build", "the image is pulled, not built");
+    ignored("build", "the image is pulled, not built; `skep up` builds it");
     if (service.texts("entrypoint").isEmpty()) {
       ignored("entrypoint", "an empty one means the image's own; write [\"\"] for none");
     }
@@ -109,7 +108,7 @@ final class ServiceConverter {
     var serviceLabels = new TreeMap<>(labels(stack, deploy, "labels").fields());
     serviceLabels.put(IMAGE_LABEL, Value.of(image));
     return new Document()
-        .with("Name", stack + "_" + name)
+        .with("Name", StackSpecs.serviceName(stack, name))
         .always("Labels", new Value.Fields(serviceLabels))
         .always("TaskTemplate", task(image, aliases))
         .always("Mode", mode())
@@ -131,7 +130,7 @@ final class ServiceConverter {
               // One that is not required may be missing.
               if (file.fields("services").containsKey(other)) {
                 conditions.put(
-                    stack + "_" + other,
+                    StackSpecs.serviceName(stack, other),
                     Value.of(condition.isEmpty() ? "service_started" : condition));
               }
             });
@@ -370,9 +369,6 @@ final class ServiceConverter {
       return Value.nothing();
     }
     if (check.get().text("disable").equals("true")) {
-      if (check.get().has("test")) {
-        fault("healthcheck", "test and disable contradict each other");
-      }
       return Value.noFields().with("Test", Value.ofTexts(List.of("NONE")));
     }
     return new Document()
@@ -715,7 +711,7 @@ final class ServiceConverter {
     if (restart.group(1).equals("no")) {
       ignored(
           "restart",
-          "a swarm replaces tasks that end; write deploy.restart_policy.condition: none");
+          "a swarm replaces tasks that end; write deploy.restart_policy.condition: none, or use `skep up`");
       return Value.nothing();
     }
     var attempts = Optional.ofNullable(restart.group(2)).filter(text -> !text.matches("0+"));

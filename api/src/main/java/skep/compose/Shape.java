@@ -208,6 +208,13 @@ record Shape(
     return struct(all.toArray(KnownKey[]::new));
   }
 
+  /// A mapping in which `changed` replace the keys of their names.
+  Shape replacing(KnownKey... changed) {
+    var all = new ArrayList<>(keys.values());
+    all.addAll(List.of(changed));
+    return struct(all.toArray(KnownKey[]::new));
+  }
+
   static KnownKey key(String name, Shape shape) {
     return new KnownKey(name, shape, Use.DONE, "");
   }

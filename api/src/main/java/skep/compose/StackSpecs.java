@@ -36,11 +36,32 @@ public record StackSpecs(
   /// @throws ComposeException with everything that is wrong
   public static StackSpecs read(String stack, ComposeProject.Source source)
       throws ComposeException {
-    var project = ComposeProject.unchecked(source);
-    var converter = new Converter(stack, project);
-    var specs = converter.convert();
+    return read(stack, ProjectOptions.of(source));
+  }
+
+  /// Reads the files as `stack deploy` does.
+  ///
+  /// @throws ComposeException with everything that is wrong
+  public static StackSpecs read(String stack, ProjectOptions options) throws ComposeException {
+    var project = new ComposeProject(options, Dialect.STACK);
+    UpDifferences.check(project.tree(), project.faults());
+    return of(stack, project);
+  }
+
+  static StackSpecs of(String stack, ComposeProject project) throws ComposeException {
+    var specs = new Converter(stack, project).convert();
     project.faults().check();
     return specs;
+  }
+
+  /// The same stack with other specs of its services.
+  public StackSpecs withServices(SortedMap<String, Value> changed) {
+    return new StackSpecs(stack, networks, secrets, configs, changed, warnings);
+  }
+
+  /// The name of a service in the swarm, where a dot would start the number of a task.
+  static String serviceName(String stack, String key) {
+    return stack + "_" + key.replace('.', '-');
   }
 
   /// All of it as one document.
@@ -81,8 +102,15 @@ public record StackSpecs(
                       "'%s' is not a name; it may have letters, digits, . _ -".formatted(name));
                 }
                 var converter = new ServiceConverter(stack, name, service, project);
+                if (services.containsKey(serviceName(stack, name))) {
+                  faults.fault(
+                      service.place(),
+                      "services." + name,
+                      "another service is named %s in the swarm too; rename one"
+                          .formatted(serviceName(stack, name)));
+                }
                 services.put(
-                    stack + "_" + name,
+                    serviceName(stack, name),
                     converter.convert(aliases.getOrDefault(name, new TreeSet<>())));
                 used.addAll(converter.networks());
               });
@@ -136,6 +164,18 @@ public record StackSpecs(
             "networks." + key + ".driver",
             "has no effect: tasks are on several nodes, so the network is an overlay");
       }
+      var ipv6 = network.get("enable_ipv6");
+      boolean hasIpv6Subnet =
+          ipam.stream()
+              .flatMap(given -> given.items("config").stream())
+              .anyMatch(each -> each.text("subnet").contains(":"));
+      if (network.text("enable_ipv6").equals("true") && !hasIpv6Subnet) {
+        faults.warn(
+            ipv6.orElse(network).place(),
+            "networks." + key + ".enable_ipv6",
+            "has no effect: the network needs an IPv6 subnet under ipam.config");
+        ipv6 = Optional.empty();
+      }
       return new Document()
           .with("Name", name)
           .always(
@@ -150,7 +190,7 @@ public record StackSpecs(
           .always("ConfigFrom", Value.nothing())
           .always("Options", isBridge ? Value.nothing() : texts(network, "driver_opts"))
           .with("EnableIPv4", network.get("enable_ipv4"))
-          .with("EnableIPv6", network.get("enable_ipv6"))
+          .with("EnableIPv6", ipv6)
           .always("Labels", labels(stack, network, "labels"))
           .value();
     }

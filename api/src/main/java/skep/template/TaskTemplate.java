@@ -99,6 +99,15 @@ public final class TaskTemplate implements UnaryOperator<String> {
         .forEach(template::apply);
   }
 
+  /// Checks the templates in one text of a spec, without expanding them.
+  ///
+  /// @throws TemplateException for a template that cannot be parsed
+  public static void checkSyntax(String text) {
+    if (text.contains("{{")) {
+      Template.compile(bytes(text), new TaskFunctions(false, (_, _) -> ""));
+    }
+  }
+
   /// All texts in a value, at any depth.
   private static Stream<String> texts(Value value) {
     return value instanceof Value.Text(var text)

@@ -117,7 +117,7 @@ class ComposeProjectTest {
             stack.yml:14: services.web.stop_grace_period: '5' is not a duration such as 1m30s
             stack.yml:15: services.web.environment: must be a list or a mapping
             stack.yml:17: services.db.imgae: unknown key; did you mean image?
-            stack.yml:18: services.job.build: a swarm does not build images; build and push it first, and name it under image:
+            stack.yml:18: services.job.build: `stack deploy` does not build images; use `skep up`, or name one under image:
             stack.yml:19: services: 'my job' is not a name; it may have letters, digits, . _ -
             stack.yml:22: servces: unknown key; did you mean services?\
             """);
@@ -141,9 +141,9 @@ class ComposeProjectTest {
                 """))
         .isEqualTo(
             """
-            stack.yml:4: services.web.build: has no effect: the image is pulled, not built
+            stack.yml:4: services.web.build: has no effect: the image is pulled, not built; `skep up` builds it
             stack.yml:5: services.web.mac_address: has no effect: a swarm has no such setting
-            stack.yml:7: services.web.restart: has no effect: a swarm replaces tasks that end; write deploy.restart_policy.condition: none
+            stack.yml:7: services.web.restart: has no effect: a swarm replaces tasks that end; write deploy.restart_policy.condition: none, or use `skep up`
             stack.yml:9: services.web.environment.0: the variable NOWHERE is not set and counts as empty
             stack.yml:10: networks.default.driver: has no effect: tasks are on several nodes, so the network is an overlay\
             """);
@@ -172,8 +172,8 @@ class ComposeProjectTest {
   void what_cannot_run_is_refused_with_a_way_out() {
     assertThat(faults("services: {a: {build: .}}"))
         .isEqualTo(
-            "stack.yml:1: services.a.build: a swarm does not build images; build and push it first,"
-                + " and name it under image:");
+            "stack.yml:1: services.a.build: `stack deploy` does not build images; use `skep up`,"
+                + " or name one under image:");
     assertThat(faults("services: {a: {image: x, ports: [\"127.0.0.1:80:80\"]}}"))
         .contains("not on 127.0.0.1 only");
     assertThat(faults("services: {a: {image: \"$REGISTRY/x\"}}"))
@@ -205,7 +205,7 @@ class ComposeProjectTest {
       many.append("*%c,".formatted(name - 1).repeat(9)).append("]\n");
     }
     assertThat(faults(many.toString())).contains("more than 200000 values");
-    assertThat(faults("a: &a\n  b: *a")).contains("levels");
+    assertThat(faults("a: &a\n  b: *a")).contains("the anchor a contains itself");
     assertThat(faults("[".repeat(100_000))).contains("stack.yml");
   }
 
@@ -338,17 +338,18 @@ class ComposeProjectTest {
 
   @Test
   void operators_of_variables_may_stand_in_each_other() {
-    var variables = new Variables(new TreeMap<>(Map.of("SET", "v", "EMPTY", "")));
+    var values = Map.of("SET", "v", "EMPTY", "");
+    var variables =
+        new Interpolation(name -> Optional.ofNullable(values.get(name)), _ -> "", Dialect.STACK);
 
-    assertThat(variables.fill("${A:-${EMPTY:-{${SET}}}}", _ -> {})).isEqualTo("{v}");
-    assertThat(variables.fill("${EMPTY-a}${EMPTY:-b}${EMPTY+c}${EMPTY:+d}", _ -> {}))
-        .isEqualTo("bc");
-    assertThat(variables.fill("$(date) $1 $$ 5$", _ -> {})).isEqualTo("$(date) $1 $ 5$");
-    assertThat(variables.fill("${A:-$2y$05$hash}", _ -> {})).isEqualTo("$2y$05$hash");
-    assertThatThrownBy(() -> variables.fill("${EMPTY:?say ${SET}}", _ -> {}))
+    assertThat(variables.fill("${A:-${EMPTY:-{${SET}}}}")).isEqualTo("{v}");
+    assertThat(variables.fill("${EMPTY-a}${EMPTY:-b}${EMPTY+c}${EMPTY:+d}")).isEqualTo("bc");
+    assertThat(variables.fill("$(date) $1 $$ 5$")).isEqualTo("$(date) $1 $ 5$");
+    assertThat(variables.fill("${A:-$2y$05$hash}")).isEqualTo("$2y$05$hash");
+    assertThatThrownBy(() -> variables.fill("${EMPTY:?say ${SET}}"))
         .hasMessage("the variable EMPTY must be set: say v");
-    assertThatThrownBy(() -> variables.fill("${1}", _ -> {})).hasMessageContaining("write $$");
-    assertThatThrownBy(() -> variables.fill("${A", _ -> {})).hasMessageContaining("not closed");
+    assertThatThrownBy(() -> variables.fill("${1}")).hasMessageContaining("write $$");
+    assertThatThrownBy(() -> variables.fill("${A")).hasMessageContaining("not closed");
   }
 
   @Test

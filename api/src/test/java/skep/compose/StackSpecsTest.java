@@ -104,10 +104,10 @@ class StackSpecsTest {
       var file = SAMPLES.resolve(name + ".yml");
       var read =
           ComposeYaml.read(name, Files.readAllBytes(file), new ComposeFaults()).orElseThrow();
-      collect("", ComposeKeys.FILE, read, used);
+      collect("", ComposeKeys.file(Dialect.STACK), read, used);
     }
 
-    var missing = new ArrayList<>(honoured("", ComposeKeys.FILE));
+    var missing = new ArrayList<>(honoured("", ComposeKeys.file(Dialect.STACK)));
     missing.removeAll(used);
     assertThat(missing).isEmpty();
   }

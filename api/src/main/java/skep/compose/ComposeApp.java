@@ -1,0 +1,89 @@
+package skep.compose;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ComposeNode.Place;
+
+/// A project as `skep up` reads it: found and understood by Docker Compose's rules, and converted
+/// to an ordinary stack that has the project's name.
+///
+/// @param directory of the project, absolute
+/// @param files its Compose files, absolute
+/// @param specs a bind mount that a file gives as a relative path is relative to `directory`
+/// @param builds by the name of the service in the swarm
+/// @param omitted names in the swarm of the services that profiles or the caller's choice leave out
+public record ComposeApp(
+    String directory,
+    List<String> files,
+    StackSpecs specs,
+    SortedMap<String, ComposeBuild> builds,
+    SortedSet<String> omitted) {
+
+  public String name() {
+    return specs.stack();
+  }
+
+  /// The name of the volume that keeps the data of one replica at `target`.
+  ///
+  /// @param service its name in the swarm
+  public static String anonymousVolume(String service, String target) {
+    return UpRules.anonymousVolume(service, target);
+  }
+
+  /// @throws ComposeException with everything that is wrong
+  public static ComposeApp read(ProjectOptions options) throws ComposeException {
+    var project = new ComposeProject(options, Dialect.COMPOSE);
+    var location = project.location();
+    var name = location.name();
+    checkName(location, project.faults());
+    var rules = new UpRules(project);
+    project.rewrite(rules::complete);
+    var builds = new TreeMap<String, ComposeBuild>();
+    project
+        .tree()
+        .fields("services")
+        .forEach(
+            (key, service) -> {
+              if (service.has("build")) {
+                builds.put(
+                    StackSpecs.serviceName(name, key), ComposeBuild.of(key, service, project));
+              }
+            });
+    project.rewrite(UpRules::withoutBuilds);
+    var omitted = new TreeSet<String>();
+    project.omitted().forEach(key -> omitted.add(StackSpecs.serviceName(name, key)));
+    return new ComposeApp(
+        location.directory(), location.files(), StackSpecs.of(name, project), builds, omitted);
+  }
+
+  /// The project's name alone, for which the files need not be complete.
+  ///
+  /// @throws ComposeException when there is no project
+  public static String name(ProjectOptions options) throws ComposeException {
+    if (!options.name().isEmpty()) {
+      return options.name();
+    }
+    var faults = new ComposeFaults();
+    var files = new SourceFiles(options.source(), faults);
+    var location = ProjectLocation.find(options, Dialect.COMPOSE, files, faults);
+    checkName(location, faults);
+    faults.check();
+    return location.name();
+  }
+
+  private static void checkName(ProjectLocation location, ComposeFaults faults) {
+    var name = location.name();
+    if (!location.files().isEmpty()
+        && (name.isEmpty() || !name.equals(ProjectLocation.normalized(name)))) {
+      faults.fault(
+          Place.NOWHERE,
+          "",
+          "invalid project name \"%s\": choose one of lower-case letters, digits, - and _ with -p"
+              .formatted(name));
+    }
+  }
+}

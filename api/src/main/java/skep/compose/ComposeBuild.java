@@ -1,0 +1,114 @@
+package skep.compose;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// How the image of one service is built: the key `build`. Empty values mean the builder's
+/// defaults.
+///
+/// @param image the name that the result gets
+/// @param context an absolute directory, or a URL
+/// @param dockerfile relative to the context, or absolute
+/// @param args may hold passwords
+/// @param ssh `default` or `ID=PATH`
+/// @param additionalContexts an absolute directory, a URL or `service:NAME`, by name
+/// @param extraHosts `HOST:ADDRESS`
+/// @param platforms that the service can be built for; none: all
+public record ComposeBuild(
+    String image,
+    String context,
+    String dockerfile,
+    String dockerfileInline,
+    String target,
+    SortedMap<String, String> args,
+    SortedMap<String, String> labels,
+    List<BuildSecret> secrets,
+    List<String> ssh,
+    SortedMap<String, String> additionalContexts,
+    List<String> cacheFrom,
+    List<String> cacheTo,
+    boolean noCache,
+    boolean pull,
+    String network,
+    List<String> extraHosts,
+    String shmSize,
+    List<String> tags,
+    List<String> platforms) {
+
+  /// A secret that the Dockerfile mounts.
+  ///
+  /// @param file absolute; empty when `value` is the secret
+  public record BuildSecret(String id, String file, String value) {
+    @Override
+    public String toString() {
+      return id;
+    }
+  }
+
+  @Override
+  public String toString() {
+    return image + " from " + context;
+  }
+
+  /// @param service has `build` and `image`
+  static ComposeBuild of(String name, ComposeNode service, ComposeProject project) {
+    var build = service.get("build").orElseThrow();
+    var args = new TreeMap<String, String>();
+    build
+        .fields("args")
+        .forEach(
+            (key, value) -> {
+              if (value.isNull()) {
+                project.variable(key).ifPresent(set -> args.put(key, set));
+              } else {
+                args.put(key, value.toValue().text());
+              }
+            });
+    var ssh = new ArrayList<String>();
+    texts(build, "ssh").forEach((id, path) -> ssh.add(path.isEmpty() ? id : id + "=" + path));
+    return new ComposeBuild(
+        service.text("image"),
+        build.has("context") ? build.text("context") : project.location().directory(),
+        build.text("dockerfile"),
+        build.text("dockerfile_inline"),
+        build.text("target"),
+        args,
+        texts(build, "labels"),
+        build.items("secrets").stream().map(use -> secret(name, use, project)).toList(),
+        ssh,
+        texts(build, "additional_contexts"),
+        build.texts("cache_from"),
+        build.texts("cache_to"),
+        build.text("no_cache").equals("true"),
+        build.text("pull").equals("true"),
+        build.text("network"),
+        build.texts("extra_hosts"),
+        build.text("shm_size"),
+        build.texts("tags"),
+        service.has("platform") ? List.of(service.text("platform")) : build.texts("platforms"));
+  }
+
+  private static SortedMap<String, String> texts(ComposeNode build, String key) {
+    var texts = new TreeMap<String, String>();
+    build.fields(key).forEach((name, value) -> texts.put(name, value.toValue().text()));
+    return texts;
+  }
+
+  private static BuildSecret secret(String service, ComposeNode use, ComposeProject project) {
+    var source = use.text("source");
+    var secret = project.tree().fields("secrets").getOrDefault(source, use);
+    var value = project.variable(secret.text("environment"));
+    if (!secret.has("file") && value.isEmpty()) {
+      project
+          .faults()
+          .fault(
+              use.place(),
+              "services." + service + ".build.secrets",
+              "the secret %s needs a file: or a variable that is set".formatted(source));
+    }
+    return new BuildSecret(
+        use.has("target") ? use.text("target") : source, secret.text("file"), value.orElse(""));
+  }
+}

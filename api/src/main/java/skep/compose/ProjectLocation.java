@@ -1,0 +1,138 @@
+package skep.compose;
+
+import static skep.compose.ComposePaths.parent;
+import static skep.compose.ComposePaths.resolve;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import skep.compose.ComposeNode.Place;
+
+/// The files, directory, name and variables of a project, found as Docker Compose finds them.
+///
+/// @param files absolute, or `-`; none after a fault
+record ProjectLocation(List<String> files, String directory, String name, Variables variables) {
+  private static final List<String> DEFAULT_FILES =
+      List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
+  private static final List<String> OVERRIDE_FILES =
+      List.of(
+          "compose.override.yml",
+          "compose.override.yaml",
+          "docker-compose.override.yml",
+          "docker-compose.override.yaml");
+
+  static ProjectLocation find(
+      ProjectOptions options, Dialect dialect, SourceFiles files, ComposeFaults faults) {
+    var current = options.source().directory();
+    var paths = absolute(current, options.source().composeFiles());
+    var variables = new Variables(options.source().environment(), dialect, "");
+    var envFiles =
+        options.envFiles().isEmpty() && dialect == Dialect.COMPOSE
+            ? split(variables, "COMPOSE_ENV_FILES", ",")
+            : options.envFiles();
+    var directory = directory(options, paths);
+    variables =
+        envFiles.isEmpty()
+            ? files.withDotEnv(variables, directory)
+            : files.withEnvFiles(variables, absolute(current, envFiles));
+    if (paths.isEmpty()) {
+      var separator = variables.value("COMPOSE_PATH_SEPARATOR").orElse(":");
+      paths = absolute(current, split(variables, "COMPOSE_FILE", separator));
+      paths = paths.isEmpty() ? nearest(directory, files, faults) : paths;
+      directory = directory(options, paths);
+      variables = envFiles.isEmpty() ? files.withDotEnv(variables, directory) : variables;
+    }
+    var name = name(options.name(), paths, directory, variables, files, faults);
+    return new ProjectLocation(paths, directory, name, variables.inProject(name));
+  }
+
+  private static List<String> absolute(String directory, List<String> paths) {
+    return paths.stream().map(path -> path.equals("-") ? path : resolve(directory, path)).toList();
+  }
+
+  private static List<String> split(Variables variables, String name, String separator) {
+    return variables.value(name).stream()
+        .flatMap(
+            Pattern.compile(separator.isEmpty() ? ":" : separator, Pattern.LITERAL)::splitAsStream)
+        .filter(part -> !part.isEmpty())
+        .toList();
+  }
+
+  private static String directory(ProjectOptions options, List<String> paths) {
+    var current = options.source().directory();
+    if (!options.directory().isEmpty()) {
+      return resolve(resolve(current, options.directory()), ".");
+    }
+    return paths.isEmpty() || paths.getFirst().equals("-")
+        ? current
+        : resolve(parent(paths.getFirst()), ".");
+  }
+
+  /// The default file and its override, in `start` or the nearest directory above it.
+  private static List<String> nearest(String start, SourceFiles files, ComposeFaults faults) {
+    for (var directory = start; ; directory = parent(directory)) {
+      var main = first(directory, DEFAULT_FILES, files, faults);
+      if (main.isPresent()) {
+        var found = new ArrayList<>(List.of(main.get()));
+        first(directory, OVERRIDE_FILES, files, faults).ifPresent(found::add);
+        return found;
+      }
+      if (directory.equals("/")) {
+        faults.fault(
+            Place.NOWHERE,
+            "",
+            "no compose.yaml or docker-compose.yml in %s or above it".formatted(start));
+        return List.of();
+      }
+    }
+  }
+
+  private static Optional<String> first(
+      String directory, List<String> names, SourceFiles files, ComposeFaults faults) {
+    var found =
+        absolute(directory, names).stream()
+            .filter(path -> files.bytes(path, Place.NOWHERE, "").isPresent())
+            .toList();
+    for (var other : found.stream().skip(1).toList()) {
+      faults.warn(
+          Place.NOWHERE,
+          "",
+          "%s is ignored, because %s exists"
+              .formatted(files.shown(other), files.shown(found.getFirst())));
+    }
+    return found.stream().findFirst();
+  }
+
+  private static String name(
+      String given,
+      List<String> paths,
+      String directory,
+      Variables variables,
+      SourceFiles files,
+      ComposeFaults faults) {
+    var name = given.isEmpty() ? variables.value(Variables.PROJECT_NAME).orElse("") : given;
+    if (!name.isEmpty()) {
+      return name;
+    }
+    // A stack is not named after its directory.
+    boolean isStack = variables.dialect() == Dialect.STACK;
+    name = isStack ? "" : directory.substring(directory.lastIndexOf('/') + 1);
+    for (var path : paths) {
+      var written =
+          files
+              .yaml(path)
+              .flatMap(file -> file.get("name"))
+              .map(node -> variables.fill(node, "name", faults).toValue().text())
+              .orElse("");
+      name = written.isEmpty() ? name : written;
+    }
+    return normalized(name);
+  }
+
+  /// Compose's form of a project name: lower case, without other signs than `_` and `-`.
+  static String normalized(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceFirst("^[_-]+", "");
+  }
+}

@@ -1,0 +1,98 @@
+package skep.compose;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.compose.ComposeNode.Mapping;
+
+/// Puts the contents of `env_file` and `label_file` into a service.
+record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faults) {
+
+  /// The service with the variables and labels of its files, which give way to its own.
+  Mapping complete(String name, Mapping service, Variables variables) {
+    var path = "services." + name;
+    var own = new LinkedHashMap<>(service.fields("environment"));
+    own.replaceAll(
+        (key, value) ->
+            value.isNull()
+                ? variables
+                    .value(key)
+                    .map(set -> (ComposeNode) ComposeNode.text(set, value.place()))
+                    .orElse(value)
+                : value);
+    var environment = fromEnvFiles(path + ".env_file", service, own, variables);
+    environment.putAll(own);
+    var labels = fromLabelFiles(path + ".label_file", service, variables);
+    labels.putAll(service.fields("labels"));
+    return with(
+        with(service.without("env_file").without("label_file"), "environment", environment),
+        "labels",
+        labels);
+  }
+
+  /// @param own the service's `environment`, which values in the files may refer to
+  private Map<String, ComposeNode> fromEnvFiles(
+      String key, Mapping service, Map<String, ComposeNode> own, Variables variables) {
+    var values = new LinkedHashMap<String, ComposeNode>();
+    if (!service.has("env_file")) {
+      return values;
+    }
+    var known = variables.over(texts(own));
+    for (var file : service.items("env_file")) {
+      var path = file instanceof Mapping ? file.text("path") : file.toValue().text();
+      var shown = files.shown(path);
+      var bytes = files.bytes(path, file.place(), key);
+      if (bytes.isEmpty()) {
+        if (!file.text("required").equals("false")) {
+          faults.fault(file.place(), key, "there is no file " + shown);
+        }
+        continue;
+      }
+      // Only Compose's files can have the long form, and they mean Compose's rules by it.
+      var read =
+          file.text("format").equals("raw")
+              ? EnvFile.raw(shown, bytes.get(), variables, faults)
+              : dialect == Dialect.STACK && !(file instanceof Mapping)
+                  ? EnvFile.forStack(shown, bytes.get(), variables, faults)
+                  : EnvFile.read(shown, bytes.get(), known, texts(values), faults);
+      read.forEach((name, value) -> values.put(name, ComposeNode.text(value, file.place())));
+    }
+    return values;
+  }
+
+  private Map<String, ComposeNode> fromLabelFiles(
+      String key, Mapping service, Variables variables) {
+    var labels = new LinkedHashMap<String, ComposeNode>();
+    for (var file : service.items("label_file")) {
+      var path = file.toValue().text();
+      var bytes = files.bytes(path, file.place(), key);
+      if (bytes.isEmpty()) {
+        faults.fault(file.place(), key, "there is no file " + files.shown(path));
+      } else {
+        EnvFile.read(files.shown(path), bytes.get(), variables, texts(labels), faults)
+            .forEach((name, value) -> labels.put(name, ComposeNode.text(value, file.place())));
+      }
+    }
+    return labels;
+  }
+
+  private static SortedMap<String, String> texts(Map<String, ComposeNode> values) {
+    var texts = new TreeMap<String, String>();
+    values.forEach(
+        (name, value) -> {
+          if (!value.isNull()) {
+            texts.put(name, value.toValue().text());
+          }
+        });
+    return texts;
+  }
+
+  private static Mapping with(Mapping service, String key, Map<String, ComposeNode> fields) {
+    return fields.isEmpty()
+        ? service.without(key)
+        : service.with(
+            key,
+            new Mapping(fields, service.get(key).map(ComposeNode::place).orElse(service.place())));
+  }
+}

@@ -1,0 +1,87 @@
+package skep.compose;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.compose.ComposeNode.Mapping;
+import skep.compose.ComposeNode.Place;
+import skep.compose.ComposeProject.Source;
+
+/// The files of one reading. Each is read and parsed once. Not thread-safe.
+final class SourceFiles {
+  private final Source source;
+  private final ComposeFaults faults;
+  private final SortedMap<String, Optional<byte[]>> contents = new TreeMap<>();
+  private final SortedMap<String, Optional<Mapping>> documents = new TreeMap<>();
+
+  SourceFiles(Source source, ComposeFaults faults) {
+    this.source = source;
+    this.faults = faults;
+  }
+
+  /// Empty when there is no such file. One that cannot be read is a fault, and has no bytes.
+  ///
+  /// @param key the one that names the file, for messages
+  Optional<byte[]> bytes(String path, Place place, String key) {
+    try {
+      return read(path);
+    } catch (IllegalArgumentException e) {
+      faults.fault(place, key, "%s: %s".formatted(shown(path), e.getMessage()));
+      return Optional.of(new byte[0]);
+    }
+  }
+
+  private Optional<byte[]> read(String path) {
+    return contents.computeIfAbsent(path, source.files()::read);
+  }
+
+  /// A Compose file as it is written; empty after a fault.
+  Optional<Mapping> yaml(String path) {
+    return documents.computeIfAbsent(path, this::parse);
+  }
+
+  private Optional<Mapping> parse(String path) {
+    try {
+      var bytes = read(path);
+      if (bytes.isEmpty()) {
+        faults.fault(Place.NOWHERE, "", shown(path) + ": there is no such file");
+      }
+      return bytes.flatMap(read -> ComposeYaml.read(shown(path), read, faults));
+    } catch (IllegalArgumentException e) {
+      faults.fault(Place.NOWHERE, "", "%s: %s".formatted(shown(path), e.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  /// `outer`, and below them the variables of `DIRECTORY/.env` if that is a file.
+  Variables withDotEnv(Variables outer, String directory) {
+    var path = directory + "/.env";
+    // Python's virtual environments often have this name.
+    return source.files().isDirectory(path) || bytes(path, Place.NOWHERE, "").isEmpty()
+        ? outer
+        : withEnvFiles(outer, List.of(path));
+  }
+
+  /// `outer`, and below them the variables of these files, a later file over an earlier one.
+  Variables withEnvFiles(Variables outer, List<String> paths) {
+    var values = new TreeMap<String, String>();
+    for (var path : paths) {
+      var bytes = bytes(path, Place.NOWHERE, "");
+      if (bytes.isEmpty()) {
+        faults.fault(Place.NOWHERE, "", shown(path) + ": there is no such file");
+      } else {
+        values.putAll(EnvFile.read(shown(path), bytes.get(), outer, values, faults));
+      }
+    }
+    return outer.over(values);
+  }
+
+  /// A path as the caller would write it.
+  String shown(String path) {
+    var prefix = source.directory() + "/";
+    return path.equals("-")
+        ? "standard input"
+        : path.startsWith(prefix) ? path.substring(prefix.length()) : path;
+  }
+}

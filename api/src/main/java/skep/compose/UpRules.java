@@ -1,0 +1,258 @@
+package skep.compose;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static skep.compose.ComposeProject.eachService;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import skep.compose.ComposeNode.Mapping;
+import skep.compose.ComposeNode.Place;
+import skep.compose.ComposeNode.Scalar;
+import skep.compose.ComposeNode.Sequence;
+import skep.model.RouteLabels;
+
+/// Rewrites a merged file so that the converter of stacks gives it the meaning that it has under
+/// Docker Compose. Used for one project.
+final class UpRules {
+  /// The start of an action that uses no field of a task, and so is meant as text.
+  private static final Pattern LITERAL_BRACES =
+      Pattern.compile("\\{\\{(?![^{}]{0,200}?(?<![\\w.])\\.(?:Service|Node|Task)\\.)");
+
+  private static final Pattern TRAEFIK_PORT =
+      Pattern.compile("(?i)traefik\\.(?:http\\.services\\..+\\.server\\.)?port");
+  private static final Pattern TRAEFIK_RULE =
+      Pattern.compile("(?i)traefik\\.(?:http\\.routers\\..+|frontend)\\.rule");
+
+  private final String project;
+  private final ComposeFaults faults;
+  private final Map<String, ComposeNode> volumes;
+
+  UpRules(ComposeProject project) {
+    this.project = project.location().name();
+    this.faults = project.faults();
+    this.volumes = new LinkedHashMap<>(project.tree().fields("volumes"));
+  }
+
+  /// The file with everything spelled out that Compose implies and a stack does not.
+  Mapping complete(Mapping file) {
+    var named = eachService(file, this::withNamedVolumes);
+    var all = named.fields("services");
+    return eachService(
+            named,
+            (name, service) -> {
+              var changed = withVolumesFrom(name, service, all, new TreeSet<>());
+              changed = withImage(name, changed);
+              changed = withRouteLabels(name, withRestartPolicy(changed));
+              return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));
+            })
+        .with("volumes", new Mapping(volumes, file.place()));
+  }
+
+  /// The file without `build`, and without the secrets and configs that no service mounts: those of
+  /// a build stay on the caller's machine.
+  static Mapping withoutBuilds(Mapping file) {
+    var changed = eachService(file, (_, service) -> service.without("build"));
+    for (var kind : List.of("secrets", "configs")) {
+      var used = new TreeSet<String>();
+      file.fields("services")
+          .values()
+          .forEach(service -> service.items(kind).forEach(use -> used.add(use.text("source"))));
+      var objects = new LinkedHashMap<>(file.fields(kind));
+      objects.keySet().retainAll(used);
+      changed = changed.with(kind, new Mapping(objects, file.place()));
+    }
+    return changed;
+  }
+
+  private Mapping withImage(String name, Mapping service) {
+    if (!service.has("build")) {
+      return service;
+    }
+    if (!service.has("image")) {
+      var image = ProjectLocation.normalized(project + "-" + name.replace('.', '-'));
+      return service.with("image", ComposeNode.text(image, service.place())).without("pull_policy");
+    }
+    return service.text("pull_policy").equals("always")
+        ? service.without("build")
+        : service.without("pull_policy");
+  }
+
+  /// Compose keeps an anonymous volume when it replaces the container, so it gets a name here, and
+  /// with that a home. Each replica has its own.
+  private Mapping withNamedVolumes(String name, Mapping service) {
+    var mounts = new ArrayList<ComposeNode>();
+    for (var mount : service.items("volumes")) {
+      boolean isVolume = !mount.has("type") || mount.text("type").equals("volume");
+      if (isVolume && mount.text("source").isEmpty() && mount instanceof Mapping anonymous) {
+        var key = anonymousVolume(name.replace('.', '-'), mount.text("target"));
+        volumes.put(key, new Mapping(new LinkedHashMap<>(), mount.place()));
+        mounts.add(anonymous.with("source", ComposeNode.text(key, mount.place())));
+      } else {
+        mounts.add(mount);
+      }
+    }
+    return withMounts(service, mounts);
+  }
+
+  /// `db-data-1a2b3c4d.{{.Task.Slot}}` for `/var/lib/data`. Existing data is found by this name.
+  static String anonymousVolume(String service, String target) {
+    var path = ComposePaths.resolve("/", "./" + target);
+    var sum = new CRC32();
+    sum.update(path.getBytes(UTF_8));
+    var last = path.substring(path.lastIndexOf('/') + 1).replaceAll("[^a-zA-Z0-9_.-]", "");
+    return "%s-%s-%08x.{{.Task.Slot}}".formatted(service, last, sum.getValue());
+  }
+
+  private Mapping withVolumesFrom(
+      String name, Mapping service, Map<String, ComposeNode> services, Set<String> chain) {
+    if (!service.has("volumes_from") || !chain.add(name)) {
+      return service;
+    }
+    var mounts = new LinkedHashMap<String, ComposeNode>();
+    for (var from : service.items("volumes_from")) {
+      var parts = from.toValue().text().replaceFirst("^service:", "").split(":", -1);
+      if (!(services.get(parts[0]) instanceof Mapping other)) {
+        faults.fault(
+            from.place(),
+            "services." + name + ".volumes_from",
+            "there is no service %s; mount the same named volume in both".formatted(parts[0]));
+        continue;
+      }
+      for (var mount : withVolumesFrom(parts[0], other, services, chain).items("volumes")) {
+        boolean isReadOnly = parts.length > 1 && parts[1].equals("ro");
+        mounts.put(
+            mount.text("target"),
+            isReadOnly
+                ? ((Mapping) mount).with("read_only", ComposeNode.text("true", from.place()))
+                : mount);
+      }
+    }
+    service.items("volumes").forEach(mount -> mounts.put(mount.text("target"), mount));
+    return withMounts(service, List.copyOf(mounts.values()));
+  }
+
+  private static Mapping withMounts(Mapping service, List<ComposeNode> mounts) {
+    return mounts.isEmpty()
+        ? service
+        : service.with(
+            "volumes", new Sequence(mounts, service.get("volumes").orElse(service).place()));
+  }
+
+  /// A container without `restart` that exits with 0 is done, as in Compose. One that fails or
+  /// loses its node is replaced, unless the file says `no`.
+  private static Mapping withRestartPolicy(Mapping service) {
+    var deploy = deploy(service);
+    var restart = service.text("restart");
+    if (deploy.has("restart_policy") || !(restart.isEmpty() || restart.equals("no"))) {
+      return service;
+    }
+    var condition = ComposeNode.text(restart.isEmpty() ? "on-failure" : "none", service.place());
+    return service.with(
+        "deploy",
+        deploy.with("restart_policy", empty(service.place()).with("condition", condition)));
+  }
+
+  /// Labels of containers make routes too. Traefik's port defaults to the lowest one that the
+  /// service exposes, or else to 80.
+  private Mapping withRouteLabels(String name, Mapping service) {
+    var labels = new LinkedHashMap<>(service.fields("labels"));
+    labels.keySet().removeIf(label -> !RouteLabels.isAboutRoutes(label));
+    if (labels.isEmpty()) {
+      return service;
+    }
+    var deploy = deploy(service);
+    labels.putAll(deploy.fields("labels"));
+    var rule = labels.keySet().stream().filter(TRAEFIK_RULE.asMatchPredicate()).findFirst();
+    var place = service.get("labels").orElse(service).place();
+    if (rule.isPresent() && labels.keySet().stream().noneMatch(TRAEFIK_PORT.asMatchPredicate())) {
+      var label =
+          rule.get().startsWith("traefik.frontend")
+              ? "traefik.port"
+              : "traefik.http.services.%s.loadbalancer.server.port"
+                  .formatted(traefikService(name, labels));
+      var exposed = exposedPorts(service);
+      if (exposed.isEmpty()) {
+        faults.warn(
+            place,
+            "services." + name + ".labels",
+            "routes lead to port 80; for another one, list it under expose:");
+      }
+      var port = exposed.isEmpty() ? 80 : exposed.getFirst();
+      labels.put(label, ComposeNode.text(Integer.toString(port), place));
+    }
+    return service.with("deploy", deploy.with("labels", new Mapping(labels, place)));
+  }
+
+  /// The name of Traefik's service that the labels configure, or else the one that Traefik makes.
+  private String traefikService(String name, Map<String, ComposeNode> labels) {
+    return labels.keySet().stream()
+        .filter(label -> label.startsWith("traefik.http.services."))
+        .map(label -> label.split("\\.", -1)[3])
+        .findFirst()
+        .orElse((name + "-" + project).replaceAll("[._]", "-"));
+  }
+
+  private static SortedSet<Integer> exposedPorts(Mapping service) {
+    var ports = new TreeSet<Integer>();
+    var texts = service.texts("expose");
+    service.items("ports").stream()
+        .filter(port -> !port.text("protocol").equals("udp"))
+        .forEach(port -> texts.add(port.text("target")));
+    texts.stream()
+        .filter(text -> text.matches("\\d{1,5}(?:-\\d+)?(?:/tcp)?"))
+        .forEach(text -> ports.add(Integer.parseInt(text.replaceFirst("\\D.*", ""))));
+    return ports;
+  }
+
+  private Mapping withoutHostPorts(String name, Mapping service) {
+    var ports = service.get("ports");
+    if (!service.text("network_mode").equals("host") || ports.isEmpty()) {
+      return service;
+    }
+    faults.warn(
+        ports.get().place(),
+        "services." + name + ".ports",
+        "has no effect: with network_mode host the service listens on its node itself");
+    return service.without("ports");
+  }
+
+  /// `entrypoint: []` removes the image's. A service can say that only together with a command.
+  private static Mapping withEntrypoint(Mapping service) {
+    return service.has("entrypoint")
+            && service.items("entrypoint").isEmpty()
+            && !service.items("command").isEmpty()
+        ? service.with("entrypoint", ComposeNode.texts(List.of(""), service.place()))
+        : service;
+  }
+
+  /// Compose has no templates, so `{{username}}` in a variable is text.
+  private static Mapping withLiteralTexts(Mapping service) {
+    var environment = service.mapping("environment");
+    if (environment.isEmpty()) {
+      return service;
+    }
+    var values = new LinkedHashMap<>(environment.get().fields());
+    values.replaceAll(
+        (_, node) ->
+            node instanceof Scalar(var value, var place) && value.text().contains("{{")
+                ? ComposeNode.text(
+                    LITERAL_BRACES.matcher(value.text()).replaceAll("{{\"{{\"}}"), place)
+                : node);
+    return service.with("environment", new Mapping(values, environment.get().place()));
+  }
+
+  private static Mapping deploy(Mapping service) {
+    return service.mapping("deploy").orElse(empty(service.place()));
+  }
+
+  private static Mapping empty(Place place) {
+    return new Mapping(new LinkedHashMap<>(), place);
+  }
+}
