@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context ingress network node route secret service stack swarm volume completion daemon dash demo dial-stdio doctor events exec info install logs ps restart run scale stop top version'
+    choices='bootstrap certificate config context ingress network node route secret service stack swarm volume completion daemon dash demo dial-stdio doctor down events exec info install logs ps restart run scale stop top up version'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -392,16 +392,16 @@ _skep() {
     flags='--help'
     ;;
   'stack config')
-    flags='--compose-file -c --profile --help'
-    takes=' --compose-file -c --profile '
+    flags='--compose-file -c --env-file --profile --help'
+    takes=' --compose-file -c --env-file --profile '
     ;;
   'stack deploy')
-    flags='--compose-file -c --detach -d --dry-run --profile --prune --quiet -q --resolve-image --timeout --with-registry-auth --help'
-    takes=' --compose-file -c --profile --resolve-image --timeout '
+    flags='--compose-file -c --detach -d --dry-run --env-file --profile --prune --quiet -q --resolve-image --timeout --with-registry-auth --help'
+    takes=' --compose-file -c --env-file --profile --resolve-image --timeout '
     ;;
   'stack diff')
-    flags='--compose-file -c --exit-code --profile --resolve-image --prune --help'
-    takes=' --compose-file -c --profile --resolve-image '
+    flags='--compose-file -c --env-file --exit-code --profile --resolve-image --prune --help'
+    takes=' --compose-file -c --env-file --profile --resolve-image '
     ;;
   'stack ls')
     flags='--format --help'
@@ -522,6 +522,10 @@ _skep() {
     flags='--format --help'
     takes=' --format '
     ;;
+  'down')
+    flags='--dry-run --env-file --file -f --profile --project-directory --project-name -p --remove-orphans --timeout --volumes -v --help'
+    takes=' --env-file --file -f --profile --project-directory --project-name -p --timeout --rmi '
+    ;;
   'events')
     flags='--filter --follow -f --format --since --until --help'
     takes=' --filter --format --since --until '
@@ -566,6 +570,10 @@ _skep() {
     ;;
   'top')
     flags='--ascii --read-only --help'
+    ;;
+  'up')
+    flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --no-build --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --timeout --wait --with-registry-auth --help'
+    takes=' --env-file --file -f --profile --project-directory --project-name -p --pull --timeout --scale '
     ;;
   'version')
     flags='--format -f --help'

@@ -14,6 +14,8 @@ import skep.shell.kit.CommandTable;
 import skep.shell.network.NetworkCommands;
 import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
+import skep.shell.project.DownCommand;
+import skep.shell.project.UpCommand;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.FileCommands;
@@ -37,6 +39,8 @@ public final class Commands {
     others.add(DashCommand.command("top", "The same as skep dash"));
     others.add(EventsCommand.command());
     others.add(ServiceRun.command());
+    others.add(UpCommand.command());
+    others.add(DownCommand.command());
     commands.addAll(both(others, SystemCommands.all(Commands::table)));
     return new CommandTable(nouns(), commands);
   }

@@ -31,6 +31,8 @@ final class DryRunAndFormatTest {
       config inspect, secret inspect | settings
       config update, secret update | settings DIR/stack.yml
       ingress inspect, ingress test | 18471
+      down | -p shop
+      up | -f DIR/stack.yml -p other
       install | --prefix DIR/prefix
       logs, restart, stop, service inspect, service logs, service ps | web
       service restart, service rm, service rollback, service stop | web

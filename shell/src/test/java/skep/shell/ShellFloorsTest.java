@@ -49,6 +49,7 @@ final class ShellFloorsTest {
                 "skep.shell.service",
                 "skep.shell.node",
                 "skep.shell.stack",
+                "skep.shell.project",
                 "skep.shell.swarm",
                 "skep.shell.volume",
                 "skep.shell.ingress",

@@ -302,14 +302,23 @@ public final class ServiceCommands {
         ServiceCommands::serviceOfTask,
         (name, service) -> {
           if (serviceOfTask(name).equals(name)) {
-            var spec = ServiceSpecEdit.restarted(service.get("Spec"));
-            post(session, service, spec, "registryAuthFrom", "spec");
+            restart(session, service);
           } else {
             var task = TaskNames.find(session, name).get("ID").text();
             session.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
           }
           session.line(name);
         });
+  }
+
+  /// Has the tasks of a service replaced, and does not wait for that.
+  public static void restart(CommandContext session, String id) {
+    restart(session, find(session, id));
+  }
+
+  private static void restart(CommandContext session, Value service) {
+    var spec = ServiceSpecEdit.restarted(service.get("Spec"));
+    post(session, service, spec, "registryAuthFrom", "spec");
   }
 
   /// `web` for the task `web.2`. Names of services have no dot.

@@ -1,6 +1,7 @@
 package skep.shell.stack;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.compose.ComposeProject;
 import skep.compose.ComposeProject.Source;
+import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
@@ -21,28 +23,31 @@ import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 
 /// Flags that name compose files, and the reader of these files. Warnings go to stderr.
-final class ComposeFlags {
+public final class ComposeFlags {
   static final Option FILE =
       Option.many("--compose-file", "-c", "Path to a Compose file, or - to read from stdin");
-  static final Option PROFILE =
+  public static final Option ENV_FILE =
+      Option.many("--env-file", "File with variables for the Compose files, instead of .env");
+  public static final Option PROFILE =
       Option.many("--profile", "Services with this profile, too (default $COMPOSE_PROFILES)");
 
   private ComposeFlags() {}
 
-  /// @throws UserError when no file is named
-  private static Source source(CommandContext session, Arguments arguments) {
+  private static ProjectOptions options(CommandContext session, Arguments arguments) {
     var files = new ArrayList<String>();
     arguments.texts(FILE.name()).forEach(given -> files.addAll(List.of(given.split(","))));
-    if (files.isEmpty()) {
-      throw UserError.usage(
-          "Specify a Compose file (with --compose-file)", "for example -c stack.yml");
-    }
+    return new ProjectOptions(
+        source(session, arguments, files), "", "", arguments.texts(ENV_FILE.name()), List.of());
+  }
+
+  /// These files of this machine, with the caller's directory, variables and profiles.
+  public static Source source(CommandContext session, Arguments arguments, List<String> files) {
     return new Source(
         files,
         Path.of("").toAbsolutePath().toString(),
         new TreeMap<>(session.console().environment()),
         arguments.texts(PROFILE.name()),
-        ComposeFlags::read);
+        new LocalFiles());
   }
 
   /// The merged file.
@@ -50,7 +55,7 @@ final class ComposeFlags {
   /// @throws UserError when the files have faults
   static ComposeProject project(CommandContext session, Arguments arguments) {
     try {
-      return ComposeProject.read(source(session, arguments));
+      return ComposeProject.read(options(session, arguments));
     } catch (ComposeException e) {
       throw refused(session, e);
     }
@@ -58,8 +63,13 @@ final class ComposeFlags {
 
   /// The specs of the files. Warns about everything that has no effect.
   static StackSpecs specs(CommandContext session, Arguments arguments, String stack) {
+    if (!arguments.has(FILE.name())) {
+      throw UserError.usage(
+          "Specify a Compose file (with --compose-file)",
+          "for example -c stack.yml; `skep up` finds the file by itself");
+    }
     try {
-      var specs = StackSpecs.read(stack, source(session, arguments));
+      var specs = StackSpecs.read(stack, options(session, arguments));
       warn(session, specs.warnings());
       return specs;
     } catch (ComposeException e) {
@@ -67,7 +77,7 @@ final class ComposeFlags {
     }
   }
 
-  private static UserError refused(CommandContext session, ComposeException e) {
+  public static UserError refused(CommandContext session, ComposeException e) {
     var faults = e.faults();
     if (faults.size() == 1) {
       return new UserError(Exit.FAILED, faults.getFirst().toString(), "");
@@ -78,7 +88,7 @@ final class ComposeFlags {
   }
 
   /// Prints one line for all warnings with the same text.
-  static void warn(CommandContext session, List<Fault> warnings) {
+  public static void warn(CommandContext session, List<Fault> warnings) {
     var alike = new LinkedHashMap<String, List<Fault>>();
     for (var warning : warnings) {
       var key = warning.path().replaceFirst("^services\\.[^.]+\\.", "") + ": " + warning.message();
@@ -93,16 +103,39 @@ final class ComposeFlags {
                         .formatted(all.getFirst().place(), all.size() - 1, text)));
   }
 
-  private static Optional<byte[]> read(String path) {
-    try {
-      if (path.equals("-")) {
-        return Optional.of(System.in.readAllBytes());
+  private static final class LocalFiles implements ComposeProject.Files {
+    /// More than any file that is read whole may have.
+    private static final int LENGTH_MAX = 8 << 20;
+
+    @Override
+    public Optional<byte[]> read(String path) {
+      try {
+        if (path.equals("-")) {
+          return Optional.of(bounded(System.in));
+        }
+        if (!Files.exists(Path.of(path))) {
+          return Optional.empty();
+        }
+        try (var in = Files.newInputStream(Path.of(path))) {
+          return Optional.of(bounded(in));
+        }
+      } catch (IOException e) {
+        throw new IllegalArgumentException(
+            isDirectory(path) ? "it is a directory" : FileTrouble.reason(e), e);
       }
-      var file = Path.of(path);
-      return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
-    } catch (IOException e) {
-      throw new IllegalArgumentException(
-          Files.isDirectory(Path.of(path)) ? "it is a directory" : FileTrouble.reason(e), e);
+    }
+
+    private static byte[] bounded(InputStream in) throws IOException {
+      var bytes = in.readNBytes(LENGTH_MAX + 1);
+      if (bytes.length > LENGTH_MAX) {
+        throw new IllegalArgumentException("it has more than 8 MiB");
+      }
+      return bytes;
+    }
+
+    @Override
+    public boolean isDirectory(String path) {
+      return Files.isDirectory(Path.of(path));
     }
   }
 }

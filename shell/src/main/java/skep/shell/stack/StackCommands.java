@@ -33,9 +33,9 @@ public final class StackCommands {
   public static List<Command> all() {
     return List.of(
         Command.of("stack config", "Show the merged Compose files as one")
-            .flags(ComposeFlags.FILE, ComposeFlags.PROFILE)
+            .flags(ComposeFlags.FILE, ComposeFlags.ENV_FILE, ComposeFlags.PROFILE)
             .lacks("--skip-interpolation!")
-            .examples("skep stack config -c stack.yml -c production.yml")
+            .examples("skep stack config", "skep stack config -c stack.yml -c production.yml")
             .runs(StackCommands::runConfig),
         Command.of("stack deploy", "Create or update a stack from Compose files")
             .takes(Positionals.one("STACK"))
@@ -43,6 +43,7 @@ public final class StackCommands {
                 ComposeFlags.FILE,
                 ConvergenceWait.DETACH,
                 flag("--dry-run", "", "Check and show what would change, and change nothing"),
+                ComposeFlags.ENV_FILE,
                 ComposeFlags.PROFILE,
                 flag(
                     "--prune",
@@ -51,10 +52,7 @@ public final class StackCommands {
                 ConvergenceWait.QUIET,
                 StackDeploy.RESOLVE_IMAGE,
                 ConvergenceWait.TIMEOUT,
-                flag(
-                    "--with-registry-auth",
-                    "",
-                    "Send registry authentication details to swarm agents"))
+                StackDeploy.REGISTRY_AUTH)
             .examples(
                 "skep stack deploy -c stack.yml shop", "skep stack deploy --prune -c a.yml shop")
             .runs(StackDeploy::run),
@@ -62,6 +60,7 @@ public final class StackCommands {
             .takes(Positionals.one("STACK"))
             .flags(
                 ComposeFlags.FILE,
+                ComposeFlags.ENV_FILE,
                 flag("--exit-code", "", "Exit with 10 when something would change"),
                 ComposeFlags.PROFILE,
                 StackDeploy.RESOLVE_IMAGE,
@@ -95,7 +94,7 @@ public final class StackCommands {
   }
 
   /// @throws UserError when no object of a swarm can have a name that begins so
-  static String checked(String stack) {
+  public static String checked(String stack) {
     if (!stack.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
       throw UserError.usage(
           "invalid stack name: \"%s\"".formatted(stack),

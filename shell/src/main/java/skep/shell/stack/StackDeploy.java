@@ -2,10 +2,9 @@ package skep.shell.stack;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,21 +34,33 @@ import skep.view.ServiceHealth.ServiceState;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader
 /// compares the whole stack with what it has, and changes all services at once or none.
-final class StackDeploy {
+public final class StackDeploy {
   static final Option RESOLVE_IMAGE =
       Option.value(
           "--resolve-image",
           "string",
           "Ask registries for the digests of images (always, changed, never; default always)");
 
+  public static final Option REGISTRY_AUTH =
+      Option.flag(
+          "--with-registry-auth", "", "Send registry authentication details to swarm agents");
+
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final int NOT_FOUND = 404;
+
+  /// For which images registries are asked for a digest.
+  public enum Resolve {
+    ALWAYS,
+    /// Those that the stack does not run yet.
+    CHANGED,
+    NEVER
+  }
 
   private StackDeploy() {}
 
   static Exit diff(CommandContext session, Arguments arguments) {
     var changes = compared(session, arguments, specs(session, arguments), true);
-    show(session, changes);
+    show(session, changes, "WOULD");
     boolean isPending = !changes.changes().isEmpty() && arguments.isOn("--exit-code");
     return isPending ? Exit.CHANGES_PENDING : Exit.OK;
   }
@@ -59,39 +70,49 @@ final class StackDeploy {
     var specs = specs(session, arguments);
     var changes = compared(session, arguments, specs, isDry);
     if (isDry) {
-      show(session, changes);
+      show(session, changes, "WOULD");
       return Exit.OK;
     }
-    var stack = arguments.positional(0);
     print(session, changes);
     if (changes.changes().isEmpty()) {
-      session.line("%s is as its files say".formatted(stack));
+      session.line("%s is as its files say".formatted(specs.stack()));
     }
     FirewallWarnings.print(session, specs.services().keySet());
-    if (arguments.isOn("--detach")) {
-      return Exit.OK;
-    }
-    var awaited = awaited(session, stack, specs.services().keySet(), changes);
-    return awaited.isEmpty() ? Exit.OK : StackWait.run(session, arguments, stack, awaited);
+    return arguments.isOn("--detach")
+        ? Exit.OK
+        : await(session, arguments, specs, changes, new TreeMap<>());
   }
 
-  /// Ids by name of the services to wait for: the changed ones, and those that are not settled.
+  /// Waits for the changed services of the files, and for those that are not settled.
   ///
-  /// @param names of the services in the files
-  private static SortedMap<String, String> awaited(
-      CommandContext session, String stack, Set<String> names, StackChanges changes) {
-    var awaited = new TreeMap<String, String>();
-    for (var change : changes.changes()) {
-      if (change.kind().equals("service") && names.contains(change.name())) {
-        awaited.put(change.name(), change.id());
-      }
-    }
+  /// @param more ids by name of further services to wait for
+  public static Exit await(
+      CommandContext session,
+      Arguments arguments,
+      StackSpecs specs,
+      StackChanges changes,
+      SortedMap<String, String> more) {
+    var names = specs.services().keySet();
+    var awaited = changedServices(changes);
+    awaited.putAll(more);
     if (awaited.size() < names.size()) {
-      session.list(Service.class, servicesOf(stack).with("status", "true")).stream()
+      session.list(Service.class, servicesOf(specs.stack()).with("status", "true")).stream()
           .filter(service -> names.contains(service.name()) && !isSettled(service))
           .forEach(service -> awaited.put(service.name(), service.id()));
     }
-    return awaited;
+    return awaited.isEmpty() ? Exit.OK : StackWait.run(session, arguments, specs.stack(), awaited);
+  }
+
+  /// Ids by name of the services that were created or updated.
+  public static SortedMap<String, String> changedServices(StackChanges changes) {
+    var changed = new TreeMap<String, String>();
+    for (var change : changes.changes()) {
+      if (change.kind().equals("service")
+          && List.of(StackChange.CREATE, StackChange.UPDATE).contains(change.action())) {
+        changed.put(change.name(), change.id());
+      }
+    }
+    return changed;
   }
 
   /// Whether a service runs, has completed or is to have no tasks. A job that runs is not settled.
@@ -102,7 +123,7 @@ final class StackDeploy {
         .anyMatch(state -> state.isSettled() && state.word().equalsIgnoreCase(word));
   }
 
-  private static ApiPath servicesOf(String stack) {
+  public static ApiPath servicesOf(String stack) {
     return ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
   }
 
@@ -113,39 +134,55 @@ final class StackDeploy {
   /// @param isDry whether the leader only says what it would change
   private static StackChanges compared(
       CommandContext session, Arguments arguments, StackSpecs specs, boolean isDry) {
-    var stack = arguments.positional(0);
-    var services = new TreeMap<>(specs.services());
-    var logins = new TreeMap<String, String>();
-    if (arguments.isOn("--with-registry-auth")) {
-      services.replaceAll((_, service) -> withCredentials(session, service, logins));
-    }
-    var images = new ImageResolver(session, toResolve(session, arguments, services), logins);
-    services.replaceAll((_, service) -> images.pinned(service));
-    var document = specs.toValue().with("services", new Value.Fields(services));
-    var changes = send(session, stack, document, arguments.isOn("--prune"), isDry);
-    changes.warnings().forEach(warning -> session.warn("warning: " + warning));
+    var pinned = pinned(session, arguments, specs, resolve(arguments));
+    var changes = send(session, pinned, arguments.isOn("--prune"), isDry);
+    warn(session, changes);
     return changes;
   }
 
-  /// The images whose digests are asked for.
-  private static Collection<String> toResolve(
-      CommandContext session, Arguments arguments, SortedMap<String, Value> services) {
+  public static void warn(CommandContext session, StackChanges changes) {
+    changes.warnings().forEach(warning -> session.warn("warning: " + warning));
+  }
+
+  private static Resolve resolve(Arguments arguments) {
     var when = arguments.has("--resolve-image") ? arguments.text("--resolve-image") : "always";
-    var images = new TreeSet<String>();
-    services.values().forEach(service -> images.add(service.at(IMAGE).text()));
-    switch (when) {
-      case "always" -> {}
-      case "never" -> images.clear();
-      case "changed" ->
-          session.list(Service.class, servicesOf(arguments.positional(0))).stream()
-              .map(service -> service.spec().taskTemplate().containerSpec().image())
-              .forEach(image -> images.remove(image.replaceFirst("@.*", "")));
+    return switch (when) {
+      case "always" -> Resolve.ALWAYS;
+      case "changed" -> Resolve.CHANGED;
+      case "never" -> Resolve.NEVER;
       default ->
           throw UserError.usage(
               "Invalid option %s for flag --resolve-image".formatted(when),
               "it is always, changed or never");
+    };
+  }
+
+  /// The specs with the digests of their images and, if the flag asks for it, registry logins.
+  public static StackSpecs pinned(
+      CommandContext session, Arguments arguments, StackSpecs specs, Resolve resolve) {
+    var services = new TreeMap<>(specs.services());
+    var logins = new TreeMap<String, String>();
+    if (arguments.isOn(REGISTRY_AUTH.name())) {
+      services.replaceAll((_, service) -> withCredentials(session, service, logins));
     }
-    return images;
+    var images = new TreeSet<String>();
+    if (resolve != Resolve.NEVER) {
+      services.values().forEach(service -> images.add(service.at(IMAGE).text()));
+    }
+    if (resolve == Resolve.CHANGED) {
+      session.list(Service.class, servicesOf(specs.stack())).stream()
+          .map(service -> service.spec().taskTemplate().containerSpec().image())
+          .forEach(image -> images.remove(image.replaceFirst("@.*", "")));
+    }
+    var resolver = new ImageResolver(session, images, logins);
+    services.replaceAll((_, service) -> resolver.pinned(service));
+    return specs.withServices(services);
+  }
+
+  /// Has the leader make a stack what `specs` say.
+  public static StackChanges send(
+      CommandContext session, StackSpecs specs, boolean prunes, boolean isDry) {
+    return send(session, specs.stack(), specs.toValue(), prunes, isDry);
   }
 
   /// @param logins those found so far, by registry
@@ -162,7 +199,7 @@ final class StackDeploy {
   /// Has the leader make a stack what `document` says.
   ///
   /// @param prunes whether to remove what is not in the document
-  static StackChanges send(
+  public static StackChanges send(
       CommandContext session, String stack, Value document, boolean prunes, boolean isDry) {
     var path = ApiPath.of("skep", "stacks", stack);
     if (prunes) {
@@ -208,12 +245,13 @@ final class StackDeploy {
     }
   }
 
-  private static void show(CommandContext session, StackChanges changes) {
+  /// @param heading of the column that has the actions
+  public static void show(CommandContext session, StackChanges changes, String heading) {
     if (changes.changes().isEmpty()) {
       session.line("nothing would change");
       return;
     }
-    var lines = new TextTable("WOULD  KIND  NAME  DETAIL");
+    var lines = new TextTable(heading + "  KIND  NAME  DETAIL");
     for (var change : changes.changes()) {
       var first = change.details().isEmpty() ? "" : change.details().getFirst();
       lines.row(change.action().toLowerCase(Locale.ROOT), change.kind(), change.name(), first);

@@ -12,20 +12,21 @@ import skep.shell.service.ConvergenceWait;
 import skep.text.Value;
 
 /// Removes stacks, and waits until their tasks have ended.
-final class StackRemoval {
+public final class StackRemoval {
   private StackRemoval() {}
 
   /// Removes everything that a stack has: it is deployed without any object.
   ///
   /// @return whether there was anything to remove
-  static boolean remove(CommandContext session, String stack) {
+  public static boolean remove(CommandContext session, String stack) {
     var changes = StackDeploy.send(session, stack, Value.noFields(), true, false);
     StackDeploy.print(session, changes);
     return !changes.changes().isEmpty();
   }
 
   /// @param exit code of the removals
-  static Exit await(CommandContext session, Arguments arguments, List<String> stacks, Exit exit) {
+  public static Exit await(
+      CommandContext session, Arguments arguments, List<String> stacks, Exit exit) {
     var waited =
         ConvergenceWait.asLongAs(session, arguments)
             .until(

@@ -1,0 +1,88 @@
+package skep.shell.project;
+
+import static skep.shell.kit.Command.Option.flag;
+
+import java.util.List;
+import java.util.TreeSet;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.model.Service;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.service.ConvergenceWait;
+import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.StackCommands;
+import skep.shell.stack.StackDeploy;
+import skep.shell.stack.StackRemoval;
+import skep.shell.volume.VolumeClient;
+import skep.text.Value;
+
+/// `skep down`: removes the stack of a Compose project, and keeps its data.
+public final class DownCommand {
+  private DownCommand() {}
+
+  public static Command command() {
+    return Command.of("down", "Remove the Compose project in this directory, and keep its data")
+        .flags(
+            flag("--dry-run", "", "Show what would be removed, and change nothing"),
+            ComposeFlags.ENV_FILE,
+            ProjectFlags.FILE,
+            ComposeFlags.PROFILE,
+            ProjectFlags.DIRECTORY,
+            ProjectFlags.NAME,
+            flag("--remove-orphans", "", "Remove services that are in no file too (the default)"),
+            ConvergenceWait.TIMEOUT,
+            flag("--volumes", "-v", "Refused: only `skep volume rm` deletes data"))
+        .lacks("--rmi")
+        .examples("skep down", "skep down -p shop")
+        .runs(DownCommand::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    if (arguments.isOn("--volumes")) {
+      throw UserError.usage(
+          "skep down never deletes data",
+          "run it without --volumes; it names the volumes for `skep volume rm`");
+    }
+    var name = StackCommands.checked(name(context, arguments));
+    var volumes = volumes(context, name);
+    if (arguments.isOn("--dry-run")) {
+      var plan = StackDeploy.send(context, name, Value.noFields(), true, true);
+      StackDeploy.show(context, plan, "WOULD");
+      return Exit.OK;
+    }
+    if (!StackRemoval.remove(context, name)) {
+      context.warn("%s is not deployed; see `skep stack ls`".formatted(name));
+      return Exit.OK;
+    }
+    var exit = StackRemoval.await(context, arguments, List.of(name), Exit.OK);
+    if (!volumes.isEmpty()) {
+      context.line(
+          "the data is kept for the next `skep up`; to delete it: skep volume rm "
+              + String.join(" ", volumes));
+    }
+    return exit;
+  }
+
+  private static String name(CommandContext context, Arguments arguments) {
+    try {
+      return ComposeApp.name(ProjectFlags.options(context, arguments, List.of()));
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(context, e);
+    }
+  }
+
+  /// The volumes that only services of the stack mount.
+  private static List<String> volumes(CommandContext context, String stack) {
+    var services = new TreeSet<String>();
+    context.list(Service.class, StackDeploy.servicesOf(stack)).forEach(s -> services.add(s.name()));
+    return new VolumeClient(context)
+        .all().stream()
+            .filter(used -> !used.services().isEmpty() && services.containsAll(used.services()))
+            .map(used -> used.name())
+            .toList();
+  }
+}

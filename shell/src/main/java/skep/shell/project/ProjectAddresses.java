@@ -1,0 +1,69 @@
+package skep.shell.project;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import skep.client.RouteInfo;
+import skep.model.PortConfig;
+
+/// Decides which addresses of a project are shown, and which of them is the application's URL.
+final class ProjectAddresses {
+  /// Ports in containers that browsers usually reach, the most likely first.
+  private static final List<Integer> WEB_PORTS = List.of(80, 443, 8080, 3000, 8000, 5000, 8443);
+
+  private static final Set<Integer> HTTPS_PORTS = Set.of(443, 8443, 9443);
+
+  /// Databases, queues, mail, SSH, DNS and debuggers.
+  private static final Set<Integer> OTHER_PROTOCOLS =
+      Set.of(
+          21, 22, 25, 53, 110, 143, 389, 465, 587, 636, 993, 995, 1025, 1433, 1521, 1883, 2181,
+          2222, 3306, 4222, 5044, 5432, 5672, 6379, 8883, 9042, 9092, 9229, 9230, 9300, 11211,
+          25565, 27017, 33060);
+
+  /// One way to reach a service.
+  ///
+  /// @param rank how likely it is the application; 0: no URL for the caller's browser
+  record ProjectAddress(String service, String address, int rank) {
+    boolean isUrl() {
+      return rank > 0;
+    }
+  }
+
+  private ProjectAddresses() {}
+
+  static ProjectAddress of(RouteInfo route) {
+    boolean isHttps = !route.tls().isEmpty();
+    int rank = 100 + (isHttps ? 2 : 0) + (route.route().contains("/") ? 0 : 4);
+    return new ProjectAddress(
+        route.service(),
+        (isHttps ? "https://" : "http://") + route.route(),
+        route.route().contains("*") ? 0 : rank);
+  }
+
+  /// @param host the address of a node that has the port
+  static ProjectAddress of(String service, PortConfig port, String host) {
+    var name = host.contains(":") ? "[" + host + "]" : host;
+    int target = port.targetPort();
+    if (!port.protocol().equals("tcp") || OTHER_PROTOCOLS.contains(target)) {
+      return new ProjectAddress(
+          service, "%s:%d/%s".formatted(name, port.publishedPort(), port.protocol()), 0);
+    }
+    boolean isHttps = HTTPS_PORTS.contains(target);
+    var suffix = port.publishedPort() == (isHttps ? 443 : 80) ? "" : ":" + port.publishedPort();
+    int rank = WEB_PORTS.contains(target) ? 20 - WEB_PORTS.indexOf(target) : 1;
+    return new ProjectAddress(
+        service,
+        (isHttps ? "https://" : "http://") + name + suffix,
+        suffix.isEmpty() ? rank + 20 : rank);
+  }
+
+  /// The best one last.
+  static List<ProjectAddress> sorted(List<ProjectAddress> endpoints) {
+    var sorted = new ArrayList<>(endpoints.stream().distinct().toList());
+    sorted.sort(
+        Comparator.comparingInt(ProjectAddress::rank)
+            .thenComparing(ProjectAddress::address, Comparator.reverseOrder()));
+    return sorted;
+  }
+}

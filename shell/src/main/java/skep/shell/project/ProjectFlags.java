@@ -1,0 +1,36 @@
+package skep.shell.project;
+
+import java.util.List;
+import skep.compose.ProjectOptions;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+import skep.shell.stack.ComposeFlags;
+
+/// Docker Compose's flags that select a project.
+final class ProjectFlags {
+  static final Option FILE =
+      Option.many(
+          "--file", "-f", "Compose file (default: the nearest compose.yaml, and its override)");
+  static final Option NAME =
+      Option.value(
+          "--project-name", "-p", "string", "Name of the stack (default: name: or the directory)");
+  static final Option DIRECTORY =
+      Option.value(
+          "--project-directory",
+          "string",
+          "Where relative paths start (default: beside the first file)");
+
+  private ProjectFlags() {}
+
+  /// @param services the only ones wanted; none: all
+  static ProjectOptions options(
+      CommandContext context, Arguments arguments, List<String> services) {
+    return new ProjectOptions(
+        ComposeFlags.source(context, arguments, arguments.texts(FILE.name())),
+        arguments.text(NAME.name()),
+        arguments.text(DIRECTORY.name()),
+        arguments.texts(ComposeFlags.ENV_FILE.name()),
+        services);
+  }
+}

@@ -1,0 +1,144 @@
+package skep.shell.project;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import skep.client.ApiPath;
+import skep.client.RouteInfo;
+import skep.compose.StackSpecs;
+import skep.model.Node;
+import skep.model.PortConfig;
+import skep.model.Service;
+import skep.model.Task;
+import skep.shell.context.DirectHosts;
+import skep.shell.format.TextTable;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.project.ProjectAddresses.ProjectAddress;
+import skep.shell.service.ConvergenceWait;
+import skep.shell.stack.StackDeploy;
+
+/// Waits for the certificates of a project's routes, and prints where the project is reached. The
+/// last line is the application's URL, if it has one.
+final class ProjectUrls {
+  private ProjectUrls() {}
+
+  /// @throws UserError when a route does not serve its clients
+  static Exit print(CommandContext context, Arguments arguments, StackSpecs specs) {
+    if (isOrdering(routes(context, specs))) {
+      context.line("waiting for certificates");
+      var exit =
+          ConvergenceWait.asLongAs(context, arguments)
+              .until(
+                  context,
+                  "The certificates are still being ordered.",
+                  () -> !isOrdering(routes(context, specs)),
+                  () -> {
+                    throw new UserError(
+                        Exit.TIMED_OUT,
+                        "the services run, but a certificate is still being ordered",
+                        "see `skep route ls`");
+                  });
+      if (exit != Exit.OK) {
+        return exit;
+      }
+    }
+    var routes = routes(context, specs);
+    var addresses = new ArrayList<>(ports(context, specs));
+    routes.stream().filter(ProjectUrls::isServed).map(ProjectAddresses::of).forEach(addresses::add);
+    show(context, specs.stack(), ProjectAddresses.sorted(addresses));
+    var broken = routes.stream().filter(RouteInfo::refusesClients).toList();
+    for (var route : broken) {
+      context.warn(
+          "%s: %s: %s".formatted(route.route(), route.state(), String.join("; ", route.notes())));
+    }
+    if (!broken.isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "the services run, but clients cannot reach " + broken.getFirst().route(),
+          "see `skep route inspect %s`".formatted(broken.getFirst().route()));
+    }
+    return Exit.OK;
+  }
+
+  private static void show(CommandContext context, String stack, List<ProjectAddress> addresses) {
+    boolean hasUrl = !addresses.isEmpty() && addresses.getLast().isUrl();
+    if (addresses.size() > (hasUrl ? 1 : 0)) {
+      var table = new TextTable("SERVICE  ADDRESS");
+      addresses.reversed().forEach(each -> table.row(each.service(), each.address()));
+      context.console().out().print(table.toString());
+    }
+    context.line(hasUrl ? addresses.getLast().address() : stack + " is up");
+  }
+
+  private static List<RouteInfo> routes(CommandContext context, StackSpecs specs) {
+    return context.list(RouteInfo.class, ApiPath.of("skep", "routes")).stream()
+        .filter(route -> specs.services().containsKey(route.service()))
+        .toList();
+  }
+
+  private static boolean isOrdering(List<RouteInfo> routes) {
+    return routes.stream().anyMatch(route -> route.state().equals(RouteInfo.ORDERING));
+  }
+
+  private static boolean isServed(RouteInfo route) {
+    return route.state().equals(RouteInfo.SERVING)
+        || route.state().equals(RouteInfo.PARTLY_BLOCKED);
+  }
+
+  private static List<ProjectAddress> ports(CommandContext context, StackSpecs specs) {
+    var addresses = new ArrayList<ProjectAddress>();
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var anyNode = anyNode(context, nodes);
+    for (var service : context.list(Service.class, StackDeploy.servicesOf(specs.stack()))) {
+      if (!specs.services().containsKey(service.name())) {
+        continue;
+      }
+      for (var port : service.ports()) {
+        if (port.isHostMode()) {
+          addresses.addAll(hostPorts(context, service, port, nodes));
+        } else {
+          addresses.add(ProjectAddresses.of(service.name(), port, anyNode));
+        }
+      }
+    }
+    return addresses;
+  }
+
+  /// A port in host mode exists only where a task runs.
+  private static List<ProjectAddress> hostPorts(
+      CommandContext context, Service service, PortConfig port, List<Node> nodes) {
+    var path =
+        ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", "running");
+    var running =
+        context.list(Task.class, path).stream().flatMap(task -> task.nodeId().stream()).toList();
+    return nodes.stream()
+        .filter(node -> port.publishedPort() != 0 && running.contains(node.id()))
+        .limit(1)
+        .map(node -> ProjectAddresses.of(service.name(), port, node.status().addr()))
+        .toList();
+  }
+
+  /// The address by which this machine logs in, which behind NAT is not a node's own.
+  private static String anyNode(CommandContext context, List<Node> nodes) {
+    if (!context.api().isLocal()) {
+      try {
+        var hosts = DirectHosts.of(context.api().place(), context.console().environment());
+        if (!hosts.isEmpty()) {
+          return hosts.getFirst();
+        }
+      } catch (IOException _) {
+        // The nodes' own addresses are the next best.
+      }
+    }
+    return nodes.stream()
+        .filter(node -> node.status().state() == Node.NodeState.READY)
+        .map(node -> node.status().addr())
+        .filter(address -> !address.isEmpty())
+        .sorted()
+        .findFirst()
+        .orElse("localhost");
+  }
+}

@@ -1,0 +1,164 @@
+package skep.shell.project;
+
+import static skep.shell.kit.Command.Option.flag;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.StackDocument.StackChanges;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.StackSpecs;
+import skep.model.Service;
+import skep.shell.ingress.FirewallWarnings;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.service.ConvergenceWait;
+import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.StackDeploy;
+import skep.shell.stack.StackDeploy.Resolve;
+
+/// `skep up`: builds a Compose project, sends its images and files, deploys it and prints its URLs.
+/// Used for one run.
+public final class UpCommand {
+  /// Longer than for other commands: a first start pulls images and initializes databases.
+  private static final String DEFAULT_TIMEOUT = "5m";
+
+  private final CommandContext context;
+  private final Arguments arguments;
+  private final ComposeApp app;
+  private final boolean isDry;
+  private final boolean prunes;
+
+  private UpCommand(CommandContext context, Arguments arguments) {
+    this.context = context;
+    this.arguments = withDefaultTimeout(arguments);
+    this.isDry = arguments.isOn("--dry-run");
+    this.prunes = arguments.isOn("--remove-orphans");
+    try {
+      this.app = ComposeApp.read(ProjectFlags.options(context, arguments, arguments.positionals()));
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(context, e);
+    }
+  }
+
+  public static Command command() {
+    return Command.of("up", "Build and deploy the Compose project in this directory")
+        .takes(Positionals.any("[SERVICE...]"))
+        .flags(
+            flag("--build", "", "Build images (the default)"),
+            flag("--detach", "-d", "Do not follow the logs (the default)"),
+            flag("--dry-run", "", "Show the plan, and build and change nothing"),
+            ComposeFlags.ENV_FILE,
+            ProjectFlags.FILE,
+            flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
+            flag("--no-build", "", "Use the images that were built or pulled before"),
+            flag("--no-wait", "", "Exit without waiting for the services"),
+            ComposeFlags.PROFILE,
+            ProjectFlags.DIRECTORY,
+            ProjectFlags.NAME,
+            Option.value(
+                "--pull",
+                "string",
+                "Ask registries for newer images (always, missing, never; default missing)"),
+            ConvergenceWait.QUIET,
+            flag("--remove-orphans", "", "Remove services that are no longer in the files"),
+            Option.value(
+                "--timeout",
+                "duration",
+                "Longest wait; then exit code 5, the work goes on (default 5m0s)"),
+            flag("--wait", "", "Wait until the services run (the default)"),
+            StackDeploy.REGISTRY_AUTH)
+        .lacks("--abort-on-container-exit! --no-deps! --renew-anon-volumes! --scale --watch!")
+        .examples(
+            "skep up", "skep up --dry-run", "skep up -f compose.yaml -f production.yaml -p shop")
+        .runs((context, arguments) -> new UpCommand(context, arguments).run());
+  }
+
+  private static Arguments withDefaultTimeout(Arguments arguments) {
+    var values = new TreeMap<>(arguments.values());
+    values.putIfAbsent("--timeout", List.of(DEFAULT_TIMEOUT));
+    return new Arguments(arguments.command(), values, arguments.positionals());
+  }
+
+  private Exit run() {
+    var resolve = resolve();
+    ComposeFlags.warn(context, app.specs().warnings());
+    var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
+    checkOrphans(deployed);
+    var specs = built(app.specs());
+    specs = StackDeploy.pinned(context, arguments, specs, resolve);
+    // PROJECT FILES: rewrite the mounts here, and add their lines to the plan.
+    var plan = StackDeploy.send(context, specs, prunes, true);
+    showPlan(plan);
+    if (isDry) {
+      StackDeploy.warn(context, plan);
+      return Exit.OK;
+    }
+    // PROJECT FILES: send them here.
+    var changes = StackDeploy.send(context, specs, prunes, false);
+    StackDeploy.warn(context, changes);
+    var restarted = UpRestarts.run(context, specs, changes, arguments.isOn("--force-recreate"));
+    FirewallWarnings.print(context, specs.services().keySet());
+    if (arguments.isOn("--no-wait")) {
+      return Exit.OK;
+    }
+    var exit = StackDeploy.await(context, arguments, specs, changes, restarted);
+    return exit == Exit.OK ? ProjectUrls.print(context, arguments, specs) : exit;
+  }
+
+  /// As in Compose, a tag that has moved does not change a running service unless that is asked
+  /// for.
+  private Resolve resolve() {
+    return switch (arguments.text("--pull")) {
+      case "", "missing", "policy" -> Resolve.CHANGED;
+      case "always" -> Resolve.ALWAYS;
+      case "never" -> Resolve.NEVER;
+      default ->
+          throw UserError.usage(
+              "invalid value \"%s\" for --pull".formatted(arguments.text("--pull")),
+              "it is always, missing or never");
+    };
+  }
+
+  /// The specs with the images of `build:`.
+  private StackSpecs built(StackSpecs specs) {
+    // BUILD: build and push app.builds() here, unless isDry or --no-build.
+    if (!app.builds().isEmpty() && !arguments.isOn("--no-build")) {
+      throw new UserError(Exit.FAILED, "build: is not supported yet", "use --no-build");
+    }
+    return specs;
+  }
+
+  private void checkOrphans(List<Service> deployed) {
+    var others = new TreeSet<String>();
+    deployed.forEach(service -> others.add(service.name()));
+    others.removeAll(app.specs().services().keySet());
+    var omitted = others.stream().filter(name -> app.omitted().contains(name)).toList();
+    if (prunes && !omitted.isEmpty()) {
+      throw UserError.usage(
+          "--remove-orphans would also remove %s, which this run leaves out"
+              .formatted(String.join(", ", omitted)),
+          "name no services, and add --profile for theirs; nothing was changed");
+    }
+    omitted.forEach(others::remove);
+    if (!prunes && !others.isEmpty()) {
+      context.warn(
+          "warning: no longer in the files: %s; --remove-orphans removes them"
+              .formatted(String.join(", ", others)));
+    }
+  }
+
+  private void showPlan(StackChanges plan) {
+    if (plan.changes().isEmpty()) {
+      context.line(app.name() + " is up to date");
+    } else {
+      StackDeploy.show(context, plan, isDry ? "WOULD" : "PLAN");
+    }
+  }
+}
