@@ -6,7 +6,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.compose.ComposeNode.Place;
 
 /// A project as `skep up` reads it: found and understood by Docker Compose's rules, and converted
 /// to an ordinary stack that has the project's name.
@@ -80,7 +79,7 @@ public record ComposeApp(
     if (!location.files().isEmpty()
         && (name.isEmpty() || !name.equals(ProjectLocation.normalized(name)))) {
       faults.fault(
-          Place.NOWHERE,
+          ComposeNode.Place.NOWHERE,
           "",
           "invalid project name \"%s\": choose one of lower-case letters, digits, - and _ with -p"
               .formatted(name));

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import skep.compose.ComposeNode.Mapping;
-import skep.compose.ComposeNode.Place;
 
 /// Merges the files of a project with those that they include and extend. Used for one reading.
 final class ComposeLoader {
@@ -59,7 +58,7 @@ final class ComposeLoader {
 
   /// Files that make one project, a later one over an earlier one.
   private Mapping merged(List<String> paths, String directory, Variables variables) {
-    var merged = new Mapping(new LinkedHashMap<>(), Place.NOWHERE);
+    var merged = new Mapping(new LinkedHashMap<>(), ComposeNode.Place.NOWHERE);
     for (var path : paths) {
       var file = loaded(new Reading(path, directory, variables));
       if (file.isPresent()) {
@@ -77,11 +76,13 @@ final class ComposeLoader {
     }
     var path = reading.path();
     if (including.contains(path)) {
-      faults.fault(Place.NOWHERE, "", files.shown(path) + " includes or extends itself");
+      faults.fault(
+          ComposeNode.Place.NOWHERE, "", files.shown(path) + " includes or extends itself");
       return Optional.empty();
     }
     if (including.size() > DEPTH_MAX) {
-      faults.fault(Place.NOWHERE, "", "more than %d levels of include".formatted(DEPTH_MAX));
+      faults.fault(
+          ComposeNode.Place.NOWHERE, "", "more than %d levels of include".formatted(DEPTH_MAX));
       return Optional.empty();
     }
     including.push(path);
@@ -100,7 +101,8 @@ final class ComposeLoader {
   /// One file by itself: variables filled in, values in their long form, paths absolute.
   private Optional<Mapping> checked(Reading reading) {
     if (checked.size() >= FILES_MAX && !checked.containsKey(reading)) {
-      faults.fault(Place.NOWHERE, "", "the project has more than %d files".formatted(FILES_MAX));
+      faults.fault(
+          ComposeNode.Place.NOWHERE, "", "the project has more than %d files".formatted(FILES_MAX));
       return Optional.empty();
     }
     var paths = new ComposePaths(reading.directory(), location.directory(), home, dialect);
@@ -188,7 +190,7 @@ final class ComposeLoader {
   }
 
   /// Where both define an object of one name, `file` overrides `included`.
-  private Mapping joined(Mapping file, Mapping included, Place place) {
+  private Mapping joined(Mapping file, Mapping included, ComposeNode.Place place) {
     var objects = new LinkedHashMap<String, ComposeNode>();
     for (var kind : KINDS) {
       var all = new LinkedHashMap<>(included.fields(kind));

@@ -5,7 +5,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import skep.compose.ComposeNode.Place;
 import skep.compose.Interpolation.LimitExceeded;
 import skep.text.TextFile;
 
@@ -25,7 +24,7 @@ final class EnvFile {
   private final Variables client;
   private final ComposeFaults faults;
   private final SortedMap<String, String> values = new TreeMap<>();
-  private final SortedMap<String, Place> places = new TreeMap<>();
+  private final SortedMap<String, ComposeNode.Place> places = new TreeMap<>();
   private SortedMap<String, String> earlier = new TreeMap<>();
   private int line = 1;
 
@@ -62,7 +61,8 @@ final class EnvFile {
     raw.values.forEach(
         (name, value) -> {
           if (!value.equals(compose.values.get(name))) {
-            faults.warn(raw.places.getOrDefault(name, Place.NOWHERE), name, difference(value));
+            faults.warn(
+                raw.places.getOrDefault(name, ComposeNode.Place.NOWHERE), name, difference(value));
           }
         });
     return raw.values;
@@ -94,8 +94,8 @@ final class EnvFile {
     return reader.read().values;
   }
 
-  private Place place() {
-    return new Place(file, line, 1);
+  private ComposeNode.Place place() {
+    return new ComposeNode.Place(file, line, 1);
   }
 
   private void fault(String message) {

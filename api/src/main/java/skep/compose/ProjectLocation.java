@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import skep.compose.ComposeNode.Place;
 
 /// The files, directory, name and variables of a project, found as Docker Compose finds them.
 ///
@@ -81,7 +80,7 @@ record ProjectLocation(List<String> files, String directory, String name, Variab
       }
       if (directory.equals("/")) {
         faults.fault(
-            Place.NOWHERE,
+            ComposeNode.Place.NOWHERE,
             "",
             "no compose.yaml or docker-compose.yml in %s or above it".formatted(start));
         return List.of();
@@ -93,11 +92,11 @@ record ProjectLocation(List<String> files, String directory, String name, Variab
       String directory, List<String> names, SourceFiles files, ComposeFaults faults) {
     var found =
         absolute(directory, names).stream()
-            .filter(path -> files.bytes(path, Place.NOWHERE, "").isPresent())
+            .filter(path -> files.bytes(path, ComposeNode.Place.NOWHERE, "").isPresent())
             .toList();
     for (var other : found.stream().skip(1).toList()) {
       faults.warn(
-          Place.NOWHERE,
+          ComposeNode.Place.NOWHERE,
           "",
           "%s is ignored, because %s exists"
               .formatted(files.shown(other), files.shown(found.getFirst())));

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.compose.ComposeNode.Mapping;
-import skep.compose.ComposeNode.Place;
 import skep.compose.ComposeProject.Source;
 
 /// The files of one reading. Each is read and parsed once. Not thread-safe.
@@ -23,7 +22,7 @@ final class SourceFiles {
   /// Empty when there is no such file. One that cannot be read is a fault, and has no bytes.
   ///
   /// @param key the one that names the file, for messages
-  Optional<byte[]> bytes(String path, Place place, String key) {
+  Optional<byte[]> bytes(String path, ComposeNode.Place place, String key) {
     try {
       return read(path);
     } catch (IllegalArgumentException e) {
@@ -45,11 +44,11 @@ final class SourceFiles {
     try {
       var bytes = read(path);
       if (bytes.isEmpty()) {
-        faults.fault(Place.NOWHERE, "", shown(path) + ": there is no such file");
+        faults.fault(ComposeNode.Place.NOWHERE, "", shown(path) + ": there is no such file");
       }
       return bytes.flatMap(read -> ComposeYaml.read(shown(path), read, faults));
     } catch (IllegalArgumentException e) {
-      faults.fault(Place.NOWHERE, "", "%s: %s".formatted(shown(path), e.getMessage()));
+      faults.fault(ComposeNode.Place.NOWHERE, "", "%s: %s".formatted(shown(path), e.getMessage()));
       return Optional.empty();
     }
   }
@@ -58,7 +57,7 @@ final class SourceFiles {
   Variables withDotEnv(Variables outer, String directory) {
     var path = directory + "/.env";
     // Python's virtual environments often have this name.
-    return source.files().isDirectory(path) || bytes(path, Place.NOWHERE, "").isEmpty()
+    return source.files().isDirectory(path) || bytes(path, ComposeNode.Place.NOWHERE, "").isEmpty()
         ? outer
         : withEnvFiles(outer, List.of(path));
   }
@@ -67,9 +66,9 @@ final class SourceFiles {
   Variables withEnvFiles(Variables outer, List<String> paths) {
     var values = new TreeMap<String, String>();
     for (var path : paths) {
-      var bytes = bytes(path, Place.NOWHERE, "");
+      var bytes = bytes(path, ComposeNode.Place.NOWHERE, "");
       if (bytes.isEmpty()) {
-        faults.fault(Place.NOWHERE, "", shown(path) + ": there is no such file");
+        faults.fault(ComposeNode.Place.NOWHERE, "", shown(path) + ": there is no such file");
       } else {
         values.putAll(EnvFile.read(shown(path), bytes.get(), outer, values, faults));
       }

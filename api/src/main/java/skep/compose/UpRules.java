@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import skep.compose.ComposeNode.Mapping;
-import skep.compose.ComposeNode.Place;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
 import skep.model.RouteLabels;
@@ -252,7 +251,7 @@ final class UpRules {
     return service.mapping("deploy").orElse(empty(service.place()));
   }
 
-  private static Mapping empty(Place place) {
+  private static Mapping empty(ComposeNode.Place place) {
     return new Mapping(new LinkedHashMap<>(), place);
   }
 }

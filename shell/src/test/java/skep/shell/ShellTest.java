@@ -85,6 +85,7 @@ class ShellTest {
               demo         Run a whole swarm on this machine, to try things out
               dial-stdio   Connect standard input and output to this machine's daemon
               doctor       Check this node and its swarm, and suggest fixes
+              down         Remove the Compose project in this directory, and keep its data
               events       Show what changed in the swarm, oldest first
               exec         The same as skep service exec
               info         Display system-wide information
@@ -96,6 +97,7 @@ class ShellTest {
               scale        The same as skep service scale
               stop         The same as skep service stop
               top          The same as skep dash
+              up           Build and deploy the Compose project in this directory
               version      Show the skep version information
 
             Global Options:

@@ -93,12 +93,14 @@ class TranscriptsTest {
   private static final List<String> OF_FILES =
       List.of(
           "config update",
+          "down",
           "install",
           "secret update",
           "stack deploy",
           "swarm recover",
           "swarm restore",
-          "swarm unlock");
+          "swarm unlock",
+          "up");
 
   private static final List<String> ELSEWHERE =
       List.of(
