@@ -29,7 +29,7 @@ public record Routing<R>(
   public record Forward<R>(R route, RouteSpec spec) implements Decision<R> {}
 
   /// @throws BadMessage if the path is ambiguous
-  public Decision<R> decide(RequestHead request, Origin origin) throws BadMessage {
+  public Decision<R> decide(RequestHead request, RequestOrigin origin) throws BadMessage {
     var challenge = origin.isTls() ? Optional.<String>empty() : challenges.apply(request.path());
     if (challenge.isPresent()) {
       return new Respond<>(new OwnResponse(200, "", challenge.get()));

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 import skep.ingress.ServedRoute;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.MessageBody;
-import skep.ingress.http.Origin;
 import skep.ingress.http.OwnResponse;
 import skep.ingress.http.RequestHead;
+import skep.ingress.http.RequestOrigin;
 import skep.ingress.http.Routing.Forward;
 import skep.model.Fields;
 import skep.model.RouteSpec;
@@ -63,7 +63,7 @@ final class Exchange {
   }
 
   /// @param request valid only during this call
-  void start(RequestHead request, Origin origin) {
+  void start(RequestHead request, RequestOrigin origin) {
     route.requests().accepted();
     request.write(http.writer.clear(), spec, origin.address(), origin.isTls());
     head = http.writer.toBytes();

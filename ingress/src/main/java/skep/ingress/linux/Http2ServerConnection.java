@@ -1,6 +1,6 @@
 package skep.ingress.linux;
 
-import skep.ingress.http.Origin;
+import skep.ingress.http.RequestOrigin;
 import skep.ingress.http2.Http2Stream;
 
 /// The server side of an HTTP/2 connection. Each of its requests is a {@link ServerConnection}, so
@@ -8,15 +8,15 @@ import skep.ingress.http2.Http2Stream;
 final class Http2ServerConnection extends Http2Connection {
   private static final long IDLE_NANOS = 75_000_000_000L;
 
-  private final Origin peer;
+  private final RequestOrigin peer;
 
-  private Http2ServerConnection(ServerConnection before, Origin peer) {
+  private Http2ServerConnection(ServerConnection before, RequestOrigin peer) {
     super(before);
     this.peer = peer;
   }
 
   /// Goes on with a connection whose first bytes are those of HTTP/2.
-  static void takeOver(ServerConnection before, Origin peer) {
+  static void takeOver(ServerConnection before, RequestOrigin peer) {
     var client = new Http2ServerConnection(before, peer);
     client.goOn();
     if (!client.isClosed() && !client.isWatched() && !client.watch()) {

@@ -6,8 +6,8 @@ import skep.ingress.ServedRoute;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.HeadWriter;
 import skep.ingress.http.MessageBody;
-import skep.ingress.http.Origin;
 import skep.ingress.http.OwnResponse;
+import skep.ingress.http.RequestOrigin;
 import skep.ingress.http.Routing;
 import skep.ingress.http2.Http2Session;
 
@@ -44,7 +44,7 @@ final class ServerConnection extends HttpEnd {
   final MessageBody requestBody = new MessageBody();
 
   /// The other end of the socket.
-  private final Origin peer;
+  private final RequestOrigin peer;
 
   private State state = State.HEAD;
   private @Nullable Exchange exchange;
@@ -54,7 +54,7 @@ final class ServerConnection extends HttpEnd {
   private boolean isHeadRequest;
   private boolean isLast;
 
-  private ServerConnection(HttpLoop http, ClientStream stream, Origin peer) {
+  private ServerConnection(HttpLoop http, ClientStream stream, RequestOrigin peer) {
     super(http, stream);
     this.peer = peer;
     this.logged = http.routes().requests().open();
@@ -76,14 +76,14 @@ final class ServerConnection extends HttpEnd {
       loop.budget().give(1);
       return;
     }
-    var connection = begin(http, stream, new Origin(address, isTls));
+    var connection = begin(http, stream, new RequestOrigin(address, isTls));
     if (!connection.isClosed() && !connection.watch()) {
       connection.abort();
     }
   }
 
   /// For a stream whose owner reports its events.
-  static ServerConnection begin(HttpLoop http, ClientStream stream, Origin peer) {
+  static ServerConnection begin(HttpLoop http, ClientStream stream, RequestOrigin peer) {
     var connection = new ServerConnection(http, stream, peer);
     connection.deadlineNanos = http.loop().nowNanos() + HEAD_NANOS;
     http.add(connection);
@@ -310,7 +310,7 @@ final class ServerConnection extends HttpEnd {
   }
 
   /// Acts on the head that was just read.
-  private void dispatch(Origin origin) throws BadMessage {
+  private void dispatch(RequestOrigin origin) throws BadMessage {
     var request = http.request;
     logged.from(origin.address());
     logged.begin(request.method(), request.host(), request.path());

@@ -46,7 +46,7 @@ class RoutingTest {
     request.read(bytes, 0, 0, bytes.length);
 
     var decided =
-        switch (routing.decide(request, new Origin("192.0.2.1", isTls))) {
+        switch (routing.decide(request, new RequestOrigin("192.0.2.1", isTls))) {
           case Routing.Forward<RouteSpec> forward -> "forward to " + forward.spec().match().host();
           case Routing.Respond<RouteSpec> own ->
               own.response().status() + " " + own.response().headerLines();

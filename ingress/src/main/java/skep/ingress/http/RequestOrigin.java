@@ -5,4 +5,4 @@ package skep.ingress.http;
 ///
 /// @param address of the client; empty: unknown
 /// @param isTls whether the client's URL begins with `https`
-public record Origin(String address, boolean isTls) {}
+public record RequestOrigin(String address, boolean isTls) {}
