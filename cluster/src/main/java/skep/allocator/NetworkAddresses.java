@@ -23,7 +23,7 @@ import skep.store.ClusterState;
 /// unreachable node keeps its containers. The search for a free address begins after that of the
 /// youngest task and wraps around, so no address is used again soon: hosts remember for minutes
 /// where an address was.
-final class NetworkAddresses {
+public final class NetworkAddresses {
 
   /// In an attachable network, each node gives at least this many addresses to containers started
   /// by hand.
@@ -34,6 +34,22 @@ final class NetworkAddresses {
 
   NetworkAddresses(ClusterState state) {
     this.state = state;
+  }
+
+  /// How many addresses the network has for tasks, virtual addresses and nodes.
+  public static long capacity(Network network) {
+    return network.ipam().configs().stream()
+        .map(config -> new Pool(config, network.spec().isAttachable()))
+        .mapToLong(
+            pool ->
+                pool.last
+                    - pool.first
+                    + 1
+                    - pool.taken
+                        .subSet(pool.first, true, Math.max(pool.first, pool.last), true)
+                        .size())
+        .min()
+        .orElse(0);
   }
 
   /// The free and the taken addresses of one subnet, as numbers within it.

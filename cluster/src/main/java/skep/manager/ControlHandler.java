@@ -82,7 +82,7 @@ final class ControlHandler {
       case ControlRequest.CreateService(var spec) -> announceVolumes(createService(spec));
       case ControlRequest.UpdateService update -> updateService(update);
       case ControlRequest.RestartTask(var id) -> restartTask(id);
-      case ControlRequest.CreateNetwork(var spec) -> createNetwork(spec);
+      case ControlRequest.CreateNetwork(var spec) -> createNetwork(spec, List.of());
       case ControlRequest.CreateFile(var kind, var spec) -> createFile(kind, spec);
       case ControlRequest.UpdateFile update -> updateFile(update);
       case ControlRequest.PutCertificate(var certificate) -> putCertificate(certificate);
@@ -213,11 +213,12 @@ final class ControlHandler {
     return task.id();
   }
 
-  private String createNetwork(NetworkSpec spec) {
+  /// @param services that are about to join the network
+  String createNetwork(NetworkSpec spec, List<ServiceSpec> services) {
     cluster();
     allManagersKnow(Network.FEATURE);
     ServiceSpecCheck.size("network", spec, Limits.SPEC_BYTES_MAX);
-    var network = new NetworkRules(draft.state()).created(ids.get(), now, spec);
+    var network = new NetworkRules(draft.state()).created(ids.get(), now, spec, services);
     draft.put(network);
     return network.id();
   }

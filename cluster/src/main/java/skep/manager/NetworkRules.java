@@ -36,8 +36,9 @@ record NetworkRules(ClusterState state) {
 
   /// A network of the same name that is leaving comes back, because nodes may still have it.
   ///
+  /// @param services that are about to join it: a subnet from the pool is large enough for them
   /// @throws ControlException when the network is invalid
-  Network created(String id, Instant now, NetworkSpec spec) {
+  Network created(String id, Instant now, NetworkSpec spec, List<ServiceSpec> services) {
     var name = spec.name();
     var leaving =
         Optional.ofNullable(state.ids(Network.KIND).get(name))
@@ -77,7 +78,7 @@ record NetworkRules(ClusterState state) {
           "for a network of one node, ask its Docker Engine: `docker network create`");
     }
     checkOptions(spec);
-    var network = Network.created(id, now, spec, vxlanId(), subnets(spec));
+    var network = Network.created(id, now, spec, vxlanId(), subnets(spec, services));
     int mtu = NetworkMtu.of(network, state.nodes().values());
     if (network.hasIpv6() && mtu < NetworkMtu.IPV6_MIN) {
       throw invalid("invalid MTU '%d': IPv6 needs at least %d".formatted(mtu, NetworkMtu.IPV6_MIN));
@@ -131,7 +132,7 @@ record NetworkRules(ClusterState state) {
     return id;
   }
 
-  private List<IpamConfig> subnets(NetworkSpec spec) {
+  private List<IpamConfig> subnets(NetworkSpec spec, List<ServiceSpec> services) {
     var routes =
         spec.driver().options().containsKey(Network.ALLOW_ROUTE_OVERLAP)
             ? List.<Used>of()
@@ -145,7 +146,7 @@ record NetworkRules(ClusterState state) {
       }
     }
     if (subnets.stream().allMatch(config -> config.subnet().contains(":"))) {
-      subnets.addFirst(chosen(spec.isAttachable(), routes));
+      subnets.addFirst(chosen(spec.isAttachable(), services, routes));
     }
     if (spec.isIpv6() && subnets.stream().noneMatch(config -> config.subnet().contains(":"))) {
       throw invalid("a network with IPv6 needs an IPv6 subnet, such as fd00:1::/64");
@@ -201,11 +202,13 @@ record NetworkRules(ClusterState state) {
   }
 
   /// The first free subnet of the swarm's address pool.
-  private IpamConfig chosen(boolean isAttachable, List<Used> routes) {
+  private IpamConfig chosen(boolean isAttachable, List<ServiceSpec> services, List<Used> routes) {
     var cluster = state.cluster().orElseThrow();
     // Each node gives some of the addresses of an attachable network.
     int nodes = isAttachable ? state.nodes().size() : 0;
-    int length = Math.min(cluster.subnetSize(), nodes > 100 ? 16 : nodes > 12 ? 20 : PREFIX_MAX);
+    int usual = Math.min(cluster.subnetSize(), nodes > 100 ? 16 : nodes > 12 ? 20 : PREFIX_MAX);
+    var demand = NetworkDemand.of(services, state.nodes().size(), isAttachable);
+    int length = Math.min(usual, Math.max(PREFIX_MIN, demand.prefixLength(isAttachable)));
     var used = new ArrayList<>(routes);
     used.addAll(used());
     for (var text : cluster.addressPool()) {

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import skep.allocator.NetworkAddresses;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.SpecDifference;
@@ -24,6 +26,7 @@ import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
+import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
 import skep.volumes.VolumeWarnings;
@@ -62,6 +65,10 @@ final class StackDeployment {
     // A renamed service needs the ports and routes that it had under its old name.
     prune(Service.KIND, wanted.services().stream().map(ServiceSpec::name).toList());
     wanted.services().forEach(this::service);
+    refuse();
+    draft.state().all(Network.KIND).values().stream()
+        .filter(network -> !servicesIn(network.name()).isEmpty())
+        .forEach(network -> checkAddresses(before, network));
     refuse();
     VolumeGuards.checkServices(
         before,
@@ -111,8 +118,14 @@ final class StackDeployment {
   /// Carries out the request for one object.
   private void change(
       String action, ObjectKind<?> kind, String name, List<String> details, ControlRequest how) {
+    change(action, kind, name, details, () -> handler.handle(how));
+  }
+
+  /// @param how returns the object's id
+  private void change(
+      String action, ObjectKind<?> kind, String name, List<String> details, Supplier<String> how) {
     try {
-      changes.add(new StackChange(action, kind.word(), handler.handle(how), name, details));
+      changes.add(new StackChange(action, kind.word(), how.get(), name, details));
     } catch (ControlException e) {
       refusals.add(
           new ControlException(
@@ -144,7 +157,7 @@ final class StackDeployment {
           Network.KIND,
           spec.name(),
           List.of(),
-          new ControlRequest.CreateNetwork(spec));
+          () -> handler.createNetwork(spec, servicesIn(spec.name())));
       return;
     }
     unchanged++;
@@ -153,6 +166,37 @@ final class StackDeployment {
           "network %s keeps its settings, which differ from the file: only `skep stack rm %s` and a"
                   .formatted(spec.name(), wanted.stack())
               + " new deployment change them");
+    }
+  }
+
+  private List<ServiceSpec> servicesIn(String network) {
+    return wanted.services().stream()
+        .filter(spec -> spec.taskTemplate().networkIds().contains(network))
+        .toList();
+  }
+
+  /// Refuses to overfill a network. One that is overfull already does not block other changes.
+  private void checkAddresses(ClusterState before, Network network) {
+    long capacity = NetworkAddresses.capacity(network);
+    var demand = NetworkDemand.of(draft.state(), network);
+    if (demand.usual() <= capacity) {
+      return;
+    }
+    var has =
+        "network %s (%s) has %d addresses"
+            .formatted(network.name(), network.ipam().configs().getFirst().subnet(), capacity);
+    var fix =
+        "move services to another network, or create it again with a /%d subnet"
+            .formatted(demand.prefixLength(network.spec().isAttachable()));
+    if (demand.least() > capacity && demand.least() > NetworkDemand.of(before, network).least()) {
+      refusals.add(
+          new ControlException(
+              Kind.PRECONDITION,
+              "%s, but its services, tasks and nodes need at least %d"
+                  .formatted(has, demand.least()),
+              fix + "; nothing was changed"));
+    } else {
+      warnings.add("%s and may need %d during updates: %s".formatted(has, demand.usual(), fix));
     }
   }
 

@@ -58,7 +58,7 @@ class NetworkUnderlayTest {
   }
 
   private Network create(String fields) {
-    world.put(new NetworkRules(world.state()).created("app", world.now(), spec(fields)));
+    world.put(new NetworkRules(world.state()).created("app", world.now(), spec(fields), List.of()));
     return stored();
   }
 

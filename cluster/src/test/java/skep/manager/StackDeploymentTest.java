@@ -25,6 +25,7 @@ import skep.compose.ComposeProject.Source;
 import skep.compose.StackSpecs;
 import skep.model.Fields;
 import skep.model.ModelJson;
+import skep.model.Network;
 import skep.model.Network.NetworkSpec;
 import skep.model.Service;
 import skep.model.StoredFile.Config;
@@ -97,6 +98,34 @@ class StackDeploymentTest {
     return IntStream.range(0, count)
         .mapToObj(i -> "  s%d: {image: nginx, %s}\n".formatted(i, keys))
         .collect(joining("", "services:\n", ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 1, false, /24", "130, 1, false, /23", "2, 200, false, /22", "50, 1, true, /23"})
+  void a_new_network_is_large_enough_for_its_stack(
+      int count, int replicas, boolean isAttachable, String length) throws Exception {
+    deploy(
+        services(count, "scale: " + replicas)
+            + "networks: {default: {attachable: %s}}".formatted(isAttachable));
+
+    assertThat(store.state().all(Network.KIND).values())
+        .singleElement()
+        .satisfies(
+            network -> assertThat(network.ipam().configs().getFirst().subnet()).endsWith(length));
+    assertThat(store.state().tasks().values())
+        .hasSize(count * replicas)
+        .allSatisfy(task -> assertThat(task.networks()).hasSize(1));
+  }
+
+  @Test
+  void a_network_that_would_be_full_is_named_and_nothing_changes() throws Exception {
+    deploy(services(3, "scale: 1"));
+
+    assertThat(deploy(services(130, "scale: 1")))
+        .matches(
+            "refused: network shop_default \\(.*/24\\) has 253 addresses, but .* at least 261");
+    assertThat(store.state().services()).hasSize(3);
+    assertThat(deploy(services(126, "scale: 1"))).startsWith("create");
   }
 
   @ParameterizedTest
