@@ -19,6 +19,7 @@ import skep.compose.StackSpecs.Document;
 import skep.model.ContainerOption;
 import skep.spec.PortSpec;
 import skep.spec.SelinuxRelabel;
+import skep.spec.ServiceLinks;
 import skep.spec.ServiceParts;
 import skep.text.ImageName;
 import skep.text.Value;
@@ -34,6 +35,9 @@ final class ServiceConverter {
       Pattern.compile("seccomp[:=](?!unconfined$|builtin$|\\{)(.+)", Pattern.DOTALL);
   static final String IMAGE_LABEL = "com.docker.stack.image";
   private static final String ALL = "ALL";
+
+  /// Docker's resolver asks three servers, and the first is the node's.
+  private static final int DNS_SERVERS_MAX = 2;
 
   private final String stack;
   private final String name;
@@ -98,11 +102,26 @@ final class ServiceConverter {
     } else if (!image.isEmpty() && !ImageName.isValid(image)) {
       fault("image", "'%s' is not a name of an image".formatted(image));
     }
+    if (service.texts("dns").size() > DNS_SERVERS_MAX && hostMode().isEmpty()) {
+      faults.warn(
+          place("dns"),
+          path("dns"),
+          "only the first %d servers are asked".formatted(DNS_SERVERS_MAX));
+    }
     ignored("build", "the image is pulled, not built; `skep up` builds it");
     if (service.texts("entrypoint").isEmpty()) {
       ignored("entrypoint", "an empty one means the image's own; write [\"\"] for none");
     }
-    if (service.has("network_mode") && hostMode().isEmpty()) {
+    var mode = service.text("network_mode");
+    if (mode.startsWith("service:") || mode.startsWith("container:")) {
+      fault(
+          "network_mode",
+          "tasks cannot share the network of %s, and without it their traffic would bypass a VPN;"
+                  .formatted(mode)
+              + " run both with `docker compose` on one host, or remove the key if neither needs it");
+    } else if (mode.equals("none") && hostMode().isEmpty()) {
+      fault("network_mode", "none cannot be combined with networks: or ports:; remove one of them");
+    } else if (service.has("network_mode") && hostMode().isEmpty()) {
       ignored("network_mode", "the service is in the networks of the stack");
     }
     var serviceLabels = new TreeMap<>(labels(stack, deploy, "labels").fields());
@@ -401,6 +420,13 @@ final class ServiceConverter {
   /// With `z` and `Z` of bind mounts. Docker relabels volumes without being asked.
   private Value containerLabels() {
     var all = new TreeMap<>(labels(stack, service, "labels").fields());
+    for (var link : Link.of(service)) {
+      if (link.isAmbiguous(file)) {
+        all.put(
+            ServiceLinks.label(link.alias()),
+            Value.of(StackSpecs.serviceName(stack, link.service())));
+      }
+    }
     for (var volume : service.items("volumes")) {
       var option = volume.fields("bind").get("selinux");
       if (option != null && volume.text("type").equals("bind")) {

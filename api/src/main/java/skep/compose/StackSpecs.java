@@ -142,12 +142,9 @@ public record StackSpecs(
     private SortedMap<String, SortedSet<String>> linked() {
       var aliases = new TreeMap<String, SortedSet<String>>();
       for (var service : file.fields("services").values()) {
-        for (var link : service.texts("links")) {
-          int colon = link.indexOf(':');
-          if (colon > 0) {
-            aliases
-                .computeIfAbsent(link.substring(0, colon), _ -> new TreeSet<>())
-                .add(link.substring(colon + 1));
+        for (var link : Link.of(service)) {
+          if (!link.isAmbiguous(file)) {
+            aliases.computeIfAbsent(link.service(), _ -> new TreeSet<>()).add(link.alias());
           }
         }
       }

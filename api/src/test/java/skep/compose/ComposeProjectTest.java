@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.compose.ComposeProject.Source;
+import skep.text.Value;
 import skep.text.YamlText;
 
 class ComposeProjectTest {
@@ -53,6 +54,51 @@ class ComposeProjectTest {
     } catch (ComposeException e) {
       return String.join("\n", e.faults().stream().map(Fault::toString).toList());
     }
+  }
+
+  @Test
+  void a_network_mode_that_confines_a_service_is_never_ignored() {
+    for (var mode : List.of("'service:vpn'", "'container:vpn'", "none, ports: ['80:80']")) {
+      files.put(
+          "/work/stack.yml",
+          "services: {vpn: {image: vpn}, app: {image: app, network_mode: %s}}".formatted(mode));
+
+      assertThatThrownBy(() -> StackSpecs.read("demo", source("stack.yml")))
+          .isInstanceOfSatisfying(
+              ComposeException.class,
+              refusal ->
+                  assertThat(refusal.faults().toString()).contains("services.app.network_mode"));
+    }
+  }
+
+  @Test
+  void a_link_whose_alias_is_ambiguous_belongs_to_its_service() throws ComposeException {
+    files.put(
+        "/work/stack.yml",
+        """
+        services:
+          a: {image: app, links: ['one:db', 'one:cache', 'one:api.example.com']}
+          b: {image: app, links: ['two:db', 'two:one']}
+          one: {image: db}
+          two: {image: db}
+        """);
+    var services = new Value.Fields(StackSpecs.read("demo", source("stack.yml")).services());
+
+    assertThat(YamlText.write(services.at("demo_a.TaskTemplate.ContainerSpec.Labels")))
+        .contains("skep.link.db: demo_one", "skep.link.api.example.com: demo_one")
+        .doesNotContain("cache");
+    assertThat(YamlText.write(services.at("demo_b.TaskTemplate.ContainerSpec.Labels")))
+        .contains("skep.link.db: demo_two", "skep.link.one: demo_two");
+    assertThat(
+            services.at("demo_one.TaskTemplate.Networks").items().getFirst().get("Aliases").texts())
+        .containsExactly("cache", "one");
+  }
+
+  @Test
+  void dns_servers_that_are_not_asked_are_reported() {
+    assertThat(faults("services: {a: {image: app, dns: [192.0.2.1, 192.0.2.2]}}")).isEmpty();
+    assertThat(faults("services: {a: {image: app, dns: [192.0.2.1, 192.0.2.2, 192.0.2.3]}}"))
+        .contains("only the first 2 servers are asked");
   }
 
   @Test
