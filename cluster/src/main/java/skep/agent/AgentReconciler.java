@@ -173,7 +173,7 @@ public final class AgentReconciler {
       case RUNNING ->
           switch (container.health()) {
             case UNHEALTHY -> stop(task, container);
-            case STARTING -> TaskStep.WAIT;
+            case STARTING -> isStarting ? checked(container, seen, now) : TaskStep.WAIT;
             case NONE, HEALTHY ->
                 isStarting ? to(TaskState.RUNNING, "started", seen, now) : TaskStep.WAIT;
           };
@@ -193,11 +193,24 @@ public final class AgentReconciler {
         : to(TaskState.STARTING, message.get(), seen, now);
   }
 
+  /// Says why a starting task is not healthy yet.
+  private static TaskStep checked(TaskContainer container, Observation seen, Instant now) {
+    var message = "starting: " + container.failedCheck();
+    return container.failedCheck().isEmpty() || seen.status().message().equals(message)
+        ? TaskStep.WAIT
+        : to(TaskState.STARTING, message, seen, now);
+  }
+
+  private static String unhealthy(TaskContainer container) {
+    var check = container.failedCheck();
+    return "dockerexec: unhealthy container" + (check.isEmpty() ? "" : ": " + check);
+  }
+
   private static TaskStep exited(Observation seen, TaskContainer container, Instant now) {
     if (container.exitCode() == 0 && !seen.isUnhealthy() && container.error().isEmpty()) {
       return to(TaskState.COMPLETE, "finished", seen, now);
     }
-    var cause = seen.isUnhealthy() ? "dockerexec: unhealthy container" : container.error();
+    var cause = seen.isUnhealthy() ? unhealthy(container) : container.error();
     var error =
         "task: non-zero exit (%d)%s"
             .formatted(container.exitCode(), cause.isEmpty() ? "" : ": " + cause);

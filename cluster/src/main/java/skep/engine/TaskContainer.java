@@ -15,6 +15,7 @@ import skep.model.PortConfig;
 /// @param address of the container, reachable from this host only; empty if it has none
 /// @param written names of the volumes and host paths that it mounts writable; may be empty until
 ///   the container is inspected
+/// @param failedCheck exit code and output of the last health check in one line, if that failed
 public record TaskContainer(
     String containerId,
     String taskId,
@@ -26,7 +27,8 @@ public record TaskContainer(
     Instant changedAt,
     List<PortConfig> ports,
     String address,
-    List<String> written) {
+    List<String> written,
+    String failedCheck) {
 
   /// Label: id of the swarm that owns the container.
   public static final String SWARM_LABEL = "skep.swarm.id";
@@ -34,6 +36,34 @@ public record TaskContainer(
   public TaskContainer {
     ports = List.copyOf(ports);
     written = List.copyOf(written);
+  }
+
+  /// A container whose last health check did not fail.
+  public TaskContainer(
+      String containerId,
+      String taskId,
+      Phase phase,
+      Health health,
+      int pid,
+      int exitCode,
+      String error,
+      Instant changedAt,
+      List<PortConfig> ports,
+      String address,
+      List<String> written) {
+    this(
+        containerId,
+        taskId,
+        phase,
+        health,
+        pid,
+        exitCode,
+        error,
+        changedAt,
+        ports,
+        address,
+        written,
+        "");
   }
 
   /// A container without writable mounts.

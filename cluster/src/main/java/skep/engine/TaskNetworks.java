@@ -5,7 +5,7 @@ import java.util.List;
 /// The networks of one container.
 ///
 /// @param attachments in the order in which they are attached; empty: the engine's default network
-/// @param dns servers that are asked for names which the engine does not know; empty: the host's
+/// @param dns the node's resolver, at most one address; empty: only the engine resolves names
 public record TaskNetworks(List<NetworkAddress> attachments, List<String> dns) {
   public static final TaskNetworks NONE = new TaskNetworks(List.of(), List.of());
 

@@ -10,23 +10,49 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.overlay.table.OverlayTable.OverlayNetwork;
 import skep.overlay.table.OverlayTable.OverlayService;
+import skep.overlay.table.OverlayTable.OverlayTask;
 
 /// Names in one network, with their addresses. The index is built for the first query, so a network
 /// whose names nobody resolves costs nothing. Thread-safe.
 public final class OverlayNames {
+  private static final String TASKS = "tasks.";
+
   private final OverlayNetwork network;
   private final boolean isBalanced;
   private final String suffix;
   private final List<Subnet> subnets;
   private volatile @Nullable Index index;
 
-  private record Index(Map<String, Addresses> names, Map<ByteBuffer, String> reverse) {}
+  /// @param services by id
+  private record Index(
+      Map<Name, Addresses> names,
+      Map<ByteBuffer, String> reverse,
+      Map<String, OverlayService> services) {}
+
+  /// @param stack of the services that have the name; empty: of any stack or none
+  private record Name(String stack, String text) {}
 
   /// Addresses of a name; both lists may be empty.
   public record Addresses(List<byte[]> ipv4, List<byte[]> ipv6, AtomicInteger turn) {
+
+    /// Answers begin at a random address.
+    private static Addresses empty() {
+      return new Addresses(
+          new ArrayList<>(),
+          new ArrayList<>(),
+          new AtomicInteger(ThreadLocalRandom.current().nextInt()));
+    }
+
+    private void add(List<String> ips) {
+      for (var text : ips) {
+        var ip = InetAddress.ofLiteral(text).getAddress();
+        (ip.length == 4 ? ipv4 : ipv6).add(ip);
+      }
+    }
 
     /// Index of the first address in the next answer; each address takes its turn.
     public int first(List<byte[]> of) {
@@ -48,7 +74,7 @@ public final class OverlayNames {
     return isBalanced == isBalancedNow && network.equals(other);
   }
 
-  OverlayNetwork network() {
+  public OverlayNetwork network() {
     return network;
   }
 
@@ -58,12 +84,59 @@ public final class OverlayNames {
 
   /// @param name in lower case, with or without `.NETWORK` at its end
   public Optional<Addresses> find(String name) {
+    return find(name, "");
+  }
+
+  /// @param stack only its services count; empty: all services and containers
+  public Optional<Addresses> find(String name, String stack) {
     var names = index().names();
-    var found = names.get(name);
-    if (found == null && name.endsWith(suffix)) {
-      found = names.get(name.substring(0, name.length() - suffix.length()));
+    return Optional.ofNullable(names.get(new Name(stack, name)))
+        .or(() -> Optional.ofNullable(names.get(new Name(stack, withoutSuffix(name)))));
+  }
+
+  /// What a name of its own service means to a task that is not healthy yet: first the task itself,
+  /// which its health check must reach, and then the others, which it may have to join.
+  ///
+  /// @param ips of the task in this network; it may not be in the table yet
+  /// @return empty for other names, and when the task has started
+  public Optional<Addresses> findWhileStarting(
+      String name, String serviceId, String taskId, List<String> ips) {
+    var service = index().services().get(serviceId);
+    if (service == null) {
+      return Optional.empty();
     }
-    return Optional.ofNullable(found);
+    var plain = withoutSuffix(name);
+    boolean isOwn =
+        namesOf(service).stream()
+            .anyMatch(own -> own.equals(name) || own.equals(plain) || plain.equals(TASKS + own));
+    if (!isOwn
+        || Stream.concat(service.tasks().stream(), service.stopping().stream())
+            .anyMatch(task -> task.id().equals(taskId))) {
+      return Optional.empty();
+    }
+    var found = new Addresses(new ArrayList<>(), new ArrayList<>(), new AtomicInteger());
+    found.add(ips);
+    Stream.concat(service.tasks().stream(), service.starting().stream())
+        .filter(task -> !task.id().equals(taskId))
+        .forEach(task -> found.add(task.ips()));
+    return Optional.of(found);
+  }
+
+  /// The stack of a service in this network; empty: none.
+  public String stackOf(String serviceId) {
+    var service = index().services().get(serviceId);
+    return service == null ? "" : service.stack();
+  }
+
+  private String withoutSuffix(String name) {
+    return name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name;
+  }
+
+  private static List<String> namesOf(OverlayService service) {
+    return Stream.concat(Stream.of(service.name()), service.aliases().stream())
+        .map(name -> name.toLowerCase(Locale.ROOT))
+        .distinct()
+        .toList();
   }
 
   /// The name of an address, `NAME.NETWORK`.
@@ -105,54 +178,74 @@ public final class OverlayNames {
   }
 
   private final class Builder {
-    private final Map<String, Addresses> names = new HashMap<>();
+    private final Map<Name, Addresses> names = new HashMap<>();
     private final Map<ByteBuffer, String> reverse = new HashMap<>();
+    private final Map<String, OverlayService> services = new HashMap<>();
 
     Index build() {
       network.services().forEach(this::add);
       for (var container : network.containers()) {
-        add(container.id(), container.ips());
-        container.names().forEach(name -> add(name, container.ips()));
+        add("", container.id(), container.ips());
+        container.names().forEach(name -> add("", name, container.ips()));
         name(
             container.ips(),
             container.names().isEmpty() ? container.id() : container.names().getFirst());
       }
-      return new Index(names, reverse);
+      return new Index(names, reverse, services);
     }
 
     private void add(OverlayService service) {
+      services.put(service.id(), service);
+      var stack = service.stack();
       var tasks = service.tasks().stream().flatMap(task -> task.ips().stream()).toList();
       var front = isBalanced && !service.virtualIps().isEmpty() ? service.virtualIps() : tasks;
-      var own = new ArrayList<>(service.aliases());
-      own.add(service.name());
-      for (var name : own.stream().distinct().toList()) {
-        add(name, front);
-        add("tasks." + name, tasks);
-      }
-      name(service.virtualIps(), service.name());
-      for (var task : service.tasks()) {
-        var container = service.name() + "." + task.slot() + "." + task.id();
-        add(container, task.ips());
-        if (!task.containerId().isEmpty()) {
-          add(task.containerId(), task.ips());
+      var own = hostnames(service);
+      for (var name : namesOf(service)) {
+        // With `hostname: db` in the service db, the virtual address takes over once it works.
+        if (!tasks.isEmpty() || !own.containsKey(name)) {
+          own.put(name, front);
         }
-        name(task.ips(), container);
+        add(stack, TASKS + name, tasks);
       }
+      own.forEach((name, ips) -> add(stack, name, ips));
+      name(service.virtualIps(), service.name());
+      Stream.of(service.tasks(), service.starting(), service.stopping())
+          .flatMap(List::stream)
+          .forEach(task -> add(service, task));
+    }
+
+    private void add(OverlayService service, OverlayTask task) {
+      var container = service.name() + "." + task.slot() + "." + task.id();
+      add("", container, task.ips());
+      if (!task.containerId().isEmpty()) {
+        add("", task.containerId(), task.ips());
+      }
+      name(task.ips(), container);
+    }
+
+    /// Of tasks with the same hostname, the healthy ones count, or else those that start.
+    private static Map<String, List<String>> hostnames(OverlayService service) {
+      var all = new HashMap<String, List<String>>();
+      for (var tasks : List.of(service.stopping(), service.starting(), service.tasks())) {
+        var better = new HashMap<String, List<String>>();
+        for (var task : tasks) {
+          if (!task.hostname().isEmpty()) {
+            better
+                .computeIfAbsent(task.hostname().toLowerCase(Locale.ROOT), _ -> new ArrayList<>())
+                .addAll(task.ips());
+          }
+        }
+        all.putAll(better);
+      }
+      return all;
     }
 
     /// Two services may have one name: then it leads to both.
-    private void add(String name, List<String> ips) {
-      var addresses =
-          names.computeIfAbsent(
-              name.toLowerCase(Locale.ROOT),
-              _ ->
-                  new Addresses(
-                      new ArrayList<>(),
-                      new ArrayList<>(),
-                      new AtomicInteger(ThreadLocalRandom.current().nextInt())));
-      for (var text : ips) {
-        var ip = InetAddress.ofLiteral(text).getAddress();
-        (ip.length == 4 ? addresses.ipv4() : addresses.ipv6()).add(ip);
+    private void add(String stack, String name, List<String> ips) {
+      var text = name.toLowerCase(Locale.ROOT);
+      names.computeIfAbsent(new Name("", text), _ -> Addresses.empty()).add(ips);
+      if (!stack.isEmpty()) {
+        names.computeIfAbsent(new Name(stack, text), _ -> Addresses.empty()).add(ips);
       }
     }
 

@@ -268,6 +268,25 @@ class AgentReconcilerTest {
   }
 
   @Test
+  void the_output_of_a_failing_health_check_is_reported() {
+    var check = "health check exited with 1: connection refused";
+    var waiting =
+        seen(TaskState.STARTING).withContainer(checked(Phase.RUNNING, Health.STARTING, check));
+    var killed =
+        waiting
+            .withContainer(checked(Phase.RUNNING, Health.UNHEALTHY, check))
+            .withContainer(checked(Phase.EXITED, Health.UNHEALTHY, check));
+
+    assertThat(said(waiting)).isEqualTo("STARTING starting: " + check + ": ");
+    assertThat(said(killed)).endsWith("dockerexec: unhealthy container: " + check);
+  }
+
+  private static TaskContainer checked(Phase phase, Health health, String check) {
+    return new TaskContainer(
+        "c-t1", "t1", phase, health, 0, 0, "", Tasks.NOW, List.of(), "", List.of(), check);
+  }
+
+  @Test
   void ends_are_told_in_swarms_words() {
     var running = seen(TaskState.RUNNING);
     var exited = container(Phase.EXITED, Health.UNHEALTHY, 137);

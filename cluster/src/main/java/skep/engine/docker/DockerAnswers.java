@@ -1,7 +1,9 @@
 package skep.engine.docker;
 
+import com.github.dockerjava.api.command.HealthState;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.AuthConfig;
+import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Info;
 import io.avaje.jsonb.Jsonb;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +42,8 @@ import skep.model.PortConfig;
 final class DockerAnswers {
   private static final long NANO_CPUS = 1_000_000_000L;
 
+  private static final int CHECK_OUTPUT_MAX = 300;
+
   private static final Pattern REMAPPED = Pattern.compile("/([0-9]+)\\.[0-9]+/?$");
 
   /// The host's name in this process's UTS namespace: the name that users know.
@@ -61,8 +66,29 @@ final class DockerAnswers {
         text(state.getError()),
         instant(text(changedAt)),
         ports(said, labels.getOrDefault(Labels.INGRESS_PORTS, "")),
-        address(said),
-        written(said));
+        address(said, labels.getOrDefault(Labels.FIRST_NETWORK, "")),
+        written(said),
+        failedCheck(state.getHealth()));
+  }
+
+  /// Long output is cut to its end, where programs put the error.
+  private static String failedCheck(@Nullable HealthState health) {
+    if (health == null || health.getLog() == null || health.getLog().isEmpty()) {
+      return "";
+    }
+    var last = health.getLog().getLast();
+    long code = number(last.getExitCodeLong());
+    var output = text(last.getOutput()).replaceAll("[\\s\\p{Cc}]+", " ").strip();
+    if (output.codePointCount(0, output.length()) > CHECK_OUTPUT_MAX) {
+      output =
+          "..." + output.substring(output.offsetByCodePoints(output.length(), -CHECK_OUTPUT_MAX));
+    }
+    if (code < 0) {
+      return "health check failed: " + output; // it timed out or could not be started
+    }
+    return code == 0
+        ? ""
+        : "health check exited with %d%s".formatted(code, output.isEmpty() ? "" : ": " + output);
   }
 
   /// Sorted, because Docker lists mounts in another order each time.
@@ -74,18 +100,21 @@ final class DockerAnswers {
         .toList();
   }
 
-  /// The address in the first network that gave one; empty in the host's network.
-  private static String address(InspectContainerResponse said) {
+  /// The address in the network `first`, or else in the first by name; empty in the host's network.
+  private static String address(InspectContainerResponse said, String first) {
     var settings = said.getNetworkSettings();
     if (settings == null || settings.getNetworks() == null) {
       return "";
     }
-    return new TreeMap<>(settings.getNetworks())
-        .values().stream()
-            .map(network -> text(network.getIpAddress()))
-            .filter(given -> !given.isEmpty())
-            .findFirst()
-            .orElse("");
+    return settings.getNetworks().entrySet().stream()
+        .filter(network -> !text(network.getValue().getIpAddress()).isEmpty())
+        .min(
+            Comparator.comparing(
+                    (Map.Entry<String, ContainerNetwork> network) ->
+                        !network.getKey().equals(first))
+                .thenComparing(Map.Entry::getKey))
+        .map(network -> text(network.getValue().getIpAddress()))
+        .orElse("");
   }
 
   private static Phase phase(String status) {

@@ -389,14 +389,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> start(String containerId) {
-    return asyncRun(
-        () -> {
-          try {
-            client.startContainerCmd(containerId).exec();
-          } catch (NotModifiedException alreadyStarted) {
-            return;
-          }
-        });
+    return asyncRun(() -> networks.start(containerId));
   }
 
   @Override

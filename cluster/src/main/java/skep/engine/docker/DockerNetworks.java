@@ -7,12 +7,14 @@ import com.github.dockerjava.api.command.ListContainersCmd;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.exception.NotModifiedException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Network;
 import com.github.dockerjava.api.model.Network.Ipam;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -140,11 +142,17 @@ final class DockerNetworks {
     }
   }
 
-  /// The network in which the container is created. A container that has only internal networks
-  /// starts in the default network if it publishes a port.
+  /// The network in which the container is created: the one that Docker publishes ports by and
+  /// routes through, which is the first by name that is not internal, with IPv6 if any has it. A
+  /// container that has only internal networks starts in the default network if it publishes a
+  /// port.
   private static NetworkAddress first(TaskNetworks networks, boolean isPublished) {
-    boolean isInside = networks.attachments().stream().allMatch(NetworkAddress::isInternal);
-    return isInside && isPublished ? DEFAULT : networks.attachments().getFirst();
+    return networks.attachments().stream()
+        .filter(network -> !network.isInternal())
+        .min(
+            Comparator.comparing((NetworkAddress network) -> ip(network, true).isEmpty())
+                .thenComparing(NetworkAddress::network))
+        .orElse(isPublished ? DEFAULT : networks.attachments().getFirst());
   }
 
   static void fill(
@@ -159,19 +167,33 @@ final class DockerNetworks {
     }
     var first = first(networks, isPublished);
     host.withNetworkMode(first.network());
-    if (!networks.dns().isEmpty()) {
-      host.withDns(networks.dns());
-      var options = host.getDnsOptions();
-      if (options == null || options.isEmpty()) {
-        // Lookups wait for a daemon that restarts. For glibc the timeout is that of each attempt,
-        // for musl that of all together.
-        host.withDnsOptions(List.of("timeout:5", "attempts:5"));
-      }
-    }
+    var labels = new TreeMap<>(Objects.requireNonNullElse(command.getLabels(), Map.of()));
+    labels.put(Labels.FIRST_NETWORK, first.network());
+    command.withLabels(labels);
+    networks.dns().forEach(resolver -> TaskResolver.fill(command, spec, resolver));
     ip(first, false).ifPresent(command::withIpv4Address);
     ip(first, true).ifPresent(command::withIpv6Address);
     if (!first.names().isEmpty()) {
       command.withAliases(first.names());
+    }
+  }
+
+  /// Starts a task's container, and completes what Docker's API cannot ask for.
+  void start(String containerId) {
+    var created = client.inspectContainerCmd(containerId).exec();
+    var resolver = TaskResolver.of(created, this::directory);
+    resolver.ifPresentOrElse(
+        own -> own.during(() -> startOnce(containerId)), () -> startOnce(containerId));
+    if (created.getNetworkSettings().getNetworks().size() > 1) {
+      BoundAddresses.redirect(client.inspectContainerCmd(containerId).exec());
+    }
+  }
+
+  private void startOnce(String containerId) {
+    try {
+      client.startContainerCmd(containerId).exec();
+    } catch (NotModifiedException _) {
+      // It runs already.
     }
   }
 
@@ -295,6 +317,7 @@ final class DockerNetworks {
                 if (place.getAliases() != null) {
                   names.addAll(place.getAliases());
                 }
+                names.add(Objects.requireNonNullElse(container.getConfig().getHostName(), shortId));
                 names.remove(shortId);
                 places.add(new AttachedContainer(shortId, id, List.copyOf(names), ips));
               }

@@ -119,8 +119,11 @@ final class DockerWatch implements AutoCloseable {
     }
   }
 
-  private static boolean isChange(String action) {
-    return CHANGES.contains(action) || action.startsWith("health_status");
+  /// A command that fails may be a health check, whose output is reported.
+  private static boolean isChange(String action, Map<String, String> attributes) {
+    return CHANGES.contains(action)
+        || action.startsWith("health_status")
+        || (action.equals("exec_die") && !"0".equals(attributes.get("exitCode")));
   }
 
   /// Returns when the stream ends.
@@ -144,7 +147,7 @@ final class DockerWatch implements AutoCloseable {
       return;
     }
     var taskId = actor.getAttributes().get(Labels.TASK_ID);
-    if (taskId != null && isChange(action)) {
+    if (taskId != null && isChange(action, actor.getAttributes())) {
       listener.changed(taskId);
     }
   }

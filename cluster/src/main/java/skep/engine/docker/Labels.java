@@ -23,6 +23,12 @@ final class Labels {
   /// Target ports with an automatically chosen host port for the ingress, `80/tcp,53/udp`.
   static final String INGRESS_PORTS = "skep.ingress.ports";
 
+  /// Name of the network that Docker publishes the container's ports by.
+  static final String FIRST_NETWORK = "skep.network.first";
+
+  /// Address of the node's resolver, if the container is to ask it directly.
+  static final String RESOLVER = "skep.resolver";
+
   /// On a volume: the task whose container created it. A volume's labels never change, so this
   /// tells it from a later volume with the same name.
   static final String CREATED_BY = "skep.volume.created-by";

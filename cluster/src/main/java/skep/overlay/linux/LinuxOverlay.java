@@ -382,13 +382,12 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
           .flatMap(self -> self.legs().stream().limit(1))
           .forEach(servers::add);
     }
-    // The same server twice: a lookup while the daemon restarts is repeated instead of failing.
-    var leg = servers.stream().limit(1).toList();
-    var dns = new ArrayList<>(leg);
-    dns.addAll(leg);
+    boolean isInternal =
+        attachments.stream().allMatch(NetworkAddress::isInternal)
+            && task.endpoint().ports().isEmpty();
     try {
-      services.joined(task);
-      answer.complete(new TaskNetworks(attachments, dns));
+      services.joined(task, isInternal);
+      answer.complete(new TaskNetworks(attachments, servers.stream().limit(1).toList()));
     } catch (EngineException refused) {
       answer.completeExceptionally(refused);
     }

@@ -1,20 +1,20 @@
 package skep.overlay.linux;
 
-import io.avaje.jsonb.Json;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.model.Fields;
+import java.util.TreeMap;
+import java.util.function.Function;
 import skep.overlay.OverlayNames;
+import skep.overlay.linux.NameClients.NameClient;
 import skep.overlay.table.OverlayTable;
-import skep.overlay.table.OverlayTable.OverlayContainer;
 
 /// Decides the answer to a query from the table, the network that it came from, and the client: a
 /// container can resolve the names of its own networks. Immutable, except for the order of the
@@ -28,28 +28,9 @@ final class NameServer {
   /// By network id.
   private final Map<String, OverlayNames> networks;
 
-  private final Map<Place, Client> clients;
+  private final Map<Place, NameClient> clients;
 
   private record Place(String networkId, ByteBuffer ip) {}
-
-  /// @param networks ids of the networks whose names the client can resolve
-  /// @param servers for all other names; empty: those of the host
-  /// @param isPlain whether the client has another resolver and asks it when this one refuses
-  private record Client(List<String> networks, List<InetAddress> servers, boolean isPlain) {}
-
-  /// A task of this node that may resolve names. It must be known before its container starts.
-  ///
-  /// @param ips its addresses by network id
-  /// @param servers from the task's `--dns`, numeric; empty: those of the host
-  @Json
-  record NameClient(
-      @Json.Property("IPs") SortedMap<String, List<String>> ips,
-      @Json.Property("Servers") List<String> servers) {
-    NameClient {
-      ips = Fields.map(ips);
-      servers = Fields.list(servers);
-    }
-  }
 
   /// The answer to a query.
   sealed interface Decision {
@@ -65,7 +46,7 @@ final class NameServer {
     record Forward(List<InetAddress> servers) implements Decision {}
   }
 
-  private NameServer(Map<String, OverlayNames> networks, Map<Place, Client> clients) {
+  private NameServer(Map<String, OverlayNames> networks, Map<Place, NameClient> clients) {
     this.networks = networks;
     this.clients = clients;
   }
@@ -73,11 +54,10 @@ final class NameServer {
   /// The name server for `table`; keeps the indexes of unchanged networks.
   ///
   /// @param isBalanced whether this node balances virtual addresses
-  NameServer next(
-      OverlayTable table, Collection<NameClient> tasks, String nodeId, boolean isBalanced) {
+  NameServer next(OverlayTable table, NameClients tasks, String nodeId, boolean isBalanced) {
     var names = new HashMap<String, OverlayNames>();
-    var who = new HashMap<Place, Client>();
-    var containers = new HashMap<String, List<String>>();
+    var who = new HashMap<Place, NameClient>();
+    var containers = new HashMap<String, SortedMap<String, List<String>>>();
     for (var network : table.networks()) {
       var old = networks.get(network.id());
       names.put(
@@ -87,26 +67,16 @@ final class NameServer {
               : new OverlayNames(network, isBalanced));
       for (var container : network.containers()) {
         if (container.nodeId().equals(nodeId)) {
-          containers.computeIfAbsent(container.id(), _ -> new ArrayList<>()).add(network.id());
+          containers
+              .computeIfAbsent(container.id(), _ -> new TreeMap<>())
+              .put(network.id(), container.ips());
         }
       }
     }
-    for (var network : table.networks()) {
-      for (OverlayContainer container : network.containers()) {
-        var all = containers.get(container.id());
-        if (all != null) {
-          var client = new Client(all, List.of(), true);
-          container.ips().forEach(ip -> who.put(place(network.id(), ip), client));
-        }
-      }
-    }
-    for (var task : tasks) {
-      var client =
-          new Client(
-              List.copyOf(task.ips().keySet()),
-              task.servers().stream().map(InetAddress::ofLiteral).toList(),
-              false);
-      task.ips().forEach((network, ips) -> ips.forEach(ip -> who.put(place(network, ip), client)));
+    tasks.forEach((network, ip, client) -> who.put(place(network, ip), client));
+    for (var places : containers.values()) {
+      var client = NameClient.plain(places);
+      places.forEach((network, ips) -> ips.forEach(ip -> who.put(place(network, ip), client)));
     }
     return new NameServer(names, who);
   }
@@ -122,47 +92,85 @@ final class NameServer {
     if (query.fault() != DnsQuery.NO_ERROR) {
       return Optional.of(new Decision.Code(query.fault(), false));
     }
-    var client = client(networkId, from);
+    var client = client(asked, from);
     var visible = new ArrayList<OverlayNames>();
-    visible.add(asked);
-    for (var id : client.networks()) {
+    for (var id : client.ips().keySet()) {
       var other = networks.get(id);
       if (other != null && other != asked) {
         visible.add(other);
       }
     }
+    // By name, because ids differ with each deployment.
+    visible.sort(Comparator.comparing(each -> each.network().name()));
+    visible.addFirst(asked);
     var ip = reversed(query.name());
     return Optional.of(
         (ip.isPresent() && query.type() != DnsQuery.A
                 ? nameOf(ip.get(), visible)
-                : addressesOf(query, visible))
-            .orElseGet(
-                () ->
-                    client.isPlain()
-                        ? new Decision.Code(DnsQuery.REFUSED, false)
-                        : new Decision.Forward(client.servers())));
+                : find(query.name(), client, visible).map(found -> addresses(query, found)))
+            .orElseGet(() -> otherName(client)));
   }
 
-  /// An unknown client can resolve the names of the network that it asks from.
-  private Client client(String networkId, byte[] from) {
-    var known = clients.get(new Place(networkId, ByteBuffer.wrap(from)));
-    return known == null ? new Client(List.of(networkId), List.of(), false) : known;
+  /// An unknown client is a container that was started by hand a moment ago. It can resolve the
+  /// names of the network that it asks from.
+  private NameClient client(OverlayNames asked, byte[] from) {
+    var known = clients.get(new Place(asked.network().id(), ByteBuffer.wrap(from)));
+    if (known != null) {
+      return known;
+    }
+    return asked.network().settings().isInternal()
+        ? NameClient.plain(new TreeMap<>())
+        : NameClient.UNKNOWN;
   }
 
-  private static Optional<Decision> addressesOf(DnsQuery query, List<OverlayNames> visible) {
-    for (var network : visible) {
-      var found = network.find(query.name());
+  /// A link comes first, then the client's own service while the client starts, then its stack.
+  private static Optional<OverlayNames.Addresses> find(
+      String asked, NameClient client, List<OverlayNames> visible) {
+    var name = client.links().getOrDefault(asked, asked);
+    var stack =
+        first(
+            visible,
+            each -> Optional.of(each.stackOf(client.serviceId())).filter(it -> !it.isEmpty()));
+    return first(
+            visible,
+            each ->
+                each.findWhileStarting(
+                    name,
+                    client.serviceId(),
+                    client.taskId(),
+                    client.ips().getOrDefault(each.network().id(), List.of())))
+        .or(() -> stack.flatMap(own -> first(visible, each -> each.find(name, own))))
+        .or(() -> first(visible, each -> each.find(name)));
+  }
+
+  private static <T> Optional<T> first(
+      List<OverlayNames> networks, Function<OverlayNames, Optional<T>> search) {
+    for (var network : networks) {
+      var found = search.apply(network);
       if (found.isPresent()) {
-        var ips =
-            switch (query.type()) {
-              case DnsQuery.A, DnsQuery.ANY -> found.get().ipv4();
-              case DnsQuery.AAAA -> found.get().ipv6();
-              default -> List.<byte[]>of();
-            };
-        return Optional.of(new Decision.Addresses(ips, found.get().first(ips)));
+        return found;
       }
     }
     return Optional.empty();
+  }
+
+  private static Decision addresses(DnsQuery query, OverlayNames.Addresses found) {
+    var ips =
+        switch (query.type()) {
+          case DnsQuery.A, DnsQuery.ANY -> found.ipv4();
+          case DnsQuery.AAAA -> found.ipv6();
+          default -> List.<byte[]>of();
+        };
+    return new Decision.Addresses(ips, found.first(ips));
+  }
+
+  private static Decision otherName(NameClient client) {
+    if (client.hasNextResolver()) {
+      return new Decision.Code(DnsQuery.REFUSED, false);
+    }
+    return client.isInternal()
+        ? new Decision.Code(DnsQuery.NO_SUCH_NAME, true)
+        : new Decision.Forward(client.servers().stream().map(InetAddress::ofLiteral).toList());
   }
 
   /// An unnamed address in a network of the swarm is not forwarded: servers that look up each

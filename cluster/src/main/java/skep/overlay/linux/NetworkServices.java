@@ -1,6 +1,5 @@
 package skep.overlay.linux;
 
-import io.avaje.jsonb.Json;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -13,12 +12,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import skep.engine.Engine.EngineException;
 import skep.model.ContainerSpec.DnsConfig;
-import skep.model.Fields;
 import skep.model.IpRange;
 import skep.model.ModelJson;
 import skep.model.Task;
-import skep.overlay.linux.NameServer.NameClient;
+import skep.overlay.linux.NameClients.NameClient;
 import skep.overlay.table.OverlayTable;
+import skep.spec.ServiceLinks;
 
 /// Services of this node for the containers in its networks: it resolves names and balances virtual
 /// addresses. If it cannot balance, names lead directly to the tasks. Not thread-safe.
@@ -29,19 +28,9 @@ final class NetworkServices implements AutoCloseable {
   private final OverlayResolver resolver;
   private final Path kept;
 
-  /// By network id and address. A task's entry stays until another task gets the address, which
-  /// limits their number.
-  private final TreeMap<String, NameClient> clients = new TreeMap<>();
-
+  private NameClients clients = NameClients.NONE;
   private OverlayTable table = OverlayTable.EMPTY;
   private Optional<String> obstacle = Optional.empty();
-
-  @Json
-  record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clients) {
-    NameClients {
-      clients = Fields.map(clients);
-    }
-  }
 
   /// @param kept file of the tasks that may resolve names, for the next daemon
   /// @param onBug called when a bug has ended the resolver
@@ -51,7 +40,7 @@ final class NetworkServices implements AutoCloseable {
     this.kept = kept;
     if (Files.exists(kept)) {
       try {
-        clients.putAll(ModelJson.read(NameClients.class, Files.readAllBytes(kept)).clients());
+        clients = ModelJson.read(NameClients.class, Files.readAllBytes(kept));
       } catch (IOException | IllegalArgumentException damaged) {
         LOG.log(Level.WARNING, "tasks are known by their networks only: " + kept, damaged);
       }
@@ -63,7 +52,7 @@ final class NetworkServices implements AutoCloseable {
   void resume(OverlayTable last) {
     table = last;
     // The first check finds and reports all faults.
-    var _ = resolver.serve(last, clients.values(), true);
+    var _ = resolver.serve(last, clients, true);
   }
 
   /// Serves `now`, whose networks must exist.
@@ -93,15 +82,16 @@ final class NetworkServices implements AutoCloseable {
           why.map(text -> "names lead to tasks, not to virtual addresses: " + text)
               .orElse("virtual addresses are balanced"));
     }
-    var problems = new TreeMap<>(resolver.serve(table, clients.values(), why.isEmpty()));
+    var problems = new TreeMap<>(resolver.serve(table, clients, why.isEmpty()));
     why.ifPresent(text -> problems.put("", text));
     return problems;
   }
 
   /// Call before a task's container starts.
   ///
+  /// @param isInternal whether the container has no way out
   /// @throws EngineException when a DNS server of the task is not an IP address
-  void joined(Task task) {
+  void joined(Task task, boolean isInternal) {
     var ips = new TreeMap<String, List<String>>();
     for (var place : task.networks()) {
       ips.put(
@@ -117,16 +107,19 @@ final class NetworkServices implements AutoCloseable {
             "DNS server '%s' of the service is not an IP address".formatted(server));
       }
     }
-    var client = new NameClient(ips, servers);
-    ips.forEach((id, own) -> own.forEach(ip -> clients.put(id + " " + ip, client)));
-    resolver.serve(table, clients.values(), obstacle.isEmpty());
+    var links = ServiceLinks.of(task.spec().containerSpec().labels());
+    var client =
+        new NameClient(
+            ips, List.of(), task.id(), task.serviceId(), links, !servers.isEmpty(), isInternal);
+    clients = clients.within(table).with(client);
+    resolver.serve(table, clients, obstacle.isEmpty());
     keep();
   }
 
   private void keep() {
     try {
       var written = kept.resolveSibling(kept.getFileName() + ".new");
-      Files.write(written, ModelJson.bytes(new NameClients(clients)));
+      Files.write(written, ModelJson.bytes(clients));
       Files.move(written, kept, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the tasks that look up names could not be saved: " + e);

@@ -16,7 +16,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import skep.overlay.linux.NameServer.Decision;
-import skep.overlay.linux.NameServer.NameClient;
 import skep.overlay.table.OverlayTable;
 
 /// DNS server of this node: answers on port 53 of the node's own address in each network, over UDP
@@ -84,7 +82,7 @@ final class OverlayResolver implements AutoCloseable {
   ///   tasks
   /// @return reasons why names are not resolved, by network id; the next call retries
   synchronized Map<String, String> serve(
-      OverlayTable table, Collection<NameClient> tasks, boolean isBalanced) {
+      OverlayTable table, NameClients tasks, boolean isBalanced) {
     names = names.next(table, tasks, nodeId, isBalanced);
     var wanted = new ArrayList<Leg>();
     for (var network : table.networks()) {

@@ -12,11 +12,13 @@ import skep.model.IpRange;
 import skep.model.Network;
 import skep.model.NetworkMtu;
 import skep.model.Node;
+import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.Service;
 import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
+import skep.model.Task.TaskState;
 import skep.model.TaskSpec.NetworkTarget;
 import skep.overlay.table.OverlayTable.OverlayContainer;
 import skep.overlay.table.OverlayTable.OverlayMember;
@@ -27,6 +29,8 @@ import skep.overlay.table.OverlayTable.OverlaySettings;
 import skep.overlay.table.OverlayTable.OverlaySubnet;
 import skep.overlay.table.OverlayTable.OverlayTask;
 import skep.store.ClusterState;
+import skep.template.TaskTemplate;
+import skep.template.Template.TemplateException;
 
 /// Computes the parts of the table of overlay networks from the state. The tasks of a service are
 /// chosen as for published ports.
@@ -100,13 +104,51 @@ public final class OverlayRouter {
     var service = state.service(serviceId);
     var ids = service.map(each -> each.spec().taskTemplate().networkIds()).orElse(List.of());
     if (!ids.isEmpty()) {
-      var serving =
-          state.tasksOfService(serviceId).values().stream()
-              .filter(task -> IngressRouter.isServing(state, task))
-              .toList();
-      ids.forEach(id -> places.put(id, service(id, service.get(), serving)));
+      var tasks = Tasks.of(state, service.get());
+      ids.forEach(id -> places.put(id, service(id, service.get(), tasks)));
     }
     return places;
+  }
+
+  /// The tasks of a service that have a container, on nodes that are not Down.
+  private record Tasks(
+      List<NamedTask> serving, List<NamedTask> starting, List<NamedTask> stopping) {
+    static Tasks of(ClusterState state, Service service) {
+      var tasks = new Tasks(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+      for (var task : state.tasksOfService(service.id()).values()) {
+        if (task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING) {
+          task.nodeId()
+              .flatMap(state::node)
+              .filter(node -> node.status().state() != NodeState.DOWN)
+              .map(node -> new NamedTask(task, hostname(task, service, node)))
+              .ifPresent(tasks.listOf(state, task)::add);
+        }
+      }
+      return tasks;
+    }
+
+    private List<NamedTask> listOf(ClusterState state, Task task) {
+      if (IngressRouter.isServing(state, task)) {
+        return serving;
+      }
+      return task.desiredState().compareTo(TaskState.COMPLETE) > 0 ? stopping : starting;
+    }
+  }
+
+  private record NamedTask(Task task, String hostname) {}
+
+  /// As the task's node expands it.
+  private static String hostname(Task task, Service service, Node node) {
+    var given = task.spec().containerSpec().hostname();
+    if (!given.contains("{{")) {
+      return given;
+    }
+    try {
+      return new TaskTemplate(task.withServiceLabels(service.labels()), node.description())
+          .apply(given);
+    } catch (TemplateException _) {
+      return ""; // its node rejects the task and says why
+    }
   }
 
   /// @param services those with the network
@@ -150,7 +192,7 @@ public final class OverlayRouter {
         .toList();
   }
 
-  private static OverlayService service(String network, Service service, List<Task> tasks) {
+  private static OverlayService service(String network, Service service, Tasks tasks) {
     return new OverlayService(
         service.id(),
         service.name(),
@@ -165,10 +207,19 @@ public final class OverlayRouter {
             .map(VirtualIp::address)
             .map(IpRange::withoutLength)
             .toList(),
-        tasks.stream().flatMap(task -> task(task, network).stream()).toList());
+        tasks(tasks.serving(), network),
+        service.stack(),
+        tasks(tasks.starting(), network),
+        tasks(tasks.stopping(), network));
   }
 
-  private static List<OverlayTask> task(Task task, String network) {
+  private static List<OverlayTask> tasks(List<NamedTask> tasks, String network) {
+    return tasks.stream()
+        .flatMap(each -> task(each.task(), each.hostname(), network).stream())
+        .toList();
+  }
+
+  private static List<OverlayTask> task(Task task, String hostname, String network) {
     var container = task.status().containerStatus().map(ContainerStatus::containerId).orElse("");
     return task.networks().stream()
         .filter(attachment -> attachment.network().id().equals(network))
@@ -178,7 +229,8 @@ public final class OverlayRouter {
                     task.id(),
                     task.slot() > 0 ? String.valueOf(task.slot()) : task.nodeId().orElse(""),
                     container.substring(0, Math.min(SHORT_ID, container.length())),
-                    attachment.addresses().stream().map(IpRange::withoutLength).toList()))
+                    attachment.addresses().stream().map(IpRange::withoutLength).toList(),
+                    hostname))
         .toList();
   }
 }

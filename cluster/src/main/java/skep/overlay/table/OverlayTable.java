@@ -234,36 +234,66 @@ public record OverlayTable(
   /// @param aliases other names of it in this network
   /// @param virtualIps empty: its name leads to the tasks themselves (`dnsrr`)
   /// @param tasks that run, are healthy and are to stay, on nodes that are not Down
+  /// @param stack empty: none
+  /// @param starting tasks that are not healthy yet, and those of jobs; they get no traffic through
+  ///   the virtual addresses
+  /// @param stopping tasks that were told to stop and still run; likewise
   @Json
   public record OverlayService(
       @Json.Property("ID") String id,
       @Json.Property("Name") String name,
       @Json.Property("Aliases") List<String> aliases,
       @Json.Property("VirtualIPs") List<String> virtualIps,
-      @Json.Property("Tasks") List<OverlayTask> tasks) {
+      @Json.Property("Tasks") List<OverlayTask> tasks,
+      @Json.Property("Stack") String stack,
+      @Json.Property("Starting") List<OverlayTask> starting,
+      @Json.Property("Stopping") List<OverlayTask> stopping) {
 
+    /// In no stack, and with healthy tasks only.
+    public OverlayService(
+        String id,
+        String name,
+        List<String> aliases,
+        List<String> virtualIps,
+        List<OverlayTask> tasks) {
+      this(id, name, aliases, virtualIps, tasks, "", List.of(), List.of());
+    }
+
+    @Json.Creator
     public OverlayService {
       id = Fields.need(id, "ID");
       name = Fields.need(name, "Name");
       aliases = Fields.list(aliases);
       virtualIps = Fields.list(virtualIps);
       tasks = sorted(tasks, OverlayTask::id);
+      stack = Fields.text(stack);
+      starting = sorted(starting, OverlayTask::id);
+      stopping = sorted(stopping, OverlayTask::id);
     }
   }
 
   /// A task in a network. Its container is called `SERVICE.SLOT.ID`.
   ///
   /// @param slot its number; of a global service the node's id
-  /// @param containerId the first 12 characters, which are the container's hostname
+  /// @param containerId the first 12 characters, which are the container's default hostname
   /// @param ips its addresses in this network
+  /// @param hostname from the spec, with templates expanded; empty: the default
   @Json
   public record OverlayTask(
       @Json.Property("ID") String id,
       @Json.Property("Slot") String slot,
       @Json.Property("Container") String containerId,
-      @Json.Property("IPs") List<String> ips) {
+      @Json.Property("IPs") List<String> ips,
+      @Json.Property("Hostname") String hostname) {
 
+    /// With the default hostname.
+    public OverlayTask(String id, String slot, String containerId, List<String> ips) {
+      this(id, slot, containerId, ips, "");
+    }
+
+    @Json.Creator
     public OverlayTask {
+      hostname = Fields.text(hostname);
       id = Fields.need(id, "ID");
       slot = Fields.text(slot);
       containerId = Fields.text(containerId);
@@ -274,7 +304,7 @@ public record OverlayTable(
   /// A container that somebody started by hand in an attachable network.
   ///
   /// @param id the first 12 characters
-  /// @param names its name, then its aliases
+  /// @param names its name, then its aliases and its hostname
   @Json
   public record OverlayContainer(
       @Json.Property("ID") String id,

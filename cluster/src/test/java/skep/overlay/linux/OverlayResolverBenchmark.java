@@ -43,7 +43,7 @@ final class OverlayResolverBenchmark {
               throw new AssertionError(bug);
             })) {
       long started = System.nanoTime();
-      assertThat(resolver.serve(table(), List.of(), true)).isEmpty();
+      assertThat(resolver.serve(table(), NameClients.NONE, true)).isEmpty();
       System.out.printf("%d legs: %d ms%n", NETWORKS, (System.nanoTime() - started) / 1_000_000);
       double share = 0;
       for (int round = 0; round < ROUNDS; round++) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.overlay.linux.NameServer.NameClient;
+import skep.overlay.linux.NameClients.NameClient;
 import skep.overlay.table.OverlayTable;
 import skep.overlay.table.OverlayTable.OverlayContainer;
 import skep.overlay.table.OverlayTable.OverlayMember;
@@ -241,7 +241,7 @@ class OverlayResolverTest {
 
   @Test
   void a_network_that_is_gone_is_not_answered_for() throws IOException {
-    resolver.serve(new OverlayTable(2, List.of(), List.of()), List.of(), true);
+    resolver.serve(new OverlayTable(2, List.of(), List.of()), NameClients.NONE, true);
 
     // The socket is closed a moment later.
     String answer;
@@ -267,8 +267,8 @@ class OverlayResolverTest {
     var both = new TreeMap<String, List<String>>();
     both.put("net1", List.of(APP + "21"));
     both.put("net2", List.of(BACK + "21"));
-    assertThat(resolver.serve(table, List.of(new NameClient(both, List.of())), isBalanced))
-        .isEmpty();
+    var client = new NameClient(both, List.of(), "t1", "s-web", new TreeMap<>(), false, false);
+    assertThat(resolver.serve(table, NameClients.NONE.with(client), isBalanced)).isEmpty();
   }
 
   static OverlayNetwork network(

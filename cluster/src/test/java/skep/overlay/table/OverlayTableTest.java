@@ -28,7 +28,8 @@ class OverlayTableTest {
       "MTUStored":true,"AvoidsRoutes":true},\
       "Members":[{"NodeID":"n1","Legs":["10.0.0.254"],"Ranges":["10.0.0.128/29"]}],\
       "Services":[{"ID":"s0","Name":"web0","Aliases":["www"],"VirtualIPs":["10.0.0.2"],\
-      "Tasks":[{"ID":"t0","Slot":"1","Container":"0123456789ab","IPs":["10.0.0.21"]}]}],\
+      "Tasks":[{"ID":"t0","Slot":"1","Container":"0123456789ab","IPs":["10.0.0.21"],\
+      "Hostname":""}],"Stack":"","Starting":[],"Stopping":[]}],\
       "Containers":[{"ID":"ba9876543210","NodeID":"n1","Names":["shell"],"IPs":["10.0.0.129"]}],\
       "Removed":[]}],"RemovedNetworks":[]}\
       """;
@@ -44,7 +45,11 @@ class OverlayTableTest {
   @Test
   void a_table_of_level_1_is_read_without_a_stored_mtu_or_a_check_of_routes() {
     var added = ",\"MTUStored\":true,\"AvoidsRoutes\":true";
-    var old = JSON.replace(",\"Sources\":[]", "").replace(added, "");
+    var old =
+        JSON.replace(",\"Sources\":[]", "")
+            .replace(added, "")
+            .replace(",\"Hostname\":\"\"", "")
+            .replace(",\"Stack\":\"\",\"Starting\":[],\"Stopping\":[]", "");
 
     assertThat(ModelJson.write(ModelJson.read(OverlayChange.class, old)))
         .isEqualTo(JSON.replace(added, added.replace("true", "false")));

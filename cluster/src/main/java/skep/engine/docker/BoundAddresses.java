@@ -1,0 +1,87 @@
+package skep.engine.docker;
+
+import static java.util.stream.Collectors.joining;
+
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.Ports;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import skep.command.HostCommand;
+
+/// Makes published ports reach a server that binds only one of its container's addresses.
+///
+/// Docker forwards a port to the address in one network, and a server that binds its hostname gets
+/// the address in any. So nftables rules in the container's own network namespace redirect a new
+/// connection that finds no socket to the address that has one. They end with the container.
+final class BoundAddresses {
+  private static final System.Logger LOG = System.getLogger(BoundAddresses.class.getName());
+
+  private BoundAddresses() {}
+
+  /// A failure only affects servers that do not bind all addresses, so the task continues.
+  static void redirect(InspectContainerResponse running) {
+    var settings = running.getNetworkSettings();
+    var addresses =
+        settings.getNetworks().values().stream()
+            .map(ContainerNetwork::getIpAddress)
+            .filter(address -> address != null && !address.isEmpty())
+            .sorted()
+            .toList();
+    var ports = ports(settings.getPorts());
+    if (addresses.size() < 2 || ports.isEmpty()) {
+      return;
+    }
+    var namespace = "--net=" + settings.getSandboxKey();
+    var rules = rules(addresses, ports);
+    var result = HostCommand.runWith(rules, "nsenter", namespace, "nft", "-f", "-");
+    if (!result.isDone()) {
+      LOG.log(
+          Level.WARNING,
+          "published ports of %s work only if it listens on 0.0.0.0: %s"
+              .formatted(running.getName(), result.why()));
+    }
+  }
+
+  /// Published target ports as nftables elements, `tcp . 80`.
+  private static List<String> ports(@Nullable Ports ports) {
+    return ports == null
+        ? List.of()
+        : ports.getBindings().entrySet().stream()
+            .filter(port -> port.getValue() != null && port.getValue().length > 0)
+            .map(Map.Entry::getKey)
+            .map(port -> port.getProtocol() + " . " + port.getPort())
+            .sorted()
+            .toList();
+  }
+
+  /// `socket` looks up the packet's destination, so each other address is tried by writing it into
+  /// the packet. A NAT chain sees only the first packet of a connection.
+  private static String rules(List<String> addresses, List<String> ports) {
+    var text = new StringBuilder("table ip skep_ports\ndelete table ip skep_ports\n");
+    text.append("table ip skep_ports {\n");
+    for (var address : addresses) {
+      text.append("  chain to_%s {\n    socket transparent 0 accept\n".formatted(address));
+      for (var other : addresses) {
+        if (!other.equals(address)) {
+          text.append("    ip daddr set %1$s socket transparent 0 dnat to %1$s\n".formatted(other));
+        }
+      }
+      text.append("    ip daddr set %s\n  }\n".formatted(address));
+    }
+    return text.append(
+            """
+              chain published {
+                type nat hook prerouting priority dstnat; policy accept;
+                meta l4proto . th dport { %s } ip daddr vmap { %s }
+              }
+            }
+            """
+                .formatted(
+                    String.join(", ", ports),
+                    addresses.stream().map(ip -> ip + " : goto to_" + ip).collect(joining(", "))))
+        .toString();
+  }
+}
