@@ -18,6 +18,10 @@
     </dependency>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-ingress</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-cluster</artifactId>
     </dependency>
     <dependency>

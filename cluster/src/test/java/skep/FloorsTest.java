@@ -60,6 +60,8 @@ class FloorsTest {
     "skep.dispatcher..",
     "skep.agent..",
     "skep.ingress",
+    "skep.ingress.control..",
+    "skep.log",
     "skep.ingress.password",
     "skep.ingress.tls..",
     "skep.api",
@@ -182,7 +184,7 @@ class FloorsTest {
             .orShould()
             .resideInAnyPackage(PURE_PACKAGES)
             .orShould()
-            .resideInAnyPackage("skep.node..", "skep.loop")
+            .resideInAnyPackage("skep.node..", "skep.proxy", "skep.loop")
             .orShould()
             // what describes the module, and the list of its JSON adapters
             .resideInAnyPackage("skep", "skep.jsonb", "skep.ingress.jsonb"));
@@ -219,7 +221,7 @@ class FloorsTest {
             .consideringOnlyDependenciesInLayers()
             .withOptionalLayers(true)
             .layer(NODE)
-            .definedBy("skep.node..")
+            .definedBy("skep.node..", "skep.proxy")
             .layer(ADAPTERS)
             .definedBy(ADAPTER_PACKAGES)
             .layer(LOOPS)

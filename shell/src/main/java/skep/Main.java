@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import skep.node.DaemonMain;
+import skep.proxy.ProxyMain;
 import skep.shell.NodeEntries;
 import skep.shell.ProcessOutput;
 import skep.shell.Program;
@@ -27,6 +28,9 @@ public final class Main {
   /// Runs one command line and exits with its code.
   public static void main(String[] words) {
     Thread.currentThread().setUncaughtExceptionHandler((_, bug) -> end(bug));
+    if (words.length == 3 && words[0].equals("__proxy")) {
+      System.exit(ProxyMain.run(words[1], words[2], System.getenv()));
+    }
     var environment = Utf8Arguments.environment(System.getenv());
     var out = new ProcessOutput(FileDescriptor.out);
     var console =

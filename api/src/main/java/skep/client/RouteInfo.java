@@ -90,6 +90,9 @@ public record RouteInfo(
       @Json.Property("Active") long active,
       @Json.Property("BytesIn") long bytesIn,
       @Json.Property("BytesOut") long bytesOut) {
+    /// How {@link #text} begins for a node whose proxy process is down.
+    public static final String NO_PROXY = "the proxy does not run";
+
     public RequestsOfNode {
       answers = JsonDefaults.list(answers);
     }

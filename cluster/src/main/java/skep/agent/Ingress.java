@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import skep.firewall.rules.FirewallState;
 import skep.ingress.RequestLog;
+import skep.ingress.RequestSource;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
@@ -68,8 +69,9 @@ public interface Ingress {
   /// Names the ports on which this node listens whenever it is a manager, for the host's firewall.
   default void managerPorts(int swarmPort, int raftPort, BooleanSupplier isManager) {}
 
-  /// Whether the host's firewall has changed since the last table was served. Never blocks.
-  default boolean hasFirewallChanged() {
+  /// Whether the host's firewall or the proxy has changed since the last table was served, so that
+  /// its faults may be outdated. Never blocks.
+  default boolean hasChanged() {
     return false;
   }
 
@@ -78,7 +80,7 @@ public interface Ingress {
     return FirewallState.NONE;
   }
 
-  /// Closes what skep has opened in the host's firewall: the node has left the swarm.
+  /// Closes all ports, also in the host's firewall: the node has left the swarm.
   default void leave() {}
 
   /// Hosts that were blocked recently. Callable from any thread; never blocks.
@@ -112,8 +114,13 @@ public interface Ingress {
   }
 
   /// The last requests for routes.
-  default RequestLog requestLog() {
+  default RequestSource requestLog() {
     return new RequestLog();
+  }
+
+  /// Brings {@link #traffic} and {@link #routes} up to date. Completes on any thread.
+  default CompletableFuture<Void> refresh() {
+    return CompletableFuture.completedFuture(null);
   }
 
   /// Traffic counters, sorted by port. Callable from any thread; never blocks.

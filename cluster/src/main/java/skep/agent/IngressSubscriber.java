@@ -52,6 +52,7 @@ final class IngressSubscriber {
   private SortedSet<PublishedPort> taskPorts = new TreeSet<>();
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private boolean isServing;
+  private boolean isRefreshing;
   private boolean isAnotherWanted;
   private int sessions;
   private int sessionOfTable;
@@ -68,6 +69,7 @@ final class IngressSubscriber {
 
   void stop() {
     timer.ifPresent(EventLoop.Timer::cancel);
+    timer = Optional.empty();
   }
 
   /// A session has begun; the manager sends a complete table.
@@ -219,6 +221,17 @@ final class IngressSubscriber {
 
   private void look() {
     timer = Optional.of(loop.schedule(PERIOD, this::look));
+    if (!isRefreshing) {
+      isRefreshing = true;
+      var _ = ingress.refresh().thenRun(() -> loop.execute(this::report));
+    }
+  }
+
+  private void report() {
+    isRefreshing = false;
+    if (timer.isEmpty()) {
+      return;
+    }
     var now =
         new AgentMessage.IngressTraffic(ingress.traffic(), ingress.strangers(), ingress.routes());
     if (!now.equals(told)) {
@@ -226,7 +239,7 @@ final class IngressSubscriber {
       sender.accept(now);
     }
     boolean isRetried = faults.stream().anyMatch(fault -> !fault.kind().equals(PortFault.BLOCKED));
-    if (!isServing && (isRetried || (!table.isEmpty() && ingress.hasFirewallChanged()))) {
+    if (!isServing && (isRetried || (!table.isEmpty() && ingress.hasChanged()))) {
       serve();
     }
   }

@@ -22,7 +22,7 @@ import skep.engine.TaskStreams;
 import skep.engine.TaskStreams.EngineFeed;
 import skep.engine.TaskStreams.LogPiece;
 import skep.engine.TaskStreams.LogRequest;
-import skep.ingress.RequestLog;
+import skep.ingress.RequestSource;
 import skep.model.ModelJson;
 import skep.session.AgentMessage;
 
@@ -45,7 +45,7 @@ public final class ContainerCalls implements AutoCloseable {
 
   private final TaskStreams streams;
   private final InstantSource clock;
-  private final RequestLog requests;
+  private final RequestSource requests;
   private final LocalExecs execs;
   private final UsageSampler usage;
   private final VolumeCalls volumes;
@@ -54,7 +54,7 @@ public final class ContainerCalls implements AutoCloseable {
       TaskStreams streams,
       HostLoad host,
       InstantSource clock,
-      RequestLog requests,
+      RequestSource requests,
       VolumeCalls volumes) {
     this.volumes = volumes;
     this.requests = requests;

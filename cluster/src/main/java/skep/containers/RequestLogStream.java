@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.api.ApiResponse.LineSource;
 import skep.client.LogLine;
-import skep.ingress.RequestLog;
 import skep.ingress.RequestLog.LoggedRequest;
+import skep.ingress.RequestSource;
 import skep.model.ModelJson;
 import skep.model.RouteSpec.Match;
 
 /// This node's requests for routes: one {@link LogLine} each, then an `end` unless they are
 /// followed.
 final class RequestLogStream implements LineSource {
-  private final RequestLog log;
+  private final RequestSource log;
   private final boolean isFollowing;
   private final Optional<Instant> since;
   private final Optional<Integer> tail;
@@ -27,7 +27,7 @@ final class RequestLogStream implements LineSource {
   private volatile boolean isClosed;
 
   /// @param query `follow`, `since`, `tail`, and `route`: a host, or a host with a path
-  RequestLogStream(RequestLog log, SortedMap<String, String> query) {
+  RequestLogStream(RequestSource log, SortedMap<String, String> query) {
     this.log = log;
     this.isFollowing = "1".equals(query.get("follow"));
     this.since = Optional.ofNullable(query.get("since")).map(Instant::parse);

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import skep.ingress.tls.HostCertificates;
+import java.util.function.BiConsumer;
 import skep.model.Certificate;
 import skep.model.ModelJson;
 import skep.seal.PrivateFiles;
@@ -30,14 +30,14 @@ record CertificateFile(Path file, SealKey key) {
       @Json.Property("SwarmID") String swarmId,
       @Json.Property("Certificates") List<Certificate> certificates) {}
 
-  void read(HostCertificates into) {
+  void read(BiConsumer<String, List<Certificate>> into) {
     if (!Files.exists(file)) {
       return;
     }
     try {
       var sealed = Base64.getDecoder().decode(Files.readString(file, US_ASCII).strip());
       var kept = ModelJson.read(Kept.class, key.open(sealed, CONTEXT));
-      into.replace(kept.swarmId(), kept.certificates());
+      into.accept(kept.swarmId(), kept.certificates());
     } catch (IOException | IllegalArgumentException damaged) {
       // Of an earlier membership, whose key is gone, or damaged.
       LOG.log(

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.agent.Ingress;
 import skep.api.CommandHandler;
@@ -24,6 +25,7 @@ import skep.engine.Engine;
 import skep.engine.docker.DockerEngine;
 import skep.heap.HeapGrowth;
 import skep.ingress.table.IngressTable;
+import skep.log.DaemonLog;
 import skep.loop.ThreadLoop;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.ModelJson;
@@ -66,18 +68,34 @@ public final class DaemonMain {
         : Overlay.NONE;
   }
 
+  private static Optional<ProxyProcess> proxy(
+      Map<String, String> environment, Supplier<String> launcher) {
+    if (!System.getProperty("os.name").equals("Linux")) {
+      return Optional.empty();
+    }
+    var directory = ProxyProcess.directory(socket(environment));
+    var supervisor = new ProxySupervisor(directory, state(environment), environment, launcher);
+    return Optional.of(new ProxyProcess(directory, supervisor, environment));
+  }
+
   /// Returns after SIGTERM or SIGINT, when everything has stopped. Containers go on.
   ///
   /// @param commands runs the command lines of operators on this host
+  /// @param launcher the text of `launch.sh`, which starts the proxy process
   /// @throws IOException naming what is in the way, and what to do; also when a bug has left the
   ///   process with a thread that nothing can stop: the service manager starts another
-  public static void run(Map<String, String> environment, String version, CommandHandler commands)
+  public static void run(
+      Map<String, String> environment,
+      String version,
+      CommandHandler commands,
+      Supplier<String> launcher)
       throws IOException {
     DaemonLog.toStandardError();
     spareManagement();
     OutgoingHttp.allowProxyCredentials();
     var heap = new HeapGrowth(HEAP_GROWTH_BYTES);
     var state = state(environment);
+    var proxy = proxy(environment, launcher);
     var settings =
         new NodeSettings(
             state,
@@ -85,11 +103,13 @@ public final class DaemonMain {
             hostname(environment),
             DockerEngine::ofEnvironment,
             DockerEngine.dialerOfEnvironment(),
-            nodeId -> IngressRuntime.onThisSystem(nodeId, state.resolve(IngressRuntime.FILE)),
+            nodeId ->
+                IngressRuntime.onThisSystem(nodeId, proxy, state.resolve(IngressRuntime.FILE)),
             (engine, nodeId) -> overlay(engine, nodeId, state),
             version,
             CaConfig.MIN_EXPIRY,
-            commands);
+            commands,
+            () -> proxy.ifPresent(ProxyProcess::drainAll));
     var stopped = new CompletableFuture<String>();
     var started = new CompletableFuture<Optional<Daemon>>();
     // A daemon that begins serves the published ports before all else, so it must end in order,

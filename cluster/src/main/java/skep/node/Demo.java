@@ -26,6 +26,7 @@ import skep.engine.Engine;
 import skep.engine.EngineDialer;
 import skep.engine.docker.DockerEngine;
 import skep.engine.embedded.EmbeddedEngine;
+import skep.log.DaemonLog;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterSpec.CaConfig;
@@ -146,7 +147,8 @@ public final class Demo implements AutoCloseable {
                         : bridges.orElseThrow().of(nodeId),
                 version,
                 CaConfig.MIN_EXPIRY,
-                commands));
+                commands,
+                () -> {}));
     daemons.add(daemon);
     return daemon;
   }

@@ -19,8 +19,9 @@ import skep.ingress.DataPath;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.DataPath.PortTraffic;
-import skep.ingress.RequestLog;
-import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.RequestSource;
+import skep.ingress.control.ProxyRequest.WebCertificates;
+import skep.ingress.jdktls.JdkTls;
 import skep.ingress.nft.AcceleratedDataPath;
 import skep.ingress.nft.TaskPortGuard;
 import skep.ingress.portable.PortableDataPath;
@@ -37,8 +38,8 @@ import skep.model.Certificate;
 import skep.model.ModelJson;
 import skep.seal.SealKey;
 
-/// This node's ingress: the data path of its system, which begins with the first published port. A
-/// node without published ports pays nothing for it.
+/// This node's ingress: the proxy process with the host's firewall rules around it, or, in the demo
+/// and on other systems than Linux, a portable data path in this process.
 ///
 /// The last table is kept in a file: a node that is started while the swarm has no leader answers
 /// the ports that it answered before.
@@ -51,7 +52,6 @@ final class IngressRuntime implements Ingress, AutoCloseable {
   private static final Duration GUARD_PERIOD = Duration.ofSeconds(5);
 
   private final DataPathSettings settings;
-  private final boolean isPortable;
   private final Optional<Path> kept;
 
   /// Completes with why the loop has ended, whenever the owner begins to listen.
@@ -62,8 +62,11 @@ final class IngressRuntime implements Ingress, AutoCloseable {
 
   private volatile List<Stranger> strangers = List.of();
 
-  /// Also kept in a file, sealed: a node that is started without a manager serves HTTPS.
-  private final HostCertificates certificates;
+  /// Empty: the data path is in this process.
+  private final Optional<RemoteDataPath> proxy;
+
+  private final Optional<RemoteRequestLog> proxyLog;
+  private volatile boolean hasProxyChanged;
 
   private Optional<SealKey> sealKey = Optional.empty();
 
@@ -78,26 +81,26 @@ final class IngressRuntime implements Ingress, AutoCloseable {
   private Optional<String> guardProblem = Optional.empty();
   private Optional<EventLoop.Timer> guardTimer = Optional.empty();
   private boolean isBegun;
+  private IngressTable served = IngressTable.EMPTY;
 
-  private IngressRuntime(String nodeId, boolean isPortable, Optional<Path> kept) {
-    this.certificates = new HostCertificates(() -> WebTls.load(kept.map(Path::getParent)));
-    this.settings = DataPathSettings.of(nodeId, loop::fail).withCertificates(certificates);
-    this.isPortable = isPortable;
+  private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
+    this.settings =
+        DataPathSettings.of(nodeId, loop::fail).withCertificates(new HostCertificates(JdkTls::new));
     this.kept = kept;
-    this.firewall = isPortable ? Optional.empty() : Optional.of(HostFirewall.start(loop::fail));
-    loop.execute(this::serveKept);
+    this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
+    this.proxyLog = process.map(RemoteRequestLog::new);
+    this.firewall = process.map(_ -> HostFirewall.start(loop::fail));
   }
 
-  /// The fastest that this system has.
-  ///
+  /// @param process empty on other systems than Linux
   /// @param kept where the last table is kept, the agent's own
-  static IngressRuntime onThisSystem(String nodeId, Path kept) {
-    return new IngressRuntime(nodeId, !isLinux(), Optional.of(kept));
+  static IngressRuntime onThisSystem(String nodeId, Optional<ProxyProcess> process, Path kept) {
+    return new IngressRuntime(nodeId, process, Optional.of(kept));
   }
 
   /// Needs no rights beyond those of binding the ports, and leaves nothing behind.
   static IngressRuntime portable(String nodeId) {
-    return new IngressRuntime(nodeId, true, Optional.empty());
+    return new IngressRuntime(nodeId, Optional.empty(), Optional.empty());
   }
 
   @Override
@@ -106,6 +109,7 @@ final class IngressRuntime implements Ingress, AutoCloseable {
     loop.execute(
         () -> {
           try {
+            hasProxyChanged = false;
             answer.complete(apply(table));
             keep(table);
           } catch (RuntimeException | Error bug) {
@@ -119,14 +123,53 @@ final class IngressRuntime implements Ingress, AutoCloseable {
   @Override
   public void sealWith(SealKey key) {
     sealKey = Optional.of(key);
-    certificateFile().ifPresent(file -> file.read(certificates));
+    loop.execute(
+        () -> {
+          certificateFile().ifPresent(file -> file.read(this::useCertificates));
+          serveKept();
+        });
   }
 
   @Override
   public CompletableFuture<Void> certify(String swarmId, List<Certificate> given) {
-    certificates.replace(swarmId, given);
-    loop.execute(() -> certificateFile().ifPresent(file -> file.write(swarmId, given)));
-    return CompletableFuture.completedFuture(null);
+    var done = new CompletableFuture<Void>();
+    loop.execute(
+        () -> {
+          useCertificates(swarmId, given);
+          done.complete(null);
+          certificateFile().ifPresent(file -> file.write(swarmId, given));
+        });
+    return done;
+  }
+
+  private void useCertificates(String swarmId, List<Certificate> given) {
+    proxy.ifPresentOrElse(
+        remote -> remote.certify(new WebCertificates(swarmId, given)),
+        () -> settings.certificates().replace(swarmId, given));
+  }
+
+  @Override
+  public CompletableFuture<Void> refresh() {
+    var done = new CompletableFuture<Void>();
+    loop.execute(
+        () -> {
+          restartProxy();
+          proxy.ifPresent(RemoteDataPath::refresh);
+          done.complete(null);
+        });
+    return done;
+  }
+
+  private void proxyLost() {
+    proxyLog.ifPresent(RemoteRequestLog::restart);
+    loop.execute(this::restartProxy);
+  }
+
+  private void restartProxy() {
+    if (proxy.filter(RemoteDataPath::isProxyMissing).isPresent()) {
+      apply(served);
+      hasProxyChanged = true;
+    }
   }
 
   private Optional<CertificateFile> certificateFile() {
@@ -138,7 +181,7 @@ final class IngressRuntime implements Ingress, AutoCloseable {
 
   @Override
   public void guard(Guard wanted) {
-    if (isPortable) {
+    if (proxy.isEmpty()) {
       return;
     }
     firewall.ifPresent(host -> host.nodes(wanted.nodes()));
@@ -168,13 +211,14 @@ final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   @Override
-  public boolean hasFirewallChanged() {
-    return !firewall().equals(servedFirewall);
+  public boolean hasChanged() {
+    return hasProxyChanged || !firewall().equals(servedFirewall);
   }
 
   @Override
   public void leave() {
     firewall.ifPresent(HostFirewall::leave);
+    loop.execute(() -> listen(IngressTable.EMPTY));
   }
 
   private void applyGuard() {
@@ -226,8 +270,8 @@ final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   @Override
-  public RequestLog requestLog() {
-    return settings.requests();
+  public RequestSource requestLog() {
+    return proxyLog.isPresent() ? proxyLog.get() : settings.requests();
   }
 
   @Override
@@ -245,7 +289,7 @@ final class IngressRuntime implements Ingress, AutoCloseable {
     return loop.hasFailed();
   }
 
-  /// Cuts all connections, too.
+  /// A proxy process keeps its ports and connections.
   @Override
   public void close() {
     loop.execute(() -> path.ifPresent(DataPath::close));
@@ -264,6 +308,10 @@ final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   private List<PortFault> listen(IngressTable table) {
+    served = table;
+    if (table.isEmpty()) {
+      proxyLog.ifPresent(RemoteRequestLog::restart);
+    }
     if (path.isEmpty() && table.isEmpty()) {
       removeLeftovers();
       return List.of();
@@ -302,36 +350,21 @@ final class IngressRuntime implements Ingress, AutoCloseable {
     }
   }
 
-  /// Rules and sockets of an earlier daemon would still take connections to ports that nobody
+  /// Rules and proxies of an earlier daemon would still take connections to ports that nobody
   /// publishes any more.
   private void removeLeftovers() {
-    if (!isBegun && !isPortable) {
+    if (!isBegun && proxy.isPresent()) {
       AcceleratedDataPath.removeLeftovers();
-      LinuxDataPath.removeLeftovers();
+      proxy.get().apply(IngressTable.EMPTY);
     }
     isBegun = true;
   }
 
-  private static boolean isLinux() {
-    return System.getProperty("os.name").equals("Linux");
-  }
-
   private DataPath begin() {
-    if (isPortable) {
-      return new PortableDataPath(settings);
-    }
-    return new AcceleratedDataPath(
-        onLinux(), settings.nodeId(), loop, port -> firewall().isOpenToAll(port));
-  }
-
-  private DataPath onLinux() {
-    try {
-      return new LinuxDataPath(settings);
-    } catch (IllegalStateException | IllegalCallerException | LinkageError unusual) {
-      // No epoll, or the JVM was started without --enable-native-access.
-      LOG.log(Level.WARNING, "ingress uses the JDK's sockets, which cost more CPU", unusual);
-      return new PortableDataPath(settings);
-    }
+    return proxy.isEmpty()
+        ? new PortableDataPath(settings)
+        : new AcceleratedDataPath(
+            proxy.get(), settings.nodeId(), loop, port -> firewall().isOpenToAll(port));
   }
 
   private static PortFault fault(PortProblem problem) {

@@ -465,6 +465,7 @@ final class Membership {
     lastManager = Optional.empty();
     isRemoved = false;
     condition = OUTSIDE;
+    settings.onOutside().run();
     try {
       if (isKept) {
         return directory.setAside(InstantSource.system().instant()).toString();

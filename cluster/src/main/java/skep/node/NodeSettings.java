@@ -27,6 +27,8 @@ import skep.overlay.Overlay;
 /// @param minCertExpiry the shortest life of certificates that may be asked for; tests know no
 ///   patience
 /// @param commands runs the command lines of operators on this host
+/// @param onOutside ends the processes that outlive a daemon; called when the node starts in no
+///   swarm, or has forgotten its swarm
 public record NodeSettings(
     Path state,
     Path socket,
@@ -37,7 +39,8 @@ public record NodeSettings(
     BiFunction<Engine, String, Overlay> overlay,
     String version,
     Duration minCertExpiry,
-    CommandHandler commands) {
+    CommandHandler commands,
+    Runnable onOutside) {
 
   /// Without overlay networks and without an engine that answers requests itself.
   public NodeSettings(
@@ -69,6 +72,7 @@ public record NodeSettings(
         (_, _) -> Overlay.NONE,
         version,
         minCertExpiry,
-        CommandHandler.NONE);
+        CommandHandler.NONE,
+        () -> {});
   }
 }

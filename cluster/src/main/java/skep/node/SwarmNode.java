@@ -79,6 +79,8 @@ final class SwarmNode implements NodeControl, AutoCloseable {
     if (directory.isMember()) {
       // Messages from managers, such as the removal of this node, are handled after the start.
       thread.await(member::startSaved);
+    } else {
+      settings.onOutside().run();
     }
     addresses.start();
   }

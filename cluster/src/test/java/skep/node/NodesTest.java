@@ -62,7 +62,8 @@ abstract class NodesTest {
                 (_, _) -> Overlay.NONE,
                 "test",
                 CaConfig.MIN_EXPIRY,
-                CommandHandler.NONE)));
+                CommandHandler.NONE,
+                () -> {})));
   }
 
   /// The way to each node's Docker Engine.

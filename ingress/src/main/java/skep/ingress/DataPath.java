@@ -1,5 +1,6 @@
 package skep.ingress;
 
+import io.avaje.jsonb.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -111,6 +112,7 @@ public interface DataPath extends AutoCloseable {
   /// Why this node does not serve a published port, or not completely.
   ///
   /// @param text for people: the problem and how to fix it
+  @Json
   record PortProblem(PublishedPort port, Kind kind, String text) {
 
     /// Kind of problem.
@@ -163,6 +165,7 @@ public interface DataPath extends AutoCloseable {
   /// @param bytesIn from clients to tasks
   /// @param bytesOut from tasks to clients
   /// @param backends by task id; includes removed tasks with open connections
+  @Json
   record PortTraffic(
       PublishedPort port,
       String serviceName,
@@ -183,6 +186,7 @@ public interface DataPath extends AutoCloseable {
     /// @param failedConnects attempts that the task did not answer
     /// @param isEjected skipped for a while, because it did not answer
     /// @param isLeaving removed: keeps its connections and gets no new ones
+    @Json
     public record BackendTraffic(
         String taskId,
         String address,

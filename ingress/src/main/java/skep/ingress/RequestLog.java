@@ -1,5 +1,6 @@
 package skep.ingress;
 
+import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +9,7 @@ import skep.client.AnsweredRequest;
 
 /// The last requests for routes that this node answered, in memory only. Requests are numbered from
 /// 0, in the order in which their answers ended. Any thread may call it.
-public final class RequestLog {
+public final class RequestLog implements RequestSource {
   /// Requests that are kept.
   public static final int SIZE = 1000;
 
@@ -24,12 +25,14 @@ public final class RequestLog {
 
   /// @param time when the answer ended; later than that of all earlier ones
   /// @param taskId that answered; empty: the node itself
+  @Json
   public record LoggedRequest(Instant time, String taskId, AnsweredRequest request) {}
 
   /// Requests that a reader has not seen.
   ///
   /// @param next number of the first one after these
   /// @param missed how many were dropped before they could be read
+  @Json
   public record Unseen(List<LoggedRequest> requests, long next, long missed) {}
 
   private static final class Entry {
@@ -74,7 +77,7 @@ public final class RequestLog {
     }
   }
 
-  /// Waits up to `millis` for requests from number `from` on.
+  @Override
   public synchronized Unseen from(long from, long millis) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     long left = millis;

@@ -30,9 +30,7 @@ record BareHosts(Lab lab) implements AutoCloseable {
             "sh",
             "-c",
             "s=$(cat /run/skep-supervisor.pid 2>/dev/null); [ -z \"$s\" ] || kill -9 $s; "
-                + "for daemon in "
-                + Skep.DAEMON
-                + "; do kill -9 $daemon; done; "
+                + Skep.KILL_ALL
                 + "[ ! -e "
                 + KEPT
                 + " ] || rm -f "

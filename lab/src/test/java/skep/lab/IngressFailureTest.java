@@ -162,15 +162,22 @@ final class IngressFailureTest {
 
     skep().shell(1, "touch " + STOP).ok();
     System.out.printf(
-        "%d requests; the worker's daemon had %d MB before the route, and has %d MB%n",
+        "%d requests; the worker's daemon and proxy had %d MB before the route, and have %d MB%n",
         requests(), memory, residentMegabytes(2));
     assertThat(skep().shell(1, "grep -E 'Socket errors|Non-2xx|unable' /tmp/loads").stdout())
         .isEmpty();
   }
 
   private static long residentMegabytes(int host) {
-    var script = "grep VmRSS /proc/$(pgrep -of 'skep.Main daemon')/status";
-    return Long.parseLong(skep().shell(host, script).ok().replaceAll("\\D", "")) / 1024;
+    var script = "ps -o rss= -p $(pgrep -d, -f '[s]kep.Main (daemon|__proxy)')";
+    return skep()
+            .shell(host, script)
+            .ok()
+            .lines()
+            .map(String::strip)
+            .mapToLong(Long::parseLong)
+            .sum()
+        / 1024;
   }
 
   private static long requests() {
@@ -191,10 +198,6 @@ final class IngressFailureTest {
     for (int round = 0; round < 3; round++) {
       skep().stopDaemon(2);
       skep().startDaemon(2);
-      Await.within(
-          Skep.SOON,
-          "the proxy has the port again",
-          () -> skep().shell(2, "nft list table ip skep_ingress").exit() != 0);
     }
 
     assertThat(load.stop().failed()).as(load.text()).isZero();

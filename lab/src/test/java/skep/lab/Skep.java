@@ -32,6 +32,14 @@ record Skep(Lab lab) {
   /// A shell's words for the daemon's process id. The brackets keep that shell itself out.
   static final String DAEMON = "$(pgrep -f '[s]kep.Main daemon')";
 
+  /// The same for the proxy; there are several while one drains.
+  static final String PROXY = "$(pgrep -f '[s]kep.Main __proxy')";
+
+  /// Kills every daemon and proxy of a host. No proxy is restarted once its directory is gone.
+  static final String KILL_ALL =
+      "for p in %s; do kill -9 $p; done; rm -rf /run/skep-proxy; for p in %s; do kill -9 $p; done; "
+          .formatted(DAEMON, PROXY);
+
   /// All hosts up, skep installed, every daemon, container and trace of an earlier swarm gone.
   static Skep onFreshHosts() {
     return onFreshHosts(3);
@@ -190,9 +198,7 @@ record Skep(Lab lab) {
     host.exec(
             "sh",
             "-c",
-            "for daemon in "
-                + DAEMON
-                + "; do kill -9 $daemon; done; "
+            KILL_ALL
                 + "for container in $(docker ps -aq); do docker rm -f $container; done; "
                 + "docker volume ls -q | xargs -r docker volume rm; "
                 + "find /var/lib/skep -mindepth 1 -delete; rm -rf /run/skep /var/log/skep.log")

@@ -3,6 +3,7 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,6 +105,46 @@ final class SystemdTest {
     }
   }
 
+  @Test
+  void the_proxy_has_a_unit_of_its_own() throws IOException {
+    assumeTrue(Files.isExecutable(SYSTEMD), "there is no systemd on this machine");
+    var lab = Lab.anew(1, "--systemd");
+    try {
+      var host = lab.host(1);
+      var operator = Operator.at(home);
+      var inventory = operator.write("hosts.yaml", new BareHosts(lab).inventory()).toString();
+      operator.skep("bootstrap", "apply", "--yes", "-f", inventory).ok();
+
+      ProxyProcessTest.assertProxyIsIndependent(
+          host,
+          lab.image("nginx"),
+          new ProxyProcessTest.DaemonControl() {
+            @Override
+            public void kill() {
+              host.exec("sh", "-c", "systemctl kill -s KILL skep; systemctl stop skep").ok();
+            }
+
+            @Override
+            public void start(String variable) {
+              var script = "echo %s >/etc/default/skep; systemctl start skep".formatted(variable);
+              host.exec("sh", "-c", script).ok();
+              awaitAnswer(host);
+            }
+          });
+      var units = "systemctl list-units --all --no-legend 'skep-proxy-*'";
+      assertThat(host.exec("sh", "-c", units).ok()).contains("active running");
+
+      // With open connections, which a proxy that only drains would keep.
+      try (var _ = new LongConnections(host)) {
+        operator.skep("bootstrap", "reset", "-f", inventory, "--confirm", "lab").ok();
+        assertThat(LongConnections.proxies(host)).isEmpty();
+      }
+      assertThat(host.exec("sh", "-c", units + "; ls -d /run/skep-proxy").stdout()).isEmpty();
+    } finally {
+      Skep.scrap(lab);
+    }
+  }
+
   private static void awaitAnswer(Host host) {
     Await.within(
         Duration.ofSeconds(60), "it answers", () -> host.exec("skep", "node", "ls").exit() == 0);
@@ -150,7 +191,7 @@ final class SystemdTest {
     awaitAnswer(host);
   }
 
-  /// systemd holds the ports meanwhile.
+  /// The proxy serves the ports meanwhile.
   private static void assertRestartsCostNoRequest(Host host, String image) {
     host.exec(
             "sh",

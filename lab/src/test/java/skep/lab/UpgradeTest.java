@@ -86,6 +86,12 @@ final class UpgradeTest {
       now.skep("stack", "deploy", "-c", stack, "shop").ok();
       lab.hosts().forEach(UpgradeTest::assertPortsNamesAndSecretsWork);
       assertThat(hosts.containers()).hasSize(7).containsAll(containers);
+      for (var host : lab.hosts()) {
+        assertThat(host.exec("ss", "-Htlnp", "sport = :8080").ok())
+            .as("neither systemd nor the daemon has kept the socket")
+            .containsOnlyOnce("pid=")
+            .contains("pid=" + LongConnections.proxies(host).getFirst() + ",");
+      }
     } finally {
       Skep.scrap(lab);
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
+import skep.bootstrap.host.FactsScript;
 import skep.client.ApiClient;
 import skep.node.DaemonMain;
 import skep.node.Demo;
@@ -39,7 +40,11 @@ public final class NodeEntries implements NodeEntry {
           "SKEP_STATE and SKEP_HOST say where it keeps its state and where it listens");
     }
     try {
-      DaemonMain.run(environment, version.get(), DaemonCommands.ofThisProgram(version));
+      DaemonMain.run(
+          environment,
+          version.get(),
+          DaemonCommands.ofThisProgram(version),
+          () -> FactsScript.resource("launch.sh"));
       return Exit.OK.code();
     } catch (IOException | IllegalArgumentException e) {
       throw new UserError(Exit.FAILED, String.valueOf(e.getMessage()), "");

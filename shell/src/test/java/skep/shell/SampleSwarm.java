@@ -179,6 +179,7 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
           .on("GET /skep/ingress", INGRESS)
           .on("GET /skep/networks/problems", "[]")
           .on("GET /skep/engine-sockets", "[]")
+          .on("GET /skep/routes", "[]")
           .on("GET /skep/blocked-ports", "[]")
           .on("GET /skep/probes", "")
           .on("GET /skep/networks", "[]")

@@ -105,6 +105,21 @@ daemon)
     -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
   ;;
+__proxy)
+  # Started by the daemon. It runs the same code for months, so C2 pays; it loads few classes, so an AOT
+  # cache does not. The heap may take an eighth of the host's or cgroup's memory.
+  export MALLOC_ARENA_MAX=2
+  proxy_heap=-XX:MaxRAMPercentage=12.5
+  if expr "x${SKEP_PROXY_HEAP-}" : 'x[1-9][0-9]\{2,4\}[mM]$' \| "x${SKEP_PROXY_HEAP-}" : 'x[1-9][0-9]\{0,1\}[gG]$' >/dev/null; then
+    proxy_heap=-Xmx$SKEP_PROXY_HEAP
+  elif [ -n "${SKEP_PROXY_HEAP-}" ]; then
+    printf 'warning: SKEP_PROXY_HEAP=%s is ignored: use a size of at least 100m, such as 512m or 2g\n' "$SKEP_PROXY_HEAP" >&2
+  fi
+  exec "$java" -XX:+UseSerialGC "$proxy_heap" -XX:ErgoHeapSizeLimit=2g -Xms16m -Xmn8m -Xss512k \
+    -XX:+UseCompactObjectHeaders -XX:CICompilerCount=2 -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
+    -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
+    -XX:+ErrorFileToStderr --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
+  ;;
 demo)
   # five daemons in one process
   exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m -XX:+ExitOnOutOfMemoryError \
@@ -185,6 +200,9 @@ make_archive() {
     rm -rf "$archive.tmp"
   fi
 }
+
+# A background job would keep the published ports open that systemd passes after an upgrade.
+if [ -n "${LISTEN_FDS-}" ]; then exec "$java" "$@"; fi
 
 # systemd ends this work with the daemon, so nobody is at it when the next daemon starts
 if [ "$rehearsal" = daemon ] && [ -n "${NOTIFY_SOCKET-}" ]; then rm -rf "$archive.tmp"; fi

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import skep.ingress.DataPath;
 import skep.ingress.DataPath.AppliedTable;
@@ -24,20 +23,10 @@ import skep.loop.EventLoop;
 /// data path does everything that the rules cannot do, or temporarily cannot do.
 ///
 /// {@link #traffic} does not include what the kernel forwards. The rules are checked every few
-/// seconds. If the data path is closed while it serves ports, as when a daemon restarts, the kernel
-/// serves them for a while. Needs Linux and root.
+/// seconds. They stay when the daemon stops, as the proxy process does. Needs Linux and root.
 public final class AcceleratedDataPath implements DataPath {
   private static final System.Logger LOG = System.getLogger(AcceleratedDataPath.class.getName());
   private static final Duration LOOK_AFTER = Duration.ofSeconds(4);
-
-  /// Far longer than a daemon needs to start, and too short to send many connections to tasks that
-  /// have moved.
-  private static final Duration STAND_IN = Duration.ofSeconds(30);
-
-  /// Time for running requests when the kernel takes over.
-  private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
-
-  private static final long LOOK_AGAIN_NANOS = 10_000_000;
 
   private final DataPath proxy;
   private final String nodeId;
@@ -48,7 +37,6 @@ public final class AcceleratedDataPath implements DataPath {
   private boolean isKeepingSources;
   private boolean isLookingAfter;
   private boolean isClosed;
-  private IngressTable current = IngressTable.EMPTY;
   private Optional<String> trouble = Optional.empty();
 
   /// @param proxy the other data path, closed together with this one
@@ -77,7 +65,6 @@ public final class AcceleratedDataPath implements DataPath {
     }
     var problems = new ArrayList<PortProblem>();
     var possible = withSources(table, problems);
-    current = possible;
     var applied = proxy.apply(possible);
     problems.addAll(applied.problems());
     accelerate(possible, problems);
@@ -106,14 +93,7 @@ public final class AcceleratedDataPath implements DataPath {
       return;
     }
     isClosed = true;
-    var open = served();
-    open.removeIf(isOpenToAll.negate());
-    if (kernel.loadFor(STAND_IN, Acceleration.standIn(current, nodeId, open))) {
-      awaitLastAnswers();
-    } else {
-      kernel.remove();
-    }
-    removeSources();
+    kernel.removeIfUnused();
     proxy.close();
   }
 
@@ -121,15 +101,6 @@ public final class AcceleratedDataPath implements DataPath {
     var served = new TreeSet<PublishedPort>();
     proxy.traffic().forEach(port -> served.add(port.port()));
     return served;
-  }
-
-  /// The kernel accepts new connections; existing ones end here.
-  private void awaitLastAnswers() {
-    long deadline = System.nanoTime() + LAST_ANSWERS.toNanos();
-    while (System.nanoTime() - deadline < 0
-        && proxy.traffic().stream().anyMatch(port -> port.active() > 0)) {
-      LockSupport.parkNanos(LOOK_AGAIN_NANOS);
-    }
   }
 
   /// Removes routes that need the client's address when it is not available: their answers would be

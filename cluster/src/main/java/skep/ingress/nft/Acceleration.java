@@ -66,17 +66,6 @@ record Acceleration(List<Port> ports, List<PortProblem> problems) {
     return new Acceleration(open, all);
   }
 
-  /// TCP ports that the kernel can serve without a proxy, whether or not they request it.
-  static List<Port> standIn(IngressTable table, String node, Set<PublishedPort> served) {
-    return table.routes().stream()
-        .filter(
-            route ->
-                route.published().protocol().equals("tcp") && served.contains(route.published()))
-        .filter(route -> !route.backends().isEmpty() && obstacle(route, node).isEmpty())
-        .map(route -> port(route, node))
-        .toList();
-  }
-
   private static Port port(PortRoute route, String node) {
     return new Port(
         route.published(),

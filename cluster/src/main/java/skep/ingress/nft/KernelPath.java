@@ -38,8 +38,9 @@ final class KernelPath {
   Optional<String> load(List<Acceleration.Port> ports) {
     if (!isBegun) {
       isBegun = true;
-      // Rules of an earlier process that was killed.
-      firewall.deleteTable(Rules.TABLE);
+      if (ports.isEmpty()) {
+        firewall.deleteTable(Rules.TABLE); // of an earlier daemon; new rules replace it in one step
+      }
     }
     if (ports.equals(loaded) && (isLoaded || ports.isEmpty())) {
       return Optional.empty();
@@ -69,23 +70,12 @@ final class KernelPath {
     return !loaded.isEmpty() || !departed.isEmpty();
   }
 
-  /// Serves `ports` for `life` and then nothing; false if that fails.
-  boolean loadFor(Duration life, List<Acceleration.Port> ports) {
-    if (ports.isEmpty() || firewall.letThrough().isPresent()) {
-      return false;
-    }
-    generation++;
-    var rules = Rules.ingressFor(life, ports, firewall.bridges(), generation);
-    return firewall.load(rules).isEmpty();
-  }
-
-  void remove() {
-    if (isBegun) {
+  void removeIfUnused() {
+    if (isBegun && loaded.isEmpty()) {
       firewall.deleteTable(Rules.TABLE);
       firewall.letThroughNoMore();
       isLoaded = false;
     }
-    loaded = List.of();
   }
 
   private Optional<String> replace(List<Acceleration.Port> ports) {

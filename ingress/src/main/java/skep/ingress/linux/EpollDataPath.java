@@ -3,6 +3,7 @@ package skep.ingress.linux;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import skep.ingress.DataPath;
 import skep.ingress.DataPath.AppliedTable;
@@ -25,13 +26,16 @@ final class EpollDataPath implements DataPath {
   private final Syscalls sys = new Syscalls();
   private final FileBudget budget = new FileBudget(sys.fileLimit());
   private final Loops loops;
-  private final Sockets sockets = new Sockets(sys, budget);
+  private final ListeningSockets listening;
+  private final Sockets sockets;
   private final OpenPorts<EpollListener> ports;
   private final HttpListeners http;
   private long refusalsTold;
   private boolean isClosed;
 
-  EpollDataPath(DataPathSettings settings, long memoryBytes) {
+  EpollDataPath(DataPathSettings settings, long memoryBytes, ListeningSockets listening) {
+    this.listening = listening;
+    this.sockets = new Sockets(sys, budget, listening);
     this.loops = new Loops(budget, memoryBytes, settings);
     this.ports = new OpenPorts<>(settings, new Opening(settings.udpIdle().toNanos()));
     this.http = new HttpListeners(loops, sockets, settings, budget);
@@ -45,7 +49,7 @@ final class EpollDataPath implements DataPath {
     }
     var problems = new ArrayList<>(applied.problems());
     problems.addAll(http.apply(table));
-    SocketStore.PROCESS.closeLeft();
+    listening.closeUnused();
     applied = new AppliedTable(applied.version(), problems);
     loops.settle();
     return withRefusals(applied, table);
@@ -66,13 +70,24 @@ final class EpollDataPath implements DataPath {
     return http.awaited();
   }
 
+  /// Closes all ports for good, and asks HTTP clients to connect again.
+  synchronized void stopAccepting() {
+    if (!isClosed) {
+      ports.close();
+      http.stopAccepting();
+    }
+  }
+
+  int connections() {
+    return loops.all().stream().mapToInt(EpollLoop::load).sum();
+  }
+
   @Override
   public synchronized void close() {
     if (isClosed) {
       return;
     }
     isClosed = true;
-    sockets.leave();
     ports.close();
     http.close();
     loops.close();
@@ -122,7 +137,7 @@ final class EpollDataPath implements DataPath {
             new PortProblem(
                 published,
                 PortProblem.Kind.NO_PERMISSION,
-                "client-address=keep wants root or CAP_NET_ADMIN (IP_TRANSPARENT);"
+                "client-address=keep needs CAP_NET_RAW (IP_TRANSPARENT);"
                     + " publish the port without it or run the daemon as root"));
       }
       return Optional.empty();
@@ -136,6 +151,7 @@ final class EpollDataPath implements DataPath {
                   loops.of(port.published().port()),
                   port,
                   sockets.datagram(port.published()),
+                  listening,
                   udpIdleNanos)
               : new EpollTcpListener(loops, sockets, port.published(), new PortNewcomers(port));
       listener.open();
@@ -170,9 +186,10 @@ final class EpollDataPath implements DataPath {
     private final Syscalls sys;
     private final FileBudget budget;
     private final SocketAddress address;
-    private volatile boolean isLeaving;
+    private final ListeningSockets listening;
 
-    Sockets(Syscalls sys, FileBudget budget) {
+    Sockets(Syscalls sys, FileBudget budget, ListeningSockets listening) {
+      this.listening = listening;
       this.sys = sys;
       this.budget = budget;
       this.address = new SocketAddress(sys.allocate(SocketAddress.MAX_BYTES));
@@ -180,23 +197,7 @@ final class EpollDataPath implements DataPath {
 
     /// A listening socket. Accepted connections inherit its options.
     int listening(PublishedPort published) throws PortRefused {
-      var left = SocketStore.PROCESS.take(published.port());
-      if (left.isPresent() && budget.take(1)) {
-        return left.getAsInt();
-      }
-      int fd = opened(published, Libc.SOCK_STREAM);
-      SocketStore.PROCESS.keep(published.port(), fd);
-      return fd;
-    }
-
-    /// The data path ends. Another one, or the next daemon, goes on with the sockets that are kept.
-    void leave() {
-      isLeaving = true;
-    }
-
-    /// Whether somebody else will accept the connections that wait now.
-    boolean isLeft(int port, int fd) {
-      return isLeaving && SocketStore.PROCESS.leave(port, fd);
+      return opened(published, Libc.SOCK_STREAM);
     }
 
     /// A datagram socket that reports the local address of each datagram.
@@ -215,13 +216,19 @@ final class EpollDataPath implements DataPath {
         fd = sys.socket(family, type);
       }
       int failure = fd < 0 ? fd : prepared(fd, family, type, published);
-      if (failure < 0) {
+      var inherited =
+          failure == Errno.EADDRINUSE ? listening.take(type, address) : OptionalInt.empty();
+      if (inherited.isPresent()) {
+        sys.close(fd);
+        fd = inherited.getAsInt();
+      } else if (failure < 0) {
         if (fd >= 0) {
           sys.close(fd);
         }
         budget.give(1);
         throw refused(published, failure);
       }
+      listening.add(fd);
       return fd;
     }
 
@@ -305,7 +312,6 @@ final class EpollDataPath implements DataPath {
 
     private final Loops loops;
     private final Sockets sockets;
-    private final int port;
     private final Newcomers newcomers;
     private final int fd;
     private final List<Acceptor> acceptors;
@@ -315,7 +321,6 @@ final class EpollDataPath implements DataPath {
         throws PortRefused {
       this.loops = loops;
       this.sockets = sockets;
-      this.port = published.port();
       this.newcomers = newcomers;
       this.fd = sockets.listening(published);
       this.acceptors = loops.all().stream().map(Acceptor::new).toList();
@@ -358,9 +363,9 @@ final class EpollDataPath implements DataPath {
         if (ticket >= 0) {
           loop.unwatch(fd, ticket);
         }
-        if (watching.decrementAndGet() == 0 && !sockets.isLeft(port, fd)) {
+        if (watching.decrementAndGet() == 0) {
           accept(Integer.MAX_VALUE);
-          SocketStore.PROCESS.close(port, fd, loop.sys());
+          sockets.listening.close(fd, loop.sys());
           loop.budget().give(1);
         }
       }

@@ -20,6 +20,7 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
   private final EpollLoop loop;
   private final ServedPort port;
   private final int fd;
+  private final ListeningSockets listening;
   private final long idleNanos;
   private final Map<Datagrams.Client, Session> sessions = new HashMap<>();
   private long ticket = -1;
@@ -27,7 +28,9 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
   private boolean isSweeping;
 
   /// @param fd a bound socket that reports the local address of each datagram
-  EpollUdpListener(EpollLoop loop, ServedPort port, int fd, long idleNanos) {
+  EpollUdpListener(
+      EpollLoop loop, ServedPort port, int fd, ListeningSockets listening, long idleNanos) {
+    this.listening = listening;
     this.loop = loop;
     this.port = port;
     this.fd = fd;
@@ -52,9 +55,9 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
     isClosed = true;
     List.copyOf(sessions.values()).forEach(Session::cut);
     if (ticket >= 0) {
-      loop.forget(ticket);
+      loop.unwatch(fd, ticket); // another proxy may keep the socket open
     }
-    loop.sys().close(fd);
+    listening.close(fd, loop.sys());
     loop.budget().give(1);
   }
 

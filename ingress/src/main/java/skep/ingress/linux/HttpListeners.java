@@ -71,13 +71,18 @@ final class HttpListeners {
     return routes.awaited();
   }
 
-  /// Accepts no more connections, and waits a moment for the last requests and their answers.
-  void close() {
+  /// Closes the ports, and asks clients to connect again.
+  void stopAccepting() {
     open.values().forEach(EpollTcpListener::close);
     open.clear();
     byLoop.forEach((loop, http) -> loop.execute(http::leave));
-    // Until then a loop may still accept a client, which would count for nothing below.
+    // Until then a loop may still accept a client, which would not be counted.
     loops.settle();
+  }
+
+  /// Accepts no more connections, and waits a moment for the last requests and their answers.
+  void close() {
+    stopAccepting();
     long begun = System.nanoTime();
     while (isNeeded(System.nanoTime() - begun) && !Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos(LOOK_NANOS);

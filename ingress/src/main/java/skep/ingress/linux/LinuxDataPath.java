@@ -1,7 +1,9 @@
 package skep.ingress.linux;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import skep.ingress.DataPath;
 import skep.ingress.DataPath.AppliedTable;
 import skep.ingress.DataPath.DataPathSettings;
@@ -12,24 +14,51 @@ import skep.ingress.table.IngressTable;
 /// The data path for Linux, with epoll and splice(2). It starts with the first published port or
 /// HTTP route, so a node without any has no threads and classes of it in memory.
 public final class LinuxDataPath implements DataPath {
+  private static final Duration DRAIN_POLL = Duration.ofMillis(200);
+
   private final DataPathSettings settings;
   private final long memoryBytes;
-  private volatile Optional<DataPath> begun = Optional.empty();
+  private final ListeningSockets listening;
+  private volatile Optional<EpollDataPath> begun = Optional.empty();
   private boolean isClosed;
 
   public LinuxDataPath(DataPathSettings settings) {
-    this(settings, MemoryBudget.ofProcess());
+    this(settings, new ListeningSockets());
   }
 
   /// @param memoryBytes that all connections may hold together
   public LinuxDataPath(DataPathSettings settings, long memoryBytes) {
-    this.settings = settings;
-    this.memoryBytes = memoryBytes;
+    this(settings, memoryBytes, new ListeningSockets());
   }
 
-  /// Closes the ports that an earlier daemon has left open, for a node that serves none.
-  public static void removeLeftovers() {
-    SocketStore.PROCESS.closeLeft();
+  /// @param listening has the sockets of a predecessor; the first table takes or closes them
+  public LinuxDataPath(DataPathSettings settings, ListeningSockets listening) {
+    this(settings, MemoryBudget.ofProcess(), listening);
+  }
+
+  private LinuxDataPath(DataPathSettings settings, long memoryBytes, ListeningSockets listening) {
+    this.settings = settings;
+    this.memoryBytes = memoryBytes;
+    this.listening = listening;
+  }
+
+  /// Closes all ports for good, and asks HTTP clients to connect again.
+  public synchronized void stopAccepting() {
+    begun.ifPresent(EpollDataPath::stopAccepting);
+  }
+
+  /// Waits until all connections have ended.
+  ///
+  /// @return how many are left after `timeout`
+  public int drain(Duration timeout) {
+    long start = System.nanoTime();
+    int left;
+    do {
+      // First, because a connection may be on its way from one loop to another.
+      LockSupport.parkNanos(DRAIN_POLL.toNanos());
+      left = begun.map(EpollDataPath::connections).orElse(0);
+    } while (left > 0 && System.nanoTime() - start < timeout.toNanos());
+    return left;
   }
 
   @Override
@@ -38,7 +67,7 @@ public final class LinuxDataPath implements DataPath {
       if (isClosed || table.isEmpty()) {
         return new AppliedTable(table.version(), List.of());
       }
-      begun = Optional.of(new EpollDataPath(settings, memoryBytes));
+      begun = Optional.of(new EpollDataPath(settings, memoryBytes, listening));
     }
     return begun.get().apply(table);
   }

@@ -68,6 +68,15 @@ final class Syscalls implements AutoCloseable {
     return failure < 0 ? failure : -scratch.get(JAVA_INT, 0);
   }
 
+  /// SOCK_STREAM or SOCK_DGRAM.
+  int socketType(int fd) {
+    scratch.set(JAVA_INT, 4, 4);
+    int failure =
+        libc.call(
+            Libc.GETSOCKOPT, fd, Libc.SOL_SOCKET, Libc.SO_TYPE, scratchAddress, scratchAddress + 4);
+    return failure < 0 ? failure : scratch.get(JAVA_INT, 0);
+  }
+
   int localAddress(int fd, SocketAddress into) {
     scratch.set(JAVA_INT, 0, SocketAddress.MAX_BYTES);
     return libc.call(Libc.GETSOCKNAME, fd, into.pointer(), scratchAddress);

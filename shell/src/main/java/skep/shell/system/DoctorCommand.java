@@ -26,6 +26,7 @@ import skep.client.IngressPort;
 import skep.client.NetworkProblem;
 import skep.client.OutgoingCheck;
 import skep.client.ProbeReport;
+import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.client.TcpProbe;
 import skep.client.UnreachableException;
@@ -216,6 +217,13 @@ final class DoctorCommand {
   /// A port that a firewall blocks is listed once, with the command that opens it.
   private List<Finding> ingress() {
     var found = new ArrayList<>(SwarmFindings.ingress(list(IngressPort.class, INGRESS)));
+    asked(
+        "routes",
+        () -> {
+          var down = SwarmFindings.proxies(list(RouteInfo.class, ApiPath.of("skep", "routes")));
+          found.removeIf(finding -> finding.grade() == Grade.OK && !down.isEmpty());
+          return down;
+        });
     asked(
         "firewall",
         () -> {

@@ -11,6 +11,8 @@ import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
+import skep.client.RouteInfo;
+import skep.client.RouteInfo.RequestsOfNode;
 import skep.client.SwarmStatus;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -256,5 +258,20 @@ public final class SwarmFindings {
     return findings.isEmpty()
         ? List.of(Finding.ok("ingress", ports.size() + " published, served by every node"))
         : findings;
+  }
+
+  /// Nodes that serve no routes because their proxy process is down.
+  public static List<Finding> proxies(List<RouteInfo> routes) {
+    return routes.stream()
+        .flatMap(route -> route.nodes().stream())
+        .filter(node -> node.text().startsWith(RequestsOfNode.NO_PROXY))
+        .map(
+            node ->
+                Finding.fail(
+                    "ingress",
+                    node.node() + " serves no routes: " + node.text(),
+                    "read that log on " + node.node() + "; its daemon keeps trying"))
+        .distinct()
+        .toList();
   }
 }

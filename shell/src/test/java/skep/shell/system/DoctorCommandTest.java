@@ -22,11 +22,16 @@ import skep.text.JsonText;
 
 class DoctorCommandTest {
   private static FakeApi swarm(int reachable) {
+    return swarm(reachable, "[]");
+  }
+
+  private static FakeApi swarm(int reachable, String routes) {
     return new FakeApi()
         .on("GET /version", "{\"Version\":\"1.2.3\",\"ApiVersion\":\"1.43\"}")
         .on("GET /info", "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\"}}")
         .on("GET /skep/status", ModelJson.write(Views.status(reachable)))
         .on("GET /skep/ingress", "[]")
+        .on("GET /skep/routes", routes)
         .on("GET /skep/blocked-ports", "[]")
         .on("GET /skep/networks", "[]")
         .on("GET /skep/probes", "{\"NodeID\":\"%s\"}".formatted(Views.node("m1", "ready").id()))
@@ -65,6 +70,24 @@ class DoctorCommandTest {
 
             0 problems, 0 notes, 3 not checked
             """);
+  }
+
+  @Test
+  void a_proxy_that_does_not_run_is_named_once() {
+    var nodes =
+        """
+        [{"NodeID":"n1","Node":"m1","Text":""},
+         {"NodeID":"n2","Node":"m2","Text":"the proxy does not run (it has not started)"}]\
+        """;
+    var routes =
+        "[{\"Route\":\"a.lan\",\"Nodes\":%1$s},{\"Route\":\"b.lan\",\"Nodes\":%1$s}]"
+            .formatted(nodes);
+
+    var run = Run.of(swarm(3, routes), "doctor").exits(1);
+
+    assertThat(run.out())
+        .contains("m2 serves no routes: the proxy does not run (it has not started)", "1 problem,")
+        .doesNotContain("served by every node");
   }
 
   @Test

@@ -38,6 +38,20 @@ final class HostScripts {
       done
       """;
 
+  /// Stops the proxies, which outlive a daemon. Without their directory none is restarted.
+  private static final String STOP_PROXIES =
+      """
+      if [ -d /run/systemd/system ]; then systemctl stop 'skep-proxy-*'; fi
+      rm -rf /run/skep-proxy
+      for f in $(grep -l '_[_]proxy' /proc/[0-9]*/cmdline 2>/dev/null); do
+        tr '\\0' ' ' <"$f" | grep -q 'skep[.]Main __proxy /run/skep-proxy ' || continue
+        p=${f%/cmdline}; p=${p#/proc/}
+        kill -TERM "$p"
+        for _ in $(seq 100); do [ -d "/proc/$p" ] || break; sleep 0.1; done
+        kill -KILL "$p" 2>/dev/null || true
+      done
+      """;
+
   private static final String START =
       """
       if [ -d /run/systemd/system ]; then
@@ -208,7 +222,8 @@ final class HostScripts {
         "false", STOP + "rm -f /run/skep/skep.sock\n" + START, ANSWERS, Duration.ofMinutes(4));
   }
 
-  /// systemd keeps the published ports open during a restart, not between a stop and a start.
+  /// The ports of a release without a proxy process stay open during a restart by systemd, not
+  /// between a stop and a start.
   static String restart() {
     return """
         rm -f /run/skep/skep.sock
@@ -252,6 +267,7 @@ final class HostScripts {
               + " apt-get -y -q remove docker.io; else echo 'docker stays'; fi";
       case "service.start" ->
           STOP
+              + STOP_PROXIES
               + "if [ -d /run/systemd/system ]; then systemctl stop 'skep-socket-*'; fi\n"
               + "rm -rf /run/skep";
       case "service.install" ->

@@ -1,4 +1,4 @@
-package skep.node;
+package skep.log;
 
 import java.time.Duration;
 import java.time.Instant;

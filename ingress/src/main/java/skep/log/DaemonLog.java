@@ -1,4 +1,4 @@
-package skep.node;
+package skep.log;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +10,11 @@ import java.util.logging.Logger;
 
 /// One line per event on standard error: `2026-11-22T14:03:25.103Z INFO dispatcher: node x is
 /// down`.
-final class DaemonLog {
+public final class DaemonLog {
 
   private DaemonLog() {}
 
-  static void toStandardError() {
+  public static void toStandardError() {
     var root = Logger.getLogger("");
     for (var handler : root.getHandlers()) {
       root.removeHandler(handler);
@@ -38,7 +38,7 @@ final class DaemonLog {
   }
 
   /// For a command whose output is for a person: what needs no look is left out.
-  static void onlyTrouble() {
+  public static void onlyTrouble() {
     Logger.getLogger("").setLevel(Level.SEVERE);
   }
 

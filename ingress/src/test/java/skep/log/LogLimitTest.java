@@ -1,4 +1,4 @@
-package skep.node;
+package skep.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
