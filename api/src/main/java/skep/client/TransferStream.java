@@ -17,7 +17,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
-import skep.client.DaemonDialer.Connection;
 
 /// One end of a transfer: a full-duplex byte stream with half-close, checksums and flow control.
 /// Input ends with -1 only if the peer closed its output; any other end is an {@link IOException}.
@@ -38,7 +37,7 @@ public final class TransferStream implements AutoCloseable {
   private static final int ERROR_CHARS_MAX = 8_000;
   private static final byte[] NOTHING = {};
 
-  private final Connection connection;
+  private final DaemonDialer.Connection connection;
   private final OutputStream wire;
   private final String peer;
   private final InputStream in = new Input();
@@ -63,7 +62,7 @@ public final class TransferStream implements AutoCloseable {
   private boolean isClosed;
   private Optional<String> failure = Optional.empty();
 
-  private TransferStream(Connection connection, String peer) throws IOException {
+  private TransferStream(DaemonDialer.Connection connection, String peer) throws IOException {
     this.connection = connection;
     this.wire = connection.out();
     this.peer = peer;
@@ -72,11 +71,12 @@ public final class TransferStream implements AutoCloseable {
   /// Starts a stream, which then owns the connection.
   ///
   /// @param peer name of the other end, for messages
-  public static TransferStream over(Connection connection, String peer) throws IOException {
+  public static TransferStream over(DaemonDialer.Connection connection, String peer)
+      throws IOException {
     return over(connection, peer, PING_PERIOD);
   }
 
-  static TransferStream over(Connection connection, String peer, Duration pingPeriod)
+  static TransferStream over(DaemonDialer.Connection connection, String peer, Duration pingPeriod)
       throws IOException {
     var stream = new TransferStream(connection, peer);
     var frames = new DataInputStream(connection.in());

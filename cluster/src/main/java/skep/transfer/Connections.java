@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
-import skep.client.DaemonDialer.Connection;
+import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 
 /// Joins connections without reading the frames in them.
@@ -14,7 +14,7 @@ final class Connections {
   private Connections() {}
 
   /// Two connected ends in this process.
-  record Pair(Connection near, Connection far) {}
+  record Pair(DaemonDialer.Connection near, DaemonDialer.Connection far) {}
 
   static Pair pair() throws IOException {
     var there = Pipe.open();
@@ -22,7 +22,7 @@ final class Connections {
     return new Pair(end(back, there), end(there, back));
   }
 
-  private static Connection end(Pipe from, Pipe to) {
+  private static DaemonDialer.Connection end(Pipe from, Pipe to) {
     return new StreamConnection(
         Channels.newInputStream(from.source()),
         Channels.newOutputStream(to.sink()),
@@ -33,12 +33,12 @@ final class Connections {
   }
 
   /// Copies in both directions until one connection's input ends, then closes both.
-  static void relay(Connection a, Connection b) {
+  static void relay(DaemonDialer.Connection a, DaemonDialer.Connection b) {
     Thread.ofPlatform().daemon().name("skep-transfer-relay").start(() -> copy(b, a));
     copy(a, b);
   }
 
-  private static void copy(Connection from, Connection to) {
+  private static void copy(DaemonDialer.Connection from, DaemonDialer.Connection to) {
     try (from;
         to) {
       var in = from.in();

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import skep.client.DaemonDialer.Connection;
+import skep.client.DaemonDialer;
 import skep.client.TransferGrant;
 
 /// The connections that this manager expects for announced grants. Each is accepted once, from the
@@ -24,7 +24,7 @@ final class Meetings {
   private record Key(String grantId, String nodeId) {}
 
   private static final class Arrival {
-    final CompletableFuture<Connection> connection = new CompletableFuture<>();
+    final CompletableFuture<DaemonDialer.Connection> connection = new CompletableFuture<>();
     final Set<Step> done = ConcurrentHashMap.newKeySet();
   }
 
@@ -56,7 +56,7 @@ final class Meetings {
   }
 
   /// Uses up a node's part of a grant, and returns the receiver of its connection.
-  Optional<Consumer<Connection>> admit(String grantId, String nodeId) {
+  Optional<Consumer<DaemonDialer.Connection>> admit(String grantId, String nodeId) {
     return claim(new Key(grantId, nodeId), Step.ADMITTED)
         .map(
             arrival ->
@@ -68,7 +68,7 @@ final class Meetings {
   }
 
   /// Waits for a node's connection, which the caller then owns.
-  Connection await(TransferGrant grant, String nodeId) throws IOException {
+  DaemonDialer.Connection await(TransferGrant grant, String nodeId) throws IOException {
     var name = nodeId.equals(grant.source()) ? grant.sourceName() : grant.targetName();
     var arrival =
         claim(new Key(grant.id(), nodeId), Step.TAKEN)

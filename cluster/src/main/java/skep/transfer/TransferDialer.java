@@ -14,7 +14,7 @@ import skep.ca.CaException;
 import skep.ca.PeerIdentity;
 import skep.ca.SwarmTls;
 import skep.client.ApiException.ErrorBody;
-import skep.client.DaemonDialer.Connection;
+import skep.client.DaemonDialer;
 import skep.client.HttpReader;
 import skep.client.StreamConnection;
 import skep.client.TransferGrant;
@@ -38,7 +38,7 @@ public final class TransferDialer implements Transfers.Dialer {
   }
 
   @Override
-  public Connection dial(TransferGrant grant) throws IOException {
+  public DaemonDialer.Connection dial(TransferGrant grant) throws IOException {
     var socket = new Socket();
     try {
       var address = addresses.apply(grant.address());

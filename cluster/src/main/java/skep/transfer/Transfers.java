@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import skep.client.ApiException;
-import skep.client.DaemonDialer.Connection;
+import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 import skep.client.TransferGrant;
 import skep.client.TransferRequest;
@@ -30,7 +30,7 @@ public final class Transfers implements AutoCloseable {
   private final Dialer dialer;
   private final Meetings meetings = new Meetings(GRANT_LIFETIME);
   private final Map<String, TransferHandler> handlers = new ConcurrentHashMap<>();
-  private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+  private final Set<DaemonDialer.Connection> open = ConcurrentHashMap.newKeySet();
 
   /// Not virtual: encrypting gigabytes would occupy the carrier threads that serve the API.
   private final ExecutorService threads =
@@ -47,7 +47,7 @@ public final class Transfers implements AutoCloseable {
   /// Connects to the manager that a grant names; blocks.
   @FunctionalInterface
   public interface Dialer {
-    Connection dial(TransferGrant grant) throws IOException;
+    DaemonDialer.Connection dial(TransferGrant grant) throws IOException;
   }
 
   public Transfers(String nodeId, Grants grants, Dialer dialer) {
@@ -79,7 +79,8 @@ public final class Transfers implements AutoCloseable {
   /// connection. Blocks.
   ///
   /// @throws ApiException when the leader refuses it
-  public Consumer<Connection> openForClient(TransferRequest request) throws IOException {
+  public Consumer<DaemonDialer.Connection> openForClient(TransferRequest request)
+      throws IOException {
     var grant = grant(request);
     if (grant.target().equals(nodeId)) {
       return serveHere(grant);
@@ -93,7 +94,7 @@ public final class Transfers implements AutoCloseable {
     return grants.ask(request);
   }
 
-  private Consumer<Connection> serveHere(TransferGrant grant) throws IOException {
+  private Consumer<DaemonDialer.Connection> serveHere(TransferGrant grant) throws IOException {
     var handler = handler(grant);
     return connection -> start(() -> serve(handler, grant, tracked(connection)));
   }
@@ -122,7 +123,7 @@ public final class Transfers implements AutoCloseable {
 
   /// Checks a node that connects to the swarm port, and returns the receiver of its connection;
   /// empty unless an unused grant names that node.
-  public Optional<Consumer<Connection>> admit(String grantId, String peerId) {
+  public Optional<Consumer<DaemonDialer.Connection>> admit(String grantId, String peerId) {
     return meetings.admit(grantId, peerId);
   }
 
@@ -144,7 +145,7 @@ public final class Transfers implements AutoCloseable {
     }
   }
 
-  private Connection reach(TransferGrant grant, String otherEnd) throws IOException {
+  private DaemonDialer.Connection reach(TransferGrant grant, String otherEnd) throws IOException {
     return tracked(
         grant.via().equals(nodeId) ? meetings.await(grant, otherEnd) : dialer.dial(grant));
   }
@@ -155,7 +156,8 @@ public final class Transfers implements AutoCloseable {
     }
   }
 
-  private static void serve(TransferHandler handler, TransferGrant grant, Connection connection)
+  private static void serve(
+      TransferHandler handler, TransferGrant grant, DaemonDialer.Connection connection)
       throws IOException {
     try (var stream = TransferStream.over(connection, "node " + grant.sourceName())) {
       try {
@@ -171,7 +173,7 @@ public final class Transfers implements AutoCloseable {
   }
 
   /// The same connection, closed by {@link #close} at the latest.
-  private Connection tracked(Connection connection) throws IOException {
+  private DaemonDialer.Connection tracked(DaemonDialer.Connection connection) throws IOException {
     open.add(connection);
     if (threads.isShutdown()) {
       connection.close();

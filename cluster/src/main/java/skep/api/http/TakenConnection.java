@@ -12,7 +12,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Blocker;
 import org.eclipse.jetty.util.Callback;
-import skep.client.DaemonDialer.Connection;
+import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 
 /// A connection taken over from HTTP, as blocking streams. The client sends nothing between its
@@ -31,7 +31,7 @@ final class TakenConnection extends AbstractConnection {
 
   /// Responds to the request, and passes its connection on. Jetty must never learn that the request
   /// is complete, or it would use the connection again.
-  static void take(Request request, Consumer<Connection> receiver) {
+  static void take(Request request, Consumer<DaemonDialer.Connection> receiver) {
     var endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
     var taken = new TakenConnection(endPoint);
     endPoint.upgrade(taken);

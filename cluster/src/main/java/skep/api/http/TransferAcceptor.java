@@ -16,7 +16,7 @@ import skep.api.SwarmTexts;
 import skep.ca.PeerIdentity;
 import skep.client.ApiException;
 import skep.client.ApiException.ErrorBody;
-import skep.client.DaemonDialer.Connection;
+import skep.client.DaemonDialer;
 import skep.client.TransferRequest;
 import skep.model.ModelJson;
 import skep.transfer.TransferDialer;
@@ -32,7 +32,8 @@ final class TransferAcceptor extends Handler.Abstract {
   /// Returns the receiver of an accepted request's connection.
   @FunctionalInterface
   private interface Check {
-    Consumer<Connection> accept(Transfers transfers, Request request) throws IOException;
+    Consumer<DaemonDialer.Connection> accept(Transfers transfers, Request request)
+        throws IOException;
   }
 
   private TransferAcceptor(
