@@ -386,7 +386,13 @@ final class ComposeKeys {
           .longForm(node -> LongForms.named(node, "context"));
 
   private static final Shape COMPOSE_SERVICE =
-      SERVICE.replacing(key("build", BUILD), key("volumes_from", TEXTS));
+      SERVICE.replacing(
+          key("build", BUILD),
+          key("volumes_from", TEXTS),
+          key(
+              "env_file",
+              ENV_FILES.identity(
+                  file -> file.has("path") ? file.text("path") : file.toValue().text())));
 
   private ComposeKeys() {}
 

@@ -53,7 +53,10 @@ final class ComposeLoader {
   }
 
   Mapping load() {
-    return merged(location.files(), location.directory(), location.variables());
+    var variables = location.variables();
+    return eachService(
+        merged(location.files(), location.directory(), variables),
+        (name, service) -> environments.complete(name, service, variables));
   }
 
   /// Files that make one project, a later one over an earlier one.
@@ -65,7 +68,7 @@ final class ComposeLoader {
         merged = (Mapping) shape.merge(merged, file.get());
       }
     }
-    return eachService(merged, (name, service) -> environments.complete(name, service, variables));
+    return merged;
   }
 
   /// One file with what it includes and extends.
@@ -88,11 +91,13 @@ final class ComposeLoader {
     including.push(path);
     var file =
         checked(reading)
+            .map(own -> withIncluded(own, reading))
             .map(
-                own ->
+                whole ->
                     eachService(
-                        own, (name, service) -> extended(reading, name, service, new TreeSet<>())))
-            .map(own -> withIncluded(own, reading));
+                        whole,
+                        (name, service) ->
+                            extended(reading, whole, name, service, new TreeSet<>())));
     including.pop();
     loaded.put(reading, file);
     return file;
@@ -118,8 +123,10 @@ final class ComposeLoader {
 
   /// `service` over the one that it extends.
   ///
+  /// @param within the file that has the service
   /// @param chain the services that extend it
-  private Mapping extended(Reading reading, String name, Mapping service, Set<String> chain) {
+  private Mapping extended(
+      Reading reading, Mapping within, String name, Mapping service, Set<String> chain) {
     var extending = service.get("extends");
     if (extending.isEmpty()) {
       return service;
@@ -136,11 +143,12 @@ final class ComposeLoader {
       return own;
     }
     var baseReading = reading;
+    var file = Optional.of(within);
     if (!extending.get().text("file").isEmpty()) {
       var path = resolve(reading.directory(), extending.get().text("file"));
       baseReading = new Reading(path, parent(path), reading.variables());
+      file = checked(baseReading);
     }
-    var file = checked(baseReading);
     if (file.isEmpty()) {
       return own;
     }
@@ -154,7 +162,8 @@ final class ComposeLoader {
       return own;
     }
     return (Mapping)
-        ComposeKeys.service(dialect).merge(extended(baseReading, wanted, base, chain), own);
+        ComposeKeys.service(dialect)
+            .merge(extended(baseReading, file.get(), wanted, base, chain), own);
   }
 
   /// The file with the projects that it includes. They have directories of their own, and variables
@@ -178,7 +187,11 @@ final class ComposeLoader {
               ? files.withEnvFiles(
                   reading.variables(), absolute(reading, include.texts("env_file")))
               : files.withDotEnv(reading.variables(), directory);
-      whole = joined(whole, merged(paths, directory, variables), include.place());
+      var included =
+          eachService(
+              merged(paths, directory, variables),
+              (name, service) -> environments.included(name, service, variables));
+      whole = joined(whole, included, include.place());
     }
     return whole;
   }

@@ -9,9 +9,30 @@ import skep.compose.ComposeNode.Mapping;
 /// Puts the contents of `env_file` and `label_file` into a service.
 record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faults) {
 
+  /// A service of an included file. Compose reads its `env_file` later, with the variables of the
+  /// whole project.
+  Mapping included(String name, Mapping service, Variables variables) {
+    return dialect == Dialect.STACK
+        ? complete(name, service, variables)
+        : with(service, "environment", own(service, variables));
+  }
+
   /// The service with the variables and labels of its files, which give way to its own.
   Mapping complete(String name, Mapping service, Variables variables) {
     var path = "services." + name;
+    var own = own(service, variables);
+    var environment = fromEnvFiles(path + ".env_file", service, own, variables);
+    environment.putAll(own);
+    var labels = fromLabelFiles(path + ".label_file", service, variables);
+    labels.putAll(service.fields("labels"));
+    return with(
+        with(service.without("env_file").without("label_file"), "environment", environment),
+        "labels",
+        labels);
+  }
+
+  /// The key `environment`, where a name without a value takes that of the variable.
+  private static Map<String, ComposeNode> own(Mapping service, Variables variables) {
     var own = new LinkedHashMap<>(service.fields("environment"));
     own.replaceAll(
         (key, value) ->
@@ -21,14 +42,7 @@ record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faul
                     .map(set -> (ComposeNode) ComposeNode.text(set, value.place()))
                     .orElse(value)
                 : value);
-    var environment = fromEnvFiles(path + ".env_file", service, own, variables);
-    environment.putAll(own);
-    var labels = fromLabelFiles(path + ".label_file", service, variables);
-    labels.putAll(service.fields("labels"));
-    return with(
-        with(service.without("env_file").without("label_file"), "environment", environment),
-        "labels",
-        labels);
+    return own;
   }
 
   /// @param own the service's `environment`, which values in the files may refer to
