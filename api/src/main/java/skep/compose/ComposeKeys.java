@@ -388,6 +388,10 @@ final class ComposeKeys {
   private static final Shape COMPOSE_SERVICE =
       SERVICE.replacing(
           key("build", BUILD),
+          key(
+              "volumes",
+              list(VOLUME.longForm(LongForms::lenientVolume))
+                  .identity(node -> node.text("target"))),
           key("volumes_from", TEXTS),
           key(
               "env_file",

@@ -67,7 +67,9 @@ final class ComposeYaml {
       TextFile.yamlNoBreakSpace(text)
           .ifPresent(
               line ->
-                  faults.suspect(new ComposeNode.Place(file, line, 1), TextFile.NO_BREAK_SPACE));
+                  faults.suspect(
+                      new ComposeNode.Place(file, line, 1),
+                      TextFile.NO_BREAK_SPACE + "; use a normal space"));
       var root = new ComposeYaml(file, faults).root(text);
       if (root.isPresent() && root.get() instanceof Mapping mapping) {
         return Optional.of(mapping);

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
+import skep.model.Limits;
 import skep.spec.PortSpec;
 import skep.text.ShellWords;
 import skep.text.Value;
@@ -17,6 +18,11 @@ import skep.text.Value;
 final class LongForms {
   private static final List<String> PROPAGATIONS =
       List.of("rprivate", "private", "rshared", "shared", "rslave", "slave");
+
+  private static final List<String> VOLUME_OPTIONS =
+      List.of("ro", "rw", "nocopy", "z", "Z", "cached", "delegated", "consistent");
+
+  static final String UNKNOWN_OPTIONS = "x-unknown-options";
 
   private LongForms() {}
 
@@ -180,7 +186,13 @@ final class LongForms {
       return node;
     }
     var ports = new ArrayList<ComposeNode>();
-    for (var port : PortSpec.parse(value.text())) {
+    var parsed = PortSpec.parse(value.text());
+    if (parsed.size() > Limits.ENTRIES_MAX) {
+      throw new IllegalArgumentException(
+          "%s has %d ports; at most %d can be published, for more use network_mode: host"
+              .formatted(value.text(), parsed.size(), Limits.ENTRIES_MAX));
+    }
+    for (var port : parsed) {
       var fields = new LinkedHashMap<String, ComposeNode>();
       fields.put("mode", ComposeNode.text(port.mode(), place));
       fields.put("target", scalar(Value.of(port.target()), place));
@@ -231,7 +243,7 @@ final class LongForms {
         fields.put("consistency", ComposeNode.text(option, place));
       } else if (!option.equals("rw")) {
         throw new IllegalArgumentException(
-            "'%s' is no option of a volume; ro, rw, nocopy, z and %s are"
+            "unknown volume option \"%s\" (valid: ro, rw, nocopy, z, %s)"
                 .formatted(option, String.join(", ", PROPAGATIONS)));
       }
     }
@@ -239,6 +251,25 @@ final class LongForms {
       fields.put("bind", new Mapping(bind, place));
     }
     return new Mapping(fields, place);
+  }
+
+  /// Compose skips options that it does not know. They are kept under [#UNKNOWN_OPTIONS].
+  static ComposeNode lenientVolume(ComposeNode node) {
+    var parts = node.toValue().text().split(":", -1);
+    if (!(node instanceof Scalar) || parts.length != 3) {
+      return volume(node);
+    }
+    var known = new ArrayList<>(List.of("rw"));
+    var unknown = new ArrayList<String>();
+    for (var option : parts[2].split(",", -1)) {
+      (VOLUME_OPTIONS.contains(option) || PROPAGATIONS.contains(option) ? known : unknown)
+          .add(option);
+    }
+    var text = parts[0] + ":" + parts[1] + ":" + String.join(",", known);
+    var volume = (Mapping) volume(ComposeNode.text(text, node.place()));
+    return unknown.isEmpty()
+        ? volume
+        : volume.with(UNKNOWN_OPTIONS, ComposeNode.texts(unknown, node.place()));
   }
 
   private static Mapping field(String name, Value value, ComposeNode.Place place) {

@@ -88,6 +88,12 @@ final class UpRules {
   private Mapping withNamedVolumes(String name, Mapping service) {
     var mounts = new ArrayList<ComposeNode>();
     for (var mount : service.items("volumes")) {
+      for (var option : mount.texts(LongForms.UNKNOWN_OPTIONS)) {
+        faults.warn(
+            mount.place(),
+            "services." + name + ".volumes",
+            "the unknown option \"%s\" has no effect; for read-only write ro".formatted(option));
+      }
       boolean isVolume = !mount.has("type") || mount.text("type").equals("volume");
       if (isVolume && mount.text("source").isEmpty() && mount instanceof Mapping anonymous) {
         var key = anonymousVolume(name.replace('.', '-'), mount.text("target"));

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 public final class TextFile {
   public static final String NOT_UTF_8 = "the file is in UTF-16; save it as UTF-8";
   public static final String NO_BREAK_SPACE =
-      "a no-break space (U+00A0), probably pasted from a web page; replace it with a space";
+      "a no-break space (U+00A0), probably pasted from a web page";
 
   /// In the indentation, after a list's dash or after a key.
   private static final Pattern YAML_NO_BREAK_SPACE = Pattern.compile("[ -]*+(?:[\\w.-]++:)?\u00a0");

@@ -146,7 +146,10 @@ class ComposeComparisonTest {
           "services:\n"
               + service("root", "")
               + service("base", pick("", "root", "{file: base.yml, service: root}")));
-      files.put("sub/part.yml", "services:\n" + service(pick("part", "part", "part", "db"), ""));
+      // An intended difference: skep takes `NAME:` without a value from an included project's
+      // variables, which Compose does only for the list form.
+      var part = service(pick("part", "part", "part", "db"), "").replace(", D: }", "}");
+      files.put("sub/part.yml", "services:\n" + part);
       files.put(
           pick("compose.yaml", "docker-compose.yml"),
           pick("", "", "name: shop\n", "name: ${UNSET:-my}-shop\n")
@@ -177,11 +180,13 @@ class ComposeComparisonTest {
               "    env_file: [two.env, one.env]\n",
               "    env_file: [{path: two.env}, {path: none.env, required: false}]\n"));
       text.append(pick("", "    command: [run, '%s']\n".formatted(value())));
+      // Compose loses an item of `environment` that equals one further down a chain of `extends`.
+      var unique = random.nextInt(1_000_000) + value();
       text.append(pick("", "    labels: {%s: '%s'}\n".formatted(name(), value())));
       text.append(
           pick(
               "",
-              "    environment: ['A=%s', %s]\n".formatted(value(), pick("B", "OUTER", "UNSET")),
+              "    environment: ['A=%s', %s]\n".formatted(unique, pick("B", "OUTER", "UNSET")),
               "    environment: {C: '%s', %s: }\n".formatted(value(), pick("D", "OUTER"))));
       return text.toString();
     }

@@ -155,7 +155,7 @@ class ComposeProjectTest {
             stack.yml:7: services.web.ports.0: '80:http' is not a port; write [PUBLISHED:]TARGET[/PROTOCOL]
             stack.yml:7: services.web.ports.1: needs a target, the port in the container
             stack.yml:8: services.web.volumes: there is no volume dta; did you mean data?
-            stack.yml:8: services.web.volumes.1: 'or' is no option of a volume; ro, rw, nocopy, z and rprivate, private, rshared, shared, rslave, slave are
+            stack.yml:8: services.web.volumes.1: unknown volume option "or" (valid: ro, rw, nocopy, z, rprivate, private, rshared, shared, rslave, slave)
             stack.yml:9: services.web.networks: there is no network bakc; did you mean back?
             stack.yml:11: services.web.deploy.replicas: 'many' is not a whole number
             stack.yml:12: services.web.deploy.mode: 'golbal' is not one of replicated, global, replicated-job, global-job; did you mean global?

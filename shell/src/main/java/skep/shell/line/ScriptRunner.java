@@ -11,6 +11,7 @@ import java.nio.charset.CodingErrorAction;
 import java.util.Optional;
 import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
+import skep.text.TextFile;
 
 /// Runs lines as they come, and stops at the first that fails, unless told to go on. Says on stderr
 /// where it stopped.
@@ -111,11 +112,12 @@ final class ScriptRunner {
     return Exit.USAGE.code();
   }
 
-  /// Cuts bytes into lines, ends included, a carriage return before one left out.
+  /// Cuts bytes into lines at LF, CR LF or CR, and ends each with LF. Skips a byte order mark.
   private static final class LineReader {
     private final InputStream in;
     private Optional<String> trouble = Optional.empty();
     private int number;
+    private boolean isAfterCarriageReturn;
 
     LineReader(InputStream in) {
       this.in = in;
@@ -134,13 +136,21 @@ final class ScriptRunner {
     Optional<String> next() throws IOException {
       var bytes = new ByteArrayOutputStream();
       int b = in.read();
+      if (b == '\n' && isAfterCarriageReturn) {
+        b = in.read();
+      }
       if (b < 0) {
         return Optional.empty();
       }
       number++;
-      while (b >= 0 && b != '\n' && bytes.size() <= LONGEST_LINE) {
+      while (b >= 0 && b != '\n' && b != '\r' && bytes.size() <= LONGEST_LINE) {
         bytes.write(b);
         b = in.read();
+      }
+      isAfterCarriageReturn = b == '\r';
+      if (number == 1 && TextFile.isUtf16(bytes.toByteArray())) {
+        trouble = Optional.of(TextFile.NOT_UTF_8);
+        return Optional.empty();
       }
       if (bytes.size() > LONGEST_LINE) {
         trouble = Optional.of("the line is longer than " + LONGEST_LINE / 1024 + " KiB");
@@ -158,7 +168,7 @@ final class ScriptRunner {
                 .onUnmappableCharacter(CodingErrorAction.REPORT)
                 .decode(ByteBuffer.wrap(bytes))
                 .toString();
-        return Optional.of(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
+        return Optional.of(number == 1 && text.startsWith("\ufeff") ? text.substring(1) : text);
       } catch (CharacterCodingException _) {
         trouble = Optional.of("not UTF-8: " + firstOdd(bytes));
         return Optional.empty();

@@ -46,6 +46,11 @@ class ScriptRunnerTest {
   }
 
   @Test
+  void a_byte_order_mark_is_skipped_and_a_carriage_return_ends_a_line() throws Exception {
+    new Lined().script("\ufeff# a script\rlines a\r\rlines b", false).exits(0).prints("a\nb\n");
+  }
+
+  @Test
   void what_is_before_a_mistake_is_run() throws Exception {
     new Lined()
         .script("lines a\nlines 'b\n\n", false)

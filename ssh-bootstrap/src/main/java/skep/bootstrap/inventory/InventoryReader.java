@@ -25,6 +25,7 @@ import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.Inventory.SudoMode;
+import skep.text.TextFile;
 
 /// Reads an inventory file.
 public final class InventoryReader {
@@ -75,11 +76,22 @@ public final class InventoryReader {
       throws InventoryException {
     var faults = new ArrayList<InventoryException.Fault>();
     var reader = new InventoryReader(new YamlMap.Reading(file, environment, faults, known));
-    var inventory = reader.inventory(document(file, text));
-    if (!faults.isEmpty()) {
-      throw new InventoryException(faults);
+    try {
+      var inventory = reader.inventory(document(file, text));
+      if (!faults.isEmpty()) {
+        throw new InventoryException(faults);
+      }
+      return inventory;
+    } catch (InventoryException e) {
+      var line = TextFile.yamlNoBreakSpace(text);
+      if (line.isEmpty()) {
+        throw e;
+      }
+      var place = "%s:%d:1".formatted(file, line.getAsInt());
+      var fault =
+          new InventoryException.Fault(place, TextFile.NO_BREAK_SPACE, "use a normal space");
+      throw new InventoryException(List.of(fault));
     }
-    return inventory;
   }
 
   private static Node document(String file, String text) throws InventoryException {

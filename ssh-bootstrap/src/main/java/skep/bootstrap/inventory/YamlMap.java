@@ -204,7 +204,8 @@ final class YamlMap {
   /// The mapping of a key; empty without the key.
   YamlMap map(String key) {
     var under = path + key + ".";
-    return has(key)
+    boolean isEmpty = values.get(key) instanceof ScalarNode scalar && scalar.getValue().isEmpty();
+    return has(key) && !isEmpty
         ? of(reading, under, Optional.ofNullable(values.get(key)).orElseThrow(), "`" + key + "`")
         : new YamlMap(reading, under, place);
   }

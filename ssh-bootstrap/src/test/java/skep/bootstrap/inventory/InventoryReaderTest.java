@@ -69,6 +69,15 @@ class InventoryReaderTest {
   }
 
   @Test
+  void empty_labels_are_none_and_a_no_break_space_is_named() {
+    assertThat(faults("hosts:\n  - address: h1\n    role: manager\n    labels:\n")).isEmpty();
+    assertThat(faults("hosts:\n  - address: h1\n    role:\u00a0manager\n    name: a\n"))
+        .singleElement()
+        .asString()
+        .startsWith("prod.yaml:3:1: a no-break space");
+  }
+
+  @Test
   void a_wrong_word_is_named_with_its_place_and_the_right_ones() {
     assertThat(faults("hosts:\n  - {address: h1, role: manger}\n"))
         .contains("prod.yaml:2:25: `role: manger` is not known: did you mean `manager`?");

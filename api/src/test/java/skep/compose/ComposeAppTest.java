@@ -1,0 +1,323 @@
+package skep.compose;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ComposeProject.Source;
+import skep.model.ModelJson;
+import skep.model.NodeDescription;
+import skep.model.Task;
+import skep.template.TaskTemplate;
+import skep.text.Value;
+
+/// What `skep up` makes of a project, where `stack deploy` differs, and the limits of both.
+@Timeout(30)
+class ComposeAppTest {
+  private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
+
+  private final Map<String, byte[]> files = new TreeMap<>();
+  private final Map<String, String> environment = new TreeMap<>();
+
+  private void file(String name, String text) {
+    files.put("/home/My Shop/" + name, text.getBytes(UTF_8));
+  }
+
+  private Source source(String directory, String... names) {
+    return new Source(
+        List.of(names),
+        directory,
+        new TreeMap<>(environment),
+        List.of(),
+        path -> Optional.ofNullable(files.get(path)));
+  }
+
+  private ComposeApp up(String text, String... services) throws ComposeException {
+    file("compose.yaml", text);
+    return ComposeApp.read(
+        new ProjectOptions(source("/home/My Shop"), "", "", List.of(), List.of(services)));
+  }
+
+  private StackSpecs deploy(String text) throws ComposeException {
+    file("compose.yaml", text);
+    return StackSpecs.read("myshop", source("/home/My Shop", "compose.yaml"));
+  }
+
+  private static Value at(StackSpecs specs, String service, String path) {
+    return specs.toValue().get("services").get("myshop_" + service).at(path);
+  }
+
+  private static List<String> mounts(StackSpecs specs, String service) {
+    return at(specs, service, CONTAINER + "Mounts").items().stream()
+        .map(
+            mount ->
+                mount.get("Source").text()
+                    + " "
+                    + mount.get("Target").text()
+                    + (mount.get("ReadOnly").isTrue() ? " ro" : ""))
+        .toList();
+  }
+
+  @Test
+  void the_nearest_file_and_its_override_are_found_from_a_subdirectory() throws Exception {
+    file("docker-compose.yml", "services: {ignored: {image: x}}");
+    file("compose.yml", "services: {a: {image: \"x:$TAG\"}}");
+    file("compose.override.yaml", "services: {b: {image: x}}");
+    file(".env", "TAG=2");
+
+    var app = ComposeApp.read(ProjectOptions.of(source("/home/My Shop/src/deep")));
+
+    assertThat(app.directory()).isEqualTo("/home/My Shop");
+    assertThat(app.specs().services()).containsOnlyKeys("myshop_a", "myshop_b");
+    assertThat(at(app.specs(), "a", CONTAINER + "Image").text()).isEqualTo("x:2");
+    assertThat(app.specs().warnings().toString()).contains("docker-compose.yml is ignored");
+    assertThatThrownBy(() -> ComposeApp.read(ProjectOptions.of(source("/home"))))
+        .hasMessage("no compose.yaml or docker-compose.yml in /home or above it");
+  }
+
+  @Test
+  void variables_choose_files_and_name_and_flags_win_over_them() throws Exception {
+    file("other.yml", "name: written\nservices: {a: {image: \"x:${TAG:-none}\"}}");
+    file(".env", "COMPOSE_FILE=other.yml\nTAG=dot");
+    file("prod.env", "COMPOSE_FILE=other.yml\nCOMPOSE_PROJECT_NAME=prod");
+    var source = source("/home/My Shop");
+
+    assertThat(ComposeApp.name(ProjectOptions.of(source))).isEqualTo("written");
+    var prod = ComposeApp.read(new ProjectOptions(source, "", "", List.of("prod.env"), List.of()));
+    assertThat(prod.specs().toValue().at("services.prod_a." + CONTAINER + "Image").text())
+        .isEqualTo("x:none");
+    assertThatThrownBy(
+            () -> ComposeApp.read(new ProjectOptions(source, "A.b", "", List.of(), List.of())))
+        .hasMessageContaining("invalid project name \"A.b\"");
+    assertThatThrownBy(
+            () -> ComposeApp.read(new ProjectOptions(source, "", "", List.of("no"), List.of())))
+        .hasMessageContaining("no: there is no such file");
+  }
+
+  @Test
+  void chosen_services_bring_their_dependencies_whatever_the_profile() throws Exception {
+    var text =
+        """
+        services:
+          web: {image: x}
+          db: {image: x}
+          seed: {image: x, profiles: [tools], depends_on: [db]}
+        """;
+
+    assertThat(up(text).omitted()).containsExactly("myshop_seed");
+    assertThat(up(text, "seed").specs().services()).containsOnlyKeys("myshop_db", "myshop_seed");
+    assertThatThrownBy(() -> up(text, "wbe")).hasMessageContaining("did you mean web?");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          tty: false | on-failure
+          restart: "no" | none
+          restart: no | none
+          restart: unless-stopped | any
+          restart: "on-failure:3" | on-failure
+          deploy: {restart_policy: {condition: any}} | any
+          """)
+  void restart_follows_compose(String key, String condition) throws Exception {
+    var specs = up("services: {a: {image: x, %s}}".formatted(key)).specs();
+
+    assertThat(at(specs, "a", "TaskTemplate.RestartPolicy.Condition").text()).isEqualTo(condition);
+    assertThat(specs.warnings()).isEmpty();
+  }
+
+  @Test
+  void anonymous_volumes_get_a_name_that_never_changes() throws Exception {
+    var text = "services: {db: {image: x, volumes: [/var/lib/data]}}";
+
+    assertThat(mounts(up(text).specs(), "db"))
+        .containsExactly("myshop_db-data-7dd32b40.{{.Task.Slot}} /var/lib/data");
+    assertThat(ComposeApp.anonymousVolume("myshop_db", "/var/lib/data/"))
+        .isEqualTo("myshop_db-data-7dd32b40.{{.Task.Slot}}");
+    assertThat(deploy(text).warnings().toString()).contains("ends with each task", "skep up");
+  }
+
+  @Test
+  void relative_mounts_stay_relative_to_the_project_and_volumes_from_copies_them()
+      throws Exception {
+    file("sub/c.yml", "services: {c: {image: x, volumes: ['./c:/c', '..:/all', '../../up:/up']}}");
+    var specs =
+        up("""
+        include: [sub/c.yml]
+        services:
+          a: {image: x, volumes: ["./conf:/conf:or", "/srv:/srv"]}
+          b: {image: x, volumes_from: ["a:ro"], volumes: ["./own:/srv"]}
+        """)
+            .specs();
+
+    assertThat(mounts(specs, "b")).containsExactly("./conf /conf ro", "./own /srv");
+    assertThat(mounts(specs, "c")).containsExactly("./sub/c /c", ". /all", "../up /up");
+    assertThat(specs.warnings().toString()).contains("the unknown option \"or\" has no effect");
+  }
+
+  @Test
+  void builds_are_merged_and_their_secrets_stay_here() throws Exception {
+    environment.put("TOKEN", "hunter2");
+    file("compose.override.yml", "services: {web: {build: {target: prod, args: [TOKEN, NONE]}}}");
+
+    var app =
+        up(
+            """
+            services:
+              web: {build: ./web}
+              api: {image: reg.test/api, build: {secrets: [npm], args: {V: 1}}}
+            secrets: {npm: {environment: TOKEN}}
+            """);
+
+    assertThat(app.builds().toString())
+        .isEqualTo(
+            "{myshop_api=reg.test/api from /home/My Shop, myshop_web=myshop-web from /home/My Shop/web}");
+    assertThat(app.builds().values())
+        .extracting(build -> build.target() + build.args() + build.secrets())
+        .containsExactly("{V=1}[npm]", "prod{TOKEN=hunter2}[]");
+    assertThat(app.specs().secrets()).isEmpty();
+    assertThat(app.specs().warnings()).isEmpty();
+  }
+
+  @Test
+  void route_labels_of_containers_count_and_the_port_is_the_exposed_one() throws Exception {
+    var specs =
+        up("""
+        services:
+          a:
+            image: x
+            expose: [9000, 3000]
+            labels: {other: x, traefik.http.routers.a.rule: Host(`a.test`)}
+        """)
+            .specs();
+
+    assertThat(at(specs, "a", "Labels").fields())
+        .containsKey("traefik.http.routers.a.rule")
+        .containsEntry("traefik.http.services.a-myshop.loadbalancer.server.port", Value.of("3000"))
+        .doesNotContainKey("other");
+  }
+
+  @Test
+  void braces_are_text_unless_they_use_a_field_of_the_task() throws Exception {
+    var text =
+        "services: {a: {image: x, environment: {F: '(uid={{username}}) {{{.x}}} {{.Task.Slot}}'}}}";
+    var task =
+        ModelJson.read(Task.class, "{\"ID\":\"t\",\"Slot\":2,\"Spec\":{\"ContainerSpec\":{}}}");
+
+    assertThat(at(up(text).specs(), "a", CONTAINER + "Env").texts())
+        .map(new TaskTemplate(task, NodeDescription.UNKNOWN))
+        .containsExactly("F=(uid={{username}}) {{{.x}}} 2");
+    assertThatThrownBy(() -> deploy(text))
+        .hasMessageStartingWith("compose.yaml:1: services.a.environment.F: {{ starts a template")
+        .hasMessageNotContaining("username");
+  }
+
+  @Test
+  void stack_deploy_keeps_values_of_env_files_and_warns_where_up_differs() throws Exception {
+    file("a.env", "A=one # note\nB=${A}/x\nC=c \nD=same\n");
+    var text = "services: {a: {image: x, env_file: a.env}}";
+
+    assertThat(at(up(text).specs(), "a", CONTAINER + "Env").texts())
+        .containsExactly("A=one", "B=one/x", "C=c", "D=same");
+    assertThat(at(deploy(text), "a", CONTAINER + "Env").texts())
+        .containsExactly("A=one # note", "B=${A}/x", "C=c ", "D=same");
+    assertThat(deploy(text).warnings()).extracting(w -> w.path()).containsExactly("A", "B", "C");
+
+    file("a.env", "export A=1\rB = 2\r");
+    assertThat(at(deploy(text), "a", CONTAINER + "Env").texts()).containsExactly("A=1", "B=2");
+  }
+
+  @Test
+  void stack_deploy_fills_in_outer_variables_and_the_projects_name() throws Exception {
+    file(".env", "TAG=16\nPASSWORD=pa$word");
+    file("db/c.yml", "services: {db: {image: \"postgres:${TAG:-latest}\"}}");
+
+    var specs =
+        deploy(
+            """
+            name: shop
+            include: [db/c.yml]
+            services: {a: {image: "${COMPOSE_PROJECT_NAME}/${COMPOSE_PROJECT_NAME:-kept}:1"}}
+            """);
+
+    assertThat(at(specs, "db", CONTAINER + "Image").text()).isEqualTo("postgres:16");
+    assertThat(at(specs, "a", CONTAINER + "Image").text()).isEqualTo("shop/kept:1");
+    assertThat(specs.warnings().toString())
+        .contains(".env:2: PASSWORD: a $")
+        .doesNotContain("word");
+  }
+
+  @Test
+  void what_compose_accepts_is_accepted() throws Exception {
+    var specs =
+        deploy(
+            """
+            services:
+              a.b: {image: x, healthcheck: {test: "true", disable: true}}
+              c: {extends: {file: compose.yaml, service: a.b}, depends_on: [a.b]}
+            networks: {default: {enable_ipv6: true}}
+            """);
+
+    assertThat(at(specs, "a-b", "TaskTemplate.Networks").items().getFirst().get("Aliases").texts())
+        .contains("a.b");
+    assertThat(at(specs, "c", "SkepDependsOn").fields()).containsOnlyKeys("myshop_a-b");
+    assertThat(at(specs, "c", CONTAINER + "Healthcheck.Test").texts()).containsExactly("NONE");
+    assertThat(specs.warnings().toString()).contains("enable_ipv6: has no effect");
+  }
+
+  @Test
+  void encodings_and_no_break_spaces_are_named() throws Exception {
+    var text = "services: {a: {image: x, env_file: a.env}}";
+    files.put("/home/My Shop/a.env", "A=1".getBytes(UTF_16));
+    assertThatThrownBy(() -> deploy(text)).hasMessageContaining("a.env:1: the file is in UTF-16");
+    files.put("/home/My Shop/a.env", "# é\nA=é".getBytes(ISO_8859_1));
+    assertThatThrownBy(() -> up(text))
+        .hasMessageStartingWith("a.env:2: the value of A is not UTF-8");
+    assertThatThrownBy(() -> up("services:\n  a:\n    image:\u00a0x\n    tty: true"))
+        .hasMessageContaining("compose.yaml:3: a no-break space");
+  }
+
+  @Test
+  void input_past_a_limit_is_refused_by_that_limit() {
+    assertThatThrownBy(() -> up("services: {a: &a {<<: *a, image: x}}"))
+        .hasMessageContaining("the anchor a contains itself");
+    assertThatThrownBy(() -> up("name: '" + "${A:-".repeat(20_000) + "}".repeat(20_000) + "'"))
+        .hasMessageContaining("more than 20 levels of ${...}");
+    assertThatThrownBy(() -> up("services: {a: {image: x, ports: [10000-20000:10000-20000/udp]}}"))
+        .hasMessageContaining("10000-20000:10000-20000/udp has 10001 ports; at most 2000");
+    var growing = new StringBuilder("V0=0123456789\n");
+    for (int i = 1; i < 12; i++) {
+      growing.append("V%d=%s\n".formatted(i, "${V%d}".formatted(i - 1).repeat(10)));
+    }
+    file(".env", growing.toString());
+    assertThatThrownBy(() -> up("services: {a: {image: x}}"))
+        .hasMessageContaining(".env:7: V6: the value has more than 1 MiB");
+    file(".env", "A=" + "x".repeat(1_000_000));
+    assertThatThrownBy(
+            () -> up("services: {a: {image: x, command: [%s]}}".formatted("$A,".repeat(9_999))))
+        .hasMessageContaining("more than 16 MiB with their variables filled in");
+  }
+
+  @Test
+  void a_file_that_is_included_many_times_is_read_once() throws Exception {
+    for (int i = 1; i <= 15; i++) {
+      var include = i < 15 ? "include: [%s]\n".formatted((i + 1 + ".yml,").repeat(4)) : "";
+      file(i + ".yml", include + "services: {s%d: {image: x, dns: [192.0.2.1]}}".formatted(i));
+    }
+
+    assertThat(up("include: [1.yml]").specs().services()).hasSize(15);
+  }
+}
