@@ -101,8 +101,8 @@ public final class SwarmTls {
     return parameters;
   }
 
-  /// Cipher suites of a server, best first. The daemon runs with the JVM's first compiler only,
-  /// which does not use the CPU's AES instructions: there, ChaCha20 takes a quarter of the time.
+  /// Cipher suites of a server, best first. A JVM with C1 only, such as the demo's, does not use
+  /// the CPU's AES instructions: there, ChaCha20 takes a quarter of the time.
   public static String[] cipherSuites() {
     return cipherSuites(System.getProperty("java.vm.info", ""));
   }

@@ -14,16 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.agent.Ingress;
 import skep.api.CommandHandler;
 import skep.engine.Engine;
 import skep.engine.docker.DockerEngine;
-import skep.heap.HeapGrowth;
 import skep.ingress.table.IngressTable;
 import skep.log.DaemonLog;
 import skep.loop.ThreadLoop;
@@ -39,9 +36,6 @@ import skep.transport.WebSocketConnector;
 public final class DaemonMain {
   /// How long a stop waits for a daemon that is still starting; systemd allows 90 s in all.
   private static final int START_SECONDS = 45;
-
-  private static final int HEAP_GROWTH_BYTES = 2 << 20;
-  private static final int HEAP_CHECK_SECONDS = 10;
 
   private DaemonMain() {}
 
@@ -93,7 +87,6 @@ public final class DaemonMain {
     DaemonLog.toStandardError();
     spareManagement();
     OutgoingHttp.allowProxyCredentials();
-    var heap = new HeapGrowth(HEAP_GROWTH_BYTES);
     var state = state(environment);
     var proxy = proxy(environment, launcher);
     var settings =
@@ -143,22 +136,9 @@ public final class DaemonMain {
     }
     System.getLogger(DaemonMain.class.getName())
         .log(Level.INFO, () -> "skep " + version + " answers on " + settings.socket());
-    var why = awaitStop(stopped, heap);
+    var why = stopped.join();
     if (!why.isEmpty()) {
       throw new IOException(why);
-    }
-  }
-
-  /// Keeps the heap small while it waits.
-  private static String awaitStop(CompletableFuture<String> stopped, HeapGrowth heap) {
-    while (true) {
-      try {
-        return stopped.get(HEAP_CHECK_SECONDS, TimeUnit.SECONDS);
-      } catch (TimeoutException running) {
-        heap.limit();
-      } catch (InterruptedException | ExecutionException bug) {
-        throw new IllegalStateException(bug);
-      }
     }
   }
 

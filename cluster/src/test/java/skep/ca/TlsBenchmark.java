@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import skep.model.Node.NodeRole;
 
 /// Prints how many MB a second of CPU time both ends of a connection encrypt and decrypt, for each
-/// cipher in turn. As a daemon runs: with `JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1`.
+/// cipher in turn. As a daemon runs: with the options of `lab/jvm-options daemon`.
 @Tag("slow")
 final class TlsBenchmark {
   private static final int ROUNDS = 4;

@@ -68,13 +68,10 @@ final class StrangersMemoryTest {
 
   private Process start() throws IOException {
     var command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow()));
-    var launcher = Files.readString(Path.of("..", "launch.sh"));
-    var daemon = launcher.substring(launcher.indexOf("daemon)"), launcher.indexOf("demo)"));
-    Pattern.compile("-X\\S+")
-        .matcher(daemon)
-        .results()
-        .forEach(option -> command.add(option.group()));
-    command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp"));
+    try (var options = new ProcessBuilder("../lab/jvm-options", "daemon").start().inputReader()) {
+      command.addAll(List.of(options.readLine().split(" ")));
+    }
+    command.add("-cp");
     command.addAll(List.of(System.getProperty("java.class.path"), LoneManager.class.getName()));
     command.add(directory.toString());
     var process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.node.Demo;
 
@@ -102,6 +103,36 @@ class LauncherTest {
       assertThat(nosuch.exit()).as(shell).isEqualTo(3);
       assertThat(nosuch.err()).as(shell).contains("no such");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"256m,256", "700M,700", "3g,3072", "40G,40960"})
+  void the_daemons_heap_limit_can_be_set(String setting, int mebibytes) throws Exception {
+    for (var shell : shells().stream().filter(name -> !name.equals("zsh")).toList()) {
+      var result = run(shell, Map.of("SKEP_HEAP", setting), "daemon");
+
+      assertThat(result.err()).as(shell).isEmpty();
+      assertThat(heapLimit()).as(shell).isEqualTo(mebibytes);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"255m", "512", "1.5g", "2gb", "08g", "-1g", "g", "7", "1 g", "9999999999999g"})
+  void an_invalid_heap_limit_is_reported_and_the_default_is_used(String setting) throws Exception {
+    run("dash", Map.of("SKEP_HEAP", ""), "daemon");
+    int usual = heapLimit();
+
+    var result = run("dash", Map.of("SKEP_HEAP", setting), "daemon");
+
+    assertThat(result.exit()).isEqualTo(JAVA);
+    assertThat(result.err()).startsWith("warning: SKEP_HEAP=" + setting + " is ignored");
+    assertThat(heapLimit()).isEqualTo(usual).isBetween(256, 2048);
+  }
+
+  private static int heapLimit() throws IOException {
+    var options = Files.readString(directory.resolve("options"));
+    return Integer.parseInt(options.replaceAll("(?s).* -Xmx([0-9]+)m .*", "$1"));
   }
 
   /// The stub takes only the options of BSD's `stat`, or only those of BusyBox's.

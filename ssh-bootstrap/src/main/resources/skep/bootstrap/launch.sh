@@ -90,6 +90,45 @@ if [ ! -x "$java" ]; then
   esac
 fi
 
+# heap_limit: sets heap, in MiB, to SKEP_HEAP, else to a quarter of the host's or cgroup's memory,
+# from 256 MiB to 2 GiB
+heap_limit() {
+  if [ -n "${SKEP_HEAP-}" ]; then
+    case $SKEP_HEAP in
+    0* | *[!0-9]*? | ?????????*) heap=0 ;;
+    ?*[mM]) heap=${SKEP_HEAP%?} ;;
+    ?*[gG]) heap=$((${SKEP_HEAP%?} * 1024)) ;;
+    *) heap=0 ;;
+    esac
+    if [ "$heap" -ge 256 ]; then return; fi
+    # A typing error must not keep a node down.
+    printf 'warning: SKEP_HEAP=%s is ignored: use a size of at least 256m, such as 512m or 2g\n' "$SKEP_HEAP" >&2
+  fi
+  heap=1024
+  if [ -r /proc/meminfo ] && [ -r /proc/self/cgroup ]; then
+    read -r _ kib _ </proc/meminfo
+    while IFS=: read -r _ controllers group; do
+      case $controllers in
+      '') hierarchy=/sys/fs/cgroup limit=memory.max ;;
+      memory) hierarchy=/sys/fs/cgroup/memory limit=memory.limit_in_bytes ;;
+      *) continue ;;
+      esac
+      while :; do # the limit of any parent counts too
+        bytes=max
+        if [ -r "$hierarchy$group/$limit" ]; then bytes=$(cat "$hierarchy$group/$limit"); fi
+        if [ "$bytes" != max ] && [ $((bytes / 1024)) -lt "$kib" ]; then kib=$((bytes / 1024)); fi
+        case $group in */*) group=${group%/*} ;; *) break ;; esac
+      done
+    done </proc/self/cgroup
+    heap=$((kib / 4096))
+  fi
+  heap=$((heap < 256 ? 256 : heap > 2048 ? 2048 : heap))
+}
+
+# G1 with a heap that stays near its live data, and shrinks when the process is idle
+small_g1="-XX:+UseG1GC -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=4 -XX:MinHeapFreeRatio=10
+  -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=30000"
+
 options=
 case ${1-} in
 daemon)
@@ -97,11 +136,15 @@ daemon)
   export MALLOC_ARENA_MAX=1
   # tells for good which version runs
   if [ -f "$jar" ]; then jar=$(readlink -f "$jar"); fi
+  heap_limit
+  # Why G1 and both compilers: docs/design/capacity.md. Only C2 uses the processor's AES instructions,
+  # so it gets the ciphers early, and all else late.
   options="
-    -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4
-    -XX:ReservedCodeCacheSize=32m
-    -XX:+UseCompactObjectHeaders -Xss512k -Xms8m -Xmn3m -Xmx256m -XX:MinHeapFreeRatio=0
-    -XX:MaxHeapFreeRatio=5 -XX:MarkSweepDeadRatio=0 -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000
+    $small_g1 -Xms16m -Xmx${heap}m -XX:MaxNewSize=$((heap < 512 ? 16 : 32))m -XX:MaxGCPauseMillis=100
+    -XX:CompileThresholdScaling=4 -XX:CompileCommand=quiet
+    -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.025
+    -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.025
+    -XX:ReservedCodeCacheSize=64m -XX:+UseCompactObjectHeaders -Xss512k -XX:TrimNativeHeapInterval=10000
     -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
   ;;
@@ -128,6 +171,7 @@ demo)
 esac
 
 memory=
+collector=-XX:+UseSerialGC
 compiler=-XX:TieredStopAtLevel=1
 case ${1-} in
 # encrypts what it uploads, which only the second compiler does fast
@@ -135,8 +179,7 @@ bootstrap) compiler= ;;
 # open all day, maybe with thousands of tasks in it: a heap that has room for them, and gives back what
 # it needed to read them
 dash | top)
-  memory="-Xss512k -Xms16m -Xmn8m -Xmx64m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=25"
-  memory="$memory -XX:-ShrinkHeapInSteps -XX:ReservedCodeCacheSize=24m"
+  collector=$small_g1 memory="-Xss512k -Xms16m -XX:MaxNewSize=8m -XX:ReservedCodeCacheSize=24m"
   ;;
 esac
 
@@ -163,7 +206,7 @@ esac
 # On Linux there is but one selector provider, which spares the JVM a search; a constructor that is
 # called once need not be compiled for it.
 if [ -z "$options" ]; then
-  options="-XX:+UseSerialGC $compiler -XX:-UsePerfData -Djdk.reflect.useNativeAccessorOnly=true"
+  options="$collector $compiler -XX:-UsePerfData -Djdk.reflect.useNativeAccessorOnly=true"
   if [ "$rehearsal" = dash ]; then options="$options -XX:+UseCompactObjectHeaders"; fi
   if [ -e /proc/self ]; then options="$options -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"; fi
 fi

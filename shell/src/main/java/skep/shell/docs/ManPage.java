@@ -48,6 +48,8 @@ final class ManPage {
             + " ends. From the first | or > on, the rest of the line goes to /bin/sh.");
     page.section("ENVIRONMENT");
     page.item("SKEP_HOST", "The daemon's socket; unix:///run/skep/skep.sock when not set");
+    page.item(
+        "SKEP_HEAP", "The daemon's heap limit, such as 2g; a quarter of the memory when not set");
     page.item("SKEP_STATE", "Where the daemon keeps its state; /var/lib/skep when not set");
     page.item("SKEP_COMPLETION_MS", "How long another shell's Tab may take; 400 when not set");
     page.item("SKEP_DEBUG", "1: a bug in skep is shown with its stack trace");

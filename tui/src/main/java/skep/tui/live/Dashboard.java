@@ -16,7 +16,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import skep.client.ApiClient;
-import skep.heap.HeapGrowth;
 import skep.tui.cells.Frame;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.Ref;
@@ -65,7 +64,6 @@ public final class Dashboard {
   /// What is only read does not wait for a command that takes long.
   private final ExecutorService questions = workers("dash-questions", AT_ONCE_ASKED);
 
-  private final HeapGrowth heap = new HeapGrowth(6 << 20);
   private DashModel model;
 
   /// What a person sees, and so clicks on.
@@ -137,7 +135,6 @@ public final class Dashboard {
           draw();
           drawn = System.nanoTime();
           isDue = false;
-          heap.limit();
         }
         if (broken.isPresent()) {
           throw broken.get();
