@@ -36,6 +36,7 @@ import skep.view.QuorumText;
 /// @param writable whether writes are acknowledged
 /// @param warnings problems that need attention, one sentence each
 /// @param managers by raft id
+/// @param capacity absent when no manager answers, and from earlier versions
 @Json
 public record SwarmStatus(
     @Json.Property("ClusterID") String clusterId,
@@ -58,13 +59,79 @@ public record SwarmStatus(
     @Json.Property("Tolerance") int tolerance,
     @Json.Property("Writable") boolean writable,
     @Json.Property("Warnings") List<String> warnings,
-    @Json.Property("Managers") List<Manager> managers) {
+    @Json.Property("Managers") List<Manager> managers,
+    @Json.Property("Capacity") Optional<TaskCapacity> capacity) {
 
+  @Json.Creator
   public SwarmStatus {
     leader = JsonDefaults.option(leader);
     warnings = JsonDefaults.list(warnings);
     managers = JsonDefaults.list(managers);
+    capacity = JsonDefaults.option(capacity);
   }
+
+  /// Without a capacity.
+  public SwarmStatus(
+      String clusterId,
+      String source,
+      Instant now,
+      Instant asOf,
+      boolean linearizable,
+      long revision,
+      String state,
+      String self,
+      String role,
+      long term,
+      Optional<String> leader,
+      long leaderlessMs,
+      long commitIndex,
+      long lastIndex,
+      int voters,
+      int reachable,
+      int quorum,
+      int tolerance,
+      boolean writable,
+      List<String> warnings,
+      List<Manager> managers) {
+    this(
+        clusterId,
+        source,
+        now,
+        asOf,
+        linearizable,
+        revision,
+        state,
+        self,
+        role,
+        term,
+        leader,
+        leaderlessMs,
+        commitIndex,
+        lastIndex,
+        voters,
+        reachable,
+        quorum,
+        tolerance,
+        writable,
+        warnings,
+        managers,
+        Optional.empty());
+  }
+
+  /// How full the managers' memory is.
+  ///
+  /// @param tasks that all services request
+  /// @param possibleTasks that fit, if further services are like the present ones
+  /// @param percent of the capacity that is used
+  /// @param manager name of the manager with the smallest heap
+  /// @param heapBytes heap limit of that manager
+  @Json
+  public record TaskCapacity(
+      @Json.Property("Tasks") long tasks,
+      @Json.Property("PossibleTasks") long possibleTasks,
+      @Json.Property("Percent") long percent,
+      @Json.Property("Manager") String manager,
+      @Json.Property("HeapBytes") long heapBytes) {}
 
   /// One member of the group.
   ///

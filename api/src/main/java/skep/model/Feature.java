@@ -31,9 +31,10 @@ public record Feature(String name, int level) {
   public static final Feature VOLUMES = new Feature("a volume with a home", 2);
   public static final Feature NETWORK_MTU = new Feature("a network with its own MTU", 3);
   public static final Feature ACME_BINDING = new Feature("an external account binding", 4);
+  public static final Feature LARGE_SWARMS = new Feature("a swarm of this size", 5);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 4;
+  public static final int LEVEL = 5;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -9,7 +9,7 @@ public final class Limits {
   /// Limit of one request: a config of 1,000 kB, Docker's largest object, is 1,334 kB in base64.
   public static final int BODY_BYTES_MAX = 2 << 20;
 
-  /// Limit of all requests that members and operators have open at a time. A daemon has a heap of
+  /// Limit of all requests that members and operators have open at a time. The smallest heap has
   /// 256 MB, and a request needs several times its length while it is handled.
   public static final int BODIES_BYTES_MAX = 24 << 20;
 
@@ -20,7 +20,7 @@ public final class Limits {
   /// MiB. The rest is for the addresses and ports that the leader gives them.
   public static final int STACK_SERVICES_BYTES_MAX = 3 << 20;
 
-  /// Limit of a backup that is restored.
+  /// Limit of a backup that a daemon with the smallest heap restores.
   public static final int BACKUP_BYTES_MAX = 64 << 20;
 
   /// Limit of one request without a client certificate: a join token has 86 characters, a
@@ -45,7 +45,7 @@ public final class Limits {
   /// Limit of one environment variable, which is Linux's own.
   public static final int ENV_BYTES_MAX = (128 << 10) - 1;
 
-  /// Limit of a service's spec. Each of its tasks has a copy.
+  /// Limit of a service's spec. Its nodes get a copy with each task.
   public static final int SERVICE_SPEC_BYTES_MAX = 512 << 10;
 
   /// The data of all secrets and configs in base64, which every manager has in its heap.

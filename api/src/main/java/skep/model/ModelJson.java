@@ -65,7 +65,12 @@ public final class ModelJson {
 
   /// A codec of the model that another package extends with its own sealed interfaces.
   public static Jsonb.Builder builder() {
-    return Jsonb.builder()
+    return extend(Jsonb.builder());
+  }
+
+  /// Adds the model's adapters to `builder`, whose own adapters take precedence.
+  public static Jsonb.Builder extend(Jsonb.Builder builder) {
+    return builder
         // Recycled buffers would keep the size of the longest answer ever written.
         .bufferRecycling(BufferRecycleStrategy.NO_RECYCLING)
         .add(String.class, new TextJson())

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 /// @param addresses of the host with their subnets, `192.0.2.7/24`, bridges included (skep's
 ///   field); empty when unknown
 /// @param dataPath how other nodes' overlay networks reach it (skep's field)
+/// @param heapBytes heap limit of its daemon (skep's field); absent from earlier versions
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -23,7 +24,8 @@ public record NodeDescription(
     @Json.Property("TLSInfo") Optional<TlsInfo> tlsInfo,
     @Json.Property("SkepLevel") int level,
     @Json.Property("SkepAddresses") List<String> addresses,
-    @Json.Property("SkepDataPath") Optional<DataPath> dataPath)
+    @Json.Property("SkepDataPath") Optional<DataPath> dataPath,
+    @Json.Property("SkepHeapBytes") Optional<Long> heapBytes)
     implements NodeDescriptionBuilder.With {
 
   @Json.Creator
@@ -35,6 +37,29 @@ public record NodeDescription(
     tlsInfo = Fields.option(tlsInfo);
     addresses = Fields.list(addresses);
     dataPath = Fields.option(dataPath);
+    heapBytes = Fields.option(heapBytes);
+  }
+
+  /// Without a heap limit.
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        Optional.empty());
   }
 
   /// Used until the node has reported.

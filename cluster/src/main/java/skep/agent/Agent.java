@@ -225,6 +225,7 @@ public final class Agent {
   private static NodeDescription withoutEngine(AgentConfig config) {
     return NodeDescription.ofLevel(Feature.LEVEL)
         .withHostname(config.hostname())
+        .withHeapBytes(config.heapBytes())
         .withTlsInfo(config.tlsInfo());
   }
 
@@ -257,6 +258,7 @@ public final class Agent {
     return said.withHostname(said.hostname().isEmpty() ? config.hostname() : said.hostname())
         .withDataPath(overlay.dataPath().map(path -> path.at(config.dataPath())))
         .withTlsInfo(tlsInfo)
+        .withHeapBytes(config.heapBytes())
         .withLevel(Feature.LEVEL);
   }
 
@@ -436,13 +438,15 @@ public final class Agent {
   /// @param managers `host:port` of known managers, at least one
   /// @param epoch newest epoch that this node has seen
   /// @param tlsInfo the node's certificate issuer and trusted roots, for its description
+  /// @param heapBytes heap limit of this process
   public record AgentConfig(
       String nodeId,
       String hostname,
       List<String> managers,
       Epoch epoch,
       Optional<TlsInfo> tlsInfo,
-      String dataPath) {
+      String dataPath,
+      Optional<Long> heapBytes) {
 
     /// With overlay networks at the node's own address.
     public AgentConfig(
@@ -451,7 +455,7 @@ public final class Agent {
         List<String> managers,
         Epoch epoch,
         Optional<TlsInfo> tlsInfo) {
-      this(nodeId, hostname, managers, epoch, tlsInfo, "");
+      this(nodeId, hostname, managers, epoch, tlsInfo, "", Optional.empty());
     }
 
     public AgentConfig {

@@ -2,6 +2,7 @@ package skep.api;
 
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import skep.api.json.DockerJson;
 import skep.client.ApiClient;
 import skep.manager.ControlException;
@@ -32,6 +33,13 @@ public record Call(ApiRequest request, String id) {
     return isForDocker()
         ? ApiResponse.rawJson(200, DockerJson.writeForDocker(value))
         : ApiResponse.json(200, value);
+  }
+
+  /// A response with a list of stored objects, which may be long.
+  public ApiResponse list(Stream<?> objects) {
+    return JsonList.of(
+        request,
+        objects.map(isForDocker() ? DockerJson::writeForDocker : DockerJson::write).iterator());
   }
 
   /// The object's version that the client read.

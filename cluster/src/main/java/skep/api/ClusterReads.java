@@ -3,6 +3,7 @@ package skep.api;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import skep.manager.Lookup;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
@@ -17,18 +18,15 @@ public record ClusterReads(ClusterState state, GroupView group, Instant now) {
 
   /// Lists the objects of a kind that match the request's filters.
   public <T extends ClusterObject> ApiResponse list(ObjectKind<T> kind, Call call) {
-    return list(kind, call, UnaryOperator.identity());
+    return call.answer(matching(kind, call).toList());
   }
 
-  /// @param shown adds values that are not stored
-  public <T extends ClusterObject> ApiResponse list(
-      ObjectKind<T> kind, Call call, UnaryOperator<T> shown) {
+  /// The objects that match the request's filters, without their secrets.
+  public <T extends ClusterObject> Stream<T> matching(ObjectKind<T> kind, Call call) {
     var filters = Filters.of(call.request(), kind, List.of());
-    return call.answer(
-        state.all(kind).values().stream()
-            .filter(object -> filters.match(kind, object, object.labels()))
-            .map(object -> shown.apply(redacted(kind, object)))
-            .toList());
+    return state.all(kind).values().stream()
+        .filter(object -> filters.match(kind, object, object.labels()))
+        .map(object -> redacted(kind, object));
   }
 
   public <T extends ClusterObject> ApiResponse one(ObjectKind<T> kind, Call call) {

@@ -356,10 +356,7 @@ final class ControlHandler {
     PortRules.check(draft.state(), service.withSpec(given));
     RouteRules.check(draft.state(), service.withSpec(given));
     allManagersKnow(service.withSpec(given).feature());
-    if (Capacity.bytes(draft.state(), service.withSpec(given))
-        > Capacity.bytes(draft.state(), service)) {
-      fits(service.withSpec(given));
-    }
+    fits(service.withSpec(given));
     checkData(service.withSpec(given));
     changeService(service, given, update.isRollback());
     return service.id();
@@ -409,17 +406,28 @@ final class ControlHandler {
     return FileRules.referenced(state, new NetworkRules(state).attached(asked), choice);
   }
 
+  /// A service that does not grow always fits, so that a full swarm can still be changed.
   private void fits(Service service) {
-    long wanted = Capacity.wanted(draft.state(), service);
-    long room = Capacity.tasks(draft.state(), service);
-    if (wanted > room) {
-      throw ControlException.rpc(
-          Kind.INVALID,
-          service.spec().mode().isReplicated()
-              ? "%d replicas do not fit into the memory of the managers: %d do"
-                  .formatted(service.spec().mode().replicas(), room)
-              : "a task on each of %d nodes does not fit into the memory of the managers: %d do"
-                  .formatted(wanted, room));
+    var state = draft.state();
+    long before = state.service(service.id()).map(old -> Capacity.bytes(state, old)).orElse(0L);
+    if (Capacity.bytes(state, service) > before) {
+      var capacity = Capacity.of(state);
+      long wanted = Capacity.wanted(state, service);
+      long room = capacity.room(state, service);
+      if (wanted > room) {
+        var what =
+            service.spec().mode().isReplicated()
+                ? "%d replicas do".formatted(service.spec().mode().replicas())
+                : "a task on each of %d nodes does".formatted(wanted);
+        // In the message, because Docker's clients show no hint.
+        throw ControlException.rpc(
+            Kind.INVALID,
+            "%s not fit into the memory of the managers: %d do; %s"
+                .formatted(what, room, capacity.advice()));
+      }
+    }
+    if (Capacity.needsLargeSwarms(state, service)) {
+      allManagersKnow(Feature.LARGE_SWARMS);
     }
   }
 

@@ -85,7 +85,8 @@ final class Observations {
             Optional.empty(),
             said.level(),
             said.addresses().size() <= ADDRESSES_MAX ? said.addresses() : List.of(),
-            said.dataPath());
+            said.dataPath(),
+            said.heapBytes());
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.

@@ -6,6 +6,7 @@ import skep.manager.ControlException.Kind;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
+import skep.orchestrator.Capacity;
 import skep.store.Draft;
 import skep.view.GroupView;
 import skep.view.ManagerChange;
@@ -59,6 +60,14 @@ final class RoleRules {
                       own,
                       needed))
           .withHint("upgrade skep there first");
+    }
+    // A node that has just joined has not reported its heap yet.
+    var capacity = Capacity.of(draft.state()).on(node);
+    if (node.description().heapBytes().isPresent() && capacity.isExceeded()) {
+      throw ControlException.rpc(
+          Kind.PRECONDITION,
+          "%s cannot be a manager: the swarm needs %d %% of its capacity; %s"
+              .formatted(node.name(), capacity.percent(), capacity.advice()));
     }
   }
 

@@ -124,7 +124,8 @@ final class AgentRuntime implements AutoCloseable {
                 saved.managersForAgent(),
                 epoch,
                 Optional.of(identity.tlsInfo()),
-                saved.dataPath()),
+                saved.dataPath(),
+                Optional.of(Runtime.getRuntime().maxMemory())),
             new Random(new SecureRandom().nextLong()),
             listener);
   }

@@ -16,7 +16,7 @@ final class ReplayedState implements RaftStateMachine {
 
   @Override
   public byte[] apply(long index, byte[] command) {
-    switch (StoreFsm.apply(state, StoreCodec.decode(command))) {
+    switch (StoreFsm.apply(state, StoreCodec.decode(command, state))) {
       case StoreFsm.Outcome.Applied(var after) -> state = after;
       case StoreFsm.Outcome.Conflict _ -> {}
     }

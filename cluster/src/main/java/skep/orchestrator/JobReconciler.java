@@ -10,6 +10,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.store.ClusterState;
 
 /// Runs the tasks of each dirty job until they have completed: a number of them, or one on every
 /// eligible node. A task that fails is replaced by the restart policy. A change of the template
@@ -46,15 +47,15 @@ public final class JobReconciler implements Reconciler {
     keeper.remove(new Slot(0, Optional.empty(), earlier), AGAIN);
     var job = service.spec().mode().replicatedJob();
     if (job.isPresent()) {
-      keepNumber(keeper, Slot.byNumber(tasks), job.get());
+      keepNumber(inputs.state(), keeper, Slot.byNumber(tasks), job.get());
     } else {
       keepNodes(inputs, service, keeper, Slot.byNode(tasks));
     }
   }
 
-  private static void keepNumber(SlotKeeper keeper, SortedMap<Integer, Slot> slots, JobMode job) {
-    // A log of another version may request more than a manager can hold.
-    int total = (int) Math.min(job.total(), Capacity.TASKS_MAX);
+  private static void keepNumber(
+      ClusterState state, SlotKeeper keeper, SortedMap<Integer, Slot> slots, JobMode job) {
+    int total = Capacity.slots(state, job.total(), slots.size());
     var free = new ArrayList<Slot>();
     long running = 0;
     for (int number = 1; number <= total; number++) {

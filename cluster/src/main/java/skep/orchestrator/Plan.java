@@ -11,6 +11,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.Task;
 import skep.store.StoreAction;
+import skep.store.TaskSize;
 
 /// The decisions of a reconciler.
 ///
@@ -49,7 +50,7 @@ public record Plan(List<Decision> decisions, SortedMap<String, Instant> wakeAt) 
     /// Stores `object`.
     public void put(String cause, ClusterObject object) {
       decisions.add(new Plan.Decision(cause, new StoreAction.Put(object)));
-      bytes += object instanceof Task task ? Capacity.bytes(task.spec()) : 0;
+      bytes += object instanceof Task task ? TaskSize.bytes(task.spec()) : 0;
     }
 
     public void remove(String cause, ObjectKind<?> kind, String id) {

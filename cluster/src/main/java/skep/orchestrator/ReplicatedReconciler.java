@@ -43,8 +43,8 @@ public final class ReplicatedReconciler implements Reconciler {
     }
     var service = new UpdateProgress(inputs, plan).advance(before, occupied);
     var keeper = new SlotKeeper(inputs, service, plan);
-    // A log of an earlier version may request more than a manager can hold.
-    int replicas = (int) Math.min(service.spec().mode().replicas(), Capacity.TASKS_MAX);
+    int replicas =
+        Capacity.slots(inputs.state(), service.spec().mode().replicas(), occupied.size());
     if (occupied.size() > replicas) {
       var gone = new TreeSet<Integer>();
       for (var slot : victims(inputs.state(), service, occupied, replicas)) {

@@ -77,9 +77,13 @@ public final class GroupStore implements Store, GroupMembers, RaftStateMachine, 
 
   @Override
   public CompletableFuture<ClusterState> propose(Batch batch) {
-    var command = StoreCodec.encode(batch);
+    var before = state;
+    var command = StoreCodec.encode(batch, before);
     // An entry that cannot be read would stop every manager, so this is checked before proposing.
-    proposed = Optional.of(new Proposed(ByteBuffer.wrap(command), StoreCodec.decode(command)));
+    var decoded = StoreCodec.decode(command, before);
+    proposed =
+        Optional.of(new Proposed(ByteBuffer.wrap(command), decoded))
+            .filter(_ -> batch.baseRevision() == before.revision());
     if (command.length > RaftGroup.MAX_COMMAND_BYTES) {
       return CompletableFuture.failedFuture(
           new StoreException.TooLarge("a batch of %d bytes".formatted(command.length)));
@@ -144,7 +148,7 @@ public final class GroupStore implements Store, GroupMembers, RaftStateMachine, 
         proposed
             .filter(own -> own.command().equals(ByteBuffer.wrap(command)))
             .map(Proposed::batch)
-            .orElseGet(() -> StoreCodec.decode(command));
+            .orElseGet(() -> StoreCodec.decode(command, before));
     return switch (StoreFsm.apply(before, batch)) {
       case StoreFsm.Outcome.Applied(var after) -> {
         state = after;

@@ -7,8 +7,10 @@ import java.util.function.Supplier;
 import skep.allocator.Allocator;
 import skep.allocator.NetworkMembers;
 import skep.allocator.NetworkUpgrade;
+import skep.model.Feature;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.orchestrator.Capacity;
 import skep.orchestrator.Dependencies;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.FileVersionReaper;
@@ -103,6 +105,11 @@ public final class Pass {
       var plan = reconciler.reconcile(new Inputs(draft.state(), dirty, now, ids));
       plan.decisions().forEach(decision -> add(draft, decision.action()));
       whole.addAll(plan);
+    }
+    if (!dirty.services().isEmpty()
+        && Capacity.needsLargeSwarms(draft.state())
+        && draft.state().managersWithout(Feature.LARGE_SWARMS).isEmpty()) {
+      draft.require(Feature.LARGE_SWARMS);
     }
     return whole.plan();
   }

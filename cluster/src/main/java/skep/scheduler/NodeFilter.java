@@ -16,6 +16,7 @@ import skep.model.Volume.Storage;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.store.NodeReservations;
+import skep.store.TaskSize;
 import skep.volumes.VolumeFacts;
 
 /// A reason to refuse a node, for one group of equal tasks.
@@ -76,6 +77,7 @@ sealed interface NodeFilter {
     if (placement.maxReplicas() > 0) {
       filters.add(new MaxReplicas(placement.maxReplicas()));
     }
+    filters.add(new SessionRoom(TaskSize.bytes(task.spec())));
     return filters;
   }
 
@@ -274,6 +276,23 @@ sealed interface NodeFilter {
     @Override
     public String explain(int nodes) {
       return onNodes("host-mode port already in use", nodes);
+    }
+  }
+
+  /// The node's tasks stay small enough for the one message that assigns them all.
+  record SessionRoom(long bytes) implements NodeFilter {
+    /// For live tasks; the message has room for their history too.
+    private static final long BYTES_MAX = 8_000_000;
+
+    @Override
+    public boolean check(NodeLoad load) {
+      return load.taskBytes() + bytes <= BYTES_MAX;
+    }
+
+    @Override
+    public String explain(int nodes) {
+      return "limit of 8 MB of task specs reached on %d %s"
+          .formatted(nodes, nodes == 1 ? "node" : "nodes");
     }
   }
 

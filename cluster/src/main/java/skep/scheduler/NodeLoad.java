@@ -9,6 +9,7 @@ import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.store.NodeReservations;
+import skep.store.TaskSize;
 
 /// A node with its tasks and reservations, including placements of the current pass. Mutable; used
 /// for one pass.
@@ -20,6 +21,7 @@ final class NodeLoad {
   private final long freeMemoryBytesBefore;
   private final Set<String> placedPorts = new TreeSet<>();
   private int placed;
+  private long placedBytes;
   private long placedNanoCpus;
   private long placedMemoryBytes;
   private List<GenericResource> freeGeneric;
@@ -51,6 +53,11 @@ final class NodeLoad {
   /// Number of live tasks of all services.
   int tasks() {
     return stored.tasks() + placed;
+  }
+
+  /// Size of the live tasks of all services.
+  long taskBytes() {
+    return stored.taskBytes() + placedBytes;
   }
 
   /// Number of live tasks of the service being placed.
@@ -87,6 +94,7 @@ final class NodeLoad {
   /// @return the task with its share of the node's generic resources
   Task place(Task task) {
     placed++;
+    placedBytes += TaskSize.bytes(task.spec());
     serviceTasks++;
     var reserved = task.spec().resources().reservations();
     placedNanoCpus += reserved.nanoCpus();

@@ -7,6 +7,7 @@ import java.util.SequencedMap;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
+import skep.model.Feature;
 import skep.store.ClusterState.RequestOutcome;
 
 /// A batch under construction: each step sees the state with all earlier steps applied. Not
@@ -40,6 +41,11 @@ public final class Draft {
   /// must check {@link ClusterState#managersWithout} first.
   public void put(ClusterObject object) {
     add(new StoreAction.Put(object));
+  }
+
+  /// Makes the batch require `feature`, like {@link #put}.
+  public void require(Feature feature) {
+    level = Math.max(level, feature.level());
   }
 
   public void remove(ObjectKind<?> kind, String id) {

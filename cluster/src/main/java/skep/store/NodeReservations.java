@@ -13,6 +13,7 @@ import skep.model.Task;
 /// to count.
 ///
 /// @param tasks live tasks on the node
+/// @param taskBytes their {@link TaskSize}
 /// @param byService number of live tasks of each service
 /// @param reservedNanoCpus sum of reservations
 /// @param reservedMemoryBytes sum of reservations
@@ -20,6 +21,7 @@ import skep.model.Task;
 /// @param hostPorts published host-mode ports in use, as `port/protocol`
 public record NodeReservations(
     int tasks,
+    long taskBytes,
     PSortedMap<String, Integer> byService,
     long reservedNanoCpus,
     long reservedMemoryBytes,
@@ -27,7 +29,7 @@ public record NodeReservations(
     PSortedSet<String> hostPorts) {
 
   public static final NodeReservations NONE =
-      new NodeReservations(0, TreePMap.empty(), 0, 0, TreePMap.empty(), TreePSet.empty());
+      new NodeReservations(0, 0, TreePMap.empty(), 0, 0, TreePMap.empty(), TreePSet.empty());
 
   public int tasksOf(String serviceId) {
     return byService.getOrDefault(serviceId, 0);
@@ -61,6 +63,7 @@ public record NodeReservations(
     }
     return new NodeReservations(
         tasks + sign,
+        taskBytes + sign * TaskSize.bytes(task.spec()),
         ofService == 0
             ? byService.minus(task.serviceId())
             : byService.plus(task.serviceId(), ofService),

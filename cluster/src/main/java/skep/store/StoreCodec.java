@@ -1,15 +1,20 @@
 package skep.store;
 
+import io.avaje.json.JsonAdapter;
+import io.avaje.json.JsonReader;
+import io.avaje.json.JsonWriter;
 import io.avaje.jsonb.Jsonb;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.SumJson;
+import skep.model.TaskSpec;
 import skep.store.ClusterState.RequestOutcome;
 
 /// Format of batches and snapshots: a format byte, then JSON with the model's own names. People can
@@ -17,6 +22,9 @@ import skep.store.ClusterState.RequestOutcome;
 ///
 /// Content that needs a {@link Feature} level above 0 has another format byte, followed by the
 /// level. Versions without levels refuse it instead of dropping unknown fields.
+///
+/// From {@link Feature#LARGE_SWARMS} on, a task's spec is the string `"shared"` where {@link
+/// SharedSpecs} can tell it from the state or from earlier objects.
 ///
 /// Thread-safe.
 public final class StoreCodec {
@@ -29,7 +37,7 @@ public final class StoreCodec {
   static final int CHUNK_BYTES = 200_000;
 
   private static final Jsonb JSONB =
-      ModelJson.builder()
+      ModelJson.extend(Jsonb.builder().add(TaskSpec.class, new SpecAdapter()))
           .add(
               SumJson.of(StoreAction.class)
                   .named("Put", StoreAction.Put.class)
@@ -38,6 +46,21 @@ public final class StoreCodec {
 
   private StoreCodec() {}
 
+  /// Omits the specs that the state before the batch has, if the batch's level allows it.
+  public static byte[] encode(Batch batch, ClusterState before) {
+    return batch.level() >= Feature.LARGE_SWARMS.level()
+            && batch.baseRevision() == before.revision()
+        ? encode(mapped(batch, new SharedSpecs(before)::omit))
+        : encode(batch);
+  }
+
+  private static Batch mapped(Batch batch, UnaryOperator<StoreAction> change) {
+    var actions = new ArrayList<StoreAction>();
+    batch.actions().forEach(action -> actions.add(change.apply(action)));
+    return new Batch(batch.baseRevision(), actions, batch.outcomes(), batch.level());
+  }
+
+  /// With every spec in full.
   public static byte[] encode(Batch batch) {
     var json = JSONB.toJsonBytes(batch);
     return batch.level() == 0
@@ -71,7 +94,17 @@ public final class StoreCodec {
     return level;
   }
 
+  /// @param before the state that the batch is applied to. A batch that is based on another one
+  ///   comes back without actions, since it can only be refused
   /// @throws IllegalArgumentException when the bytes are not a batch in a known format
+  public static Batch decode(byte[] bytes, ClusterState before) {
+    var batch = decode(bytes);
+    return batch.baseRevision() == before.revision()
+        ? mapped(batch, new SharedSpecs(before)::resolve)
+        : new Batch(batch.baseRevision(), List.of(), List.of(), batch.level());
+  }
+
+  /// For a batch with every spec in full.
   public static Batch decode(byte[] bytes) {
     int level = knownLevelOf(bytes);
     if (level > 0) {
@@ -91,8 +124,13 @@ public final class StoreCodec {
     var revision = String.valueOf(state.revision()).getBytes(StandardCharsets.US_ASCII);
     chunks.add(state.level() == 0 ? revision : joined(levelled(state.level()), revision));
     var lines = new ByteArrayOutputStream();
+    var specs = new SharedSpecs(ClusterState.EMPTY);
+    boolean isShared = state.level() >= Feature.LARGE_SWARMS.level();
     for (var kind : ObjectKind.all()) {
-      state.all(kind).values().forEach(object -> line(chunks, lines, new StoreAction.Put(object)));
+      for (var object : state.all(kind).values()) {
+        var put = new StoreAction.Put(object);
+        line(chunks, lines, isShared ? specs.omit(put) : put);
+      }
     }
     flush(chunks, lines);
     for (var requestId : state.outcomeOrder()) {
@@ -118,9 +156,10 @@ public final class StoreCodec {
     var number = level == 0 ? first : slice(first, 2, first.length);
     long revision = Long.parseLong(new String(number, StandardCharsets.US_ASCII));
     var state = ClusterState.EMPTY.withRevision(revision).withLevel(level);
+    var specs = new SharedSpecs(ClusterState.EMPTY);
     for (var chunk : chunks.subList(1, chunks.size() - 1)) {
       for (var line : lines(chunk)) {
-        state = state.with(ModelJson.read(JSONB, StoreAction.class, line));
+        state = state.with(specs.resolve(ModelJson.read(JSONB, StoreAction.class, line)));
       }
     }
     for (var line : lines(chunks.getLast())) {
@@ -158,5 +197,27 @@ public final class StoreCodec {
 
   private static byte[] slice(byte[] bytes, int from, int to) {
     return Arrays.copyOfRange(bytes, from, to);
+  }
+
+  private static final class SpecAdapter implements JsonAdapter<TaskSpec> {
+    private final JsonAdapter<TaskSpec> whole = ModelJson.builder().build().adapter(TaskSpec.class);
+
+    @Override
+    public void toJson(JsonWriter writer, TaskSpec spec) {
+      if (SharedSpecs.isOmitted(spec)) {
+        writer.value("shared");
+      } else {
+        whole.toJson(writer, spec);
+      }
+    }
+
+    @Override
+    public TaskSpec fromJson(JsonReader reader) {
+      if (reader.currentToken() != JsonReader.Token.STRING) {
+        return whole.fromJson(reader);
+      }
+      reader.skipValue();
+      return SharedSpecs.omitted();
+    }
   }
 }

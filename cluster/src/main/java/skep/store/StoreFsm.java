@@ -1,7 +1,10 @@
 package skep.store;
 
+import java.util.function.UnaryOperator;
 import skep.model.ClusterObject;
 import skep.model.Node;
+import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.model.Task;
 
 /// The state machine of the managers' log: applies batches to states. Total and deterministic, so
@@ -52,6 +55,8 @@ public final class StoreFsm {
               .filter(node.description()::equals)
               .map(node::withDescription)
               .orElse(node);
+      case Service service ->
+          state.service(service.id()).map(old -> sharing(old, service)).orElse(service);
       case Task task ->
           state
               .service(task.serviceId())
@@ -62,5 +67,15 @@ public final class StoreFsm {
               .orElse(task);
       default -> object;
     };
+  }
+
+  /// Keeps the template that the service's tasks share.
+  private static Service sharing(Service old, Service service) {
+    var template = old.spec().taskTemplate();
+    UnaryOperator<ServiceSpec> shared =
+        spec -> spec.taskTemplate().equals(template) ? spec.withTaskTemplate(template) : spec;
+    return service
+        .withSpec(shared.apply(service.spec()))
+        .withPreviousSpec(service.previousSpec().map(shared));
   }
 }

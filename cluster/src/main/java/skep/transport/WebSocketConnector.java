@@ -49,8 +49,8 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
     this.loop = loop;
     this.settings = settings;
     this.client = new WebSocketClient(http(tls));
-    client.setMaxTextMessageSize(LinkSettings.MESSAGE_BYTES_MAX);
-    client.setMaxFrameSize(LinkSettings.MESSAGE_BYTES_MAX);
+    client.setMaxTextMessageSize(LinkSettings.MANAGER_MESSAGE_BYTES_MAX);
+    client.setMaxFrameSize(LinkSettings.MANAGER_MESSAGE_BYTES_MAX);
     client.setIdleTimeout(Duration.ZERO);
     client.setConnectTimeout(PATIENCE.toMillis());
     client.setStopTimeout(0);

@@ -102,7 +102,8 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
     }
     var text = SessionCodec.encode(message);
     // Exact for ASCII, which almost all messages are.
-    int bytes = text.length();
+    // Only the assignment of all tasks is longer, and it must not close the link on its own.
+    int bytes = Math.min(text.length(), LinkSettings.MESSAGE_BYTES_MAX);
     if (queuedMessages.incrementAndGet() > settings.queuedMessagesMax()
         || queuedBytes.addAndGet(bytes) > settings.queuedBytesMax()) {
       LOG.log(Level.WARNING, () -> "link to " + peerNodeId + ": it does not read, closing");
@@ -269,8 +270,11 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
   public record LinkSettings(
       Duration pingAfter, Duration deadAfter, int queuedMessagesMax, long queuedBytesMax) {
 
-    /// Largest message that either end accepts.
+    /// Largest message that a manager accepts.
     public static final int MESSAGE_BYTES_MAX = 8 << 20;
+
+    /// Largest message that an agent accepts: all its tasks, with their history.
+    public static final int MANAGER_MESSAGE_BYTES_MAX = 64 << 20;
 
     public static final LinkSettings DEFAULT =
         new LinkSettings(Duration.ofSeconds(2), Duration.ofSeconds(6), 10_000, 16 << 20);

@@ -41,6 +41,7 @@ import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
+import skep.orchestrator.Capacity;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -406,13 +407,15 @@ class ControlHandlerTest {
   @Test
   void more_tasks_than_the_managers_can_hold_are_refused_with_the_number_that_fits() {
     swarm();
+    describe("m1", Feature.LEVEL, 256);
     var text = refusal(StoredObjects.spec("new", 1_000_000_000));
 
     assertThat(text)
         .startsWith(
             "rpc error: code = InvalidArgument desc = 1000000000 replicas do not fit into the"
                 + " memory of the managers: ");
-    long room = Long.parseLong(text.replaceAll(".*: ([0-9]+) do", "$1"));
+    long room = Long.parseLong(text.replaceAll(".*: ([0-9]+) do;.*", "$1"));
+    assertThat(text).contains("raise SKEP_HEAP (now 256m) in /etc/default/skep on ");
     assertThat(refusal(StoredObjects.spec("new", room + 1))).contains(room + " do");
     handler.handle(new ControlRequest.CreateService(StoredObjects.spec("new", room)));
 
@@ -421,15 +424,60 @@ class ControlHandlerTest {
         .hasMessageContaining("100 replicas do not fit");
   }
 
-  /// Each task has a copy of its spec.
+  private void describe(String nodeId, int level, long heapMebibytes) {
+    var node = draft.state().node(nodeId).orElseThrow();
+    var description =
+        node.description().withLevel(level).withHeapBytes(Optional.of(heapMebibytes << 20));
+    draft.put(node.withDescription(description));
+  }
+
   @Test
-  void the_longer_a_spec_is_the_fewer_tasks_may_have_it() {
+  void the_manager_with_the_smallest_heap_limits_the_swarm() {
+    swarm();
+    describe("m1", Feature.LEVEL, 2048);
+    describe("n1", Feature.LEVEL, 512);
+    draft.put(StoredObjects.service("s2", "large").withSpec(StoredObjects.spec("large", 30_000)));
+    var worker = draft.state().node("n1").orElseThrow();
+    var promotion =
+        new ControlRequest.UpdateNode("n1", 1, worker.spec().withRole(NodeRole.MANAGER));
+
+    assertThat(catchThrowableOfType(ControlException.class, () -> handler.handle(promotion)))
+        .hasMessageContaining("n1 cannot be a manager: the swarm needs 119 % of its capacity")
+        .hasMessageContaining("SKEP_HEAP (now 512m)");
+
+    describe("n1", Feature.LEVEL, 640);
+    handler.handle(promotion);
+    assertThat(refusal(StoredObjects.spec("more", 5_000)))
+        .contains("SKEP_HEAP (now 640m) in /etc/default/skep on host-n1");
+  }
+
+  @Test
+  void a_swarm_above_its_capacity_can_still_shrink() {
+    swarm();
+    describe("m1", Feature.LEVEL, 2048);
+    handler.handle(new ControlRequest.CreateService(StoredObjects.spec("large", 30_000)));
+    describe("m1", Feature.LEVEL, 256);
+
+    handler.handle(
+        new ControlRequest.UpdateService("large", 1, StoredObjects.spec("large", 29_000)));
+
+    assertThat(Capacity.of(draft.state()).percent()).isGreaterThan(100);
+  }
+
+  /// Earlier versions have a copy of the spec for each task.
+  @Test
+  void many_tasks_with_a_long_spec_need_upgraded_managers() {
     swarm();
     var env = "\"Env\":[%s\"\"]".formatted("\"%s\",".formatted("x".repeat(30_000)).repeat(4));
+    var many = container(env).withName("new").withMode(ServiceMode.replicated(1000));
+    describe("m1", Feature.LARGE_SWARMS.level() - 1, 256);
 
-    handler.handle(new ControlRequest.CreateService(container(env).withName("one")));
-    assertThat(refusal(container(env).withName("new").withMode(ServiceMode.replicated(1000))))
-        .contains("1000 replicas do not fit");
+    assertThat(refusal(many))
+        .contains("a swarm of this size needs a newer version of skep on host-m1");
+
+    describe("m1", Feature.LEVEL, 256);
+    handler.handle(new ControlRequest.CreateService(many));
+    assertThat(Capacity.needsLargeSwarms(draft.state())).isTrue();
   }
 
   @Test

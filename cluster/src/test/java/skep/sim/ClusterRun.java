@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import skep.manager.ControlException;
 import skep.manager.ControlRequest;
 import skep.model.ContainerSpec;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Network.NetworkSpec;
@@ -530,8 +531,15 @@ final class ClusterRun {
   private void replaysToTheSameState() {
     var state = ClusterState.EMPTY;
     for (var batch : cluster.group().log()) {
+      // At this level, equal specs are left out.
+      var compact =
+          new Batch(batch.baseRevision(), batch.actions(), batch.outcomes(), Feature.LEVEL);
+      if (!StoreCodec.decode(StoreCodec.encode(compact, state), state).equals(compact)) {
+        throw new AssertionError("shared specs do not read back: " + batch);
+      }
       state =
-          switch (StoreFsm.apply(state, StoreCodec.decode(StoreCodec.encode(batch)))) {
+          switch (StoreFsm.apply(
+              state, StoreCodec.decode(StoreCodec.encode(batch, state), state))) {
             case StoreFsm.Outcome.Applied(var after) -> after;
             case StoreFsm.Outcome.Conflict conflict -> throw new AssertionError(conflict);
           };

@@ -49,6 +49,10 @@ final class DaemonReads implements Api, AutoCloseable {
   @Override
   public String get(ApiPath path) {
     var response = answer(path);
+    if (response.body() instanceof Body.Lines(var list)) {
+      list.close();
+      throw output.givenUp("a list is too long to be read here");
+    }
     var text = response.text();
     if (!ROOM.tryAcquire(text.length())) {
       throw output.givenUp("an answer is too long to be read here");

@@ -26,8 +26,11 @@ final class BodyLimit {
   /// For whole stacks, with the data of their secrets and configs.
   static final BodyLimit STACK = new BodyLimit(Limits.STACK_BYTES_MAX, 2 * Limits.STACK_BYTES_MAX);
 
-  /// For the backup of a restore: it contains every task.
-  static final BodyLimit BACKUP = new BodyLimit(Limits.BACKUP_BYTES_MAX, Limits.BACKUP_BYTES_MAX);
+  private static final int BACKUP_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 4, Limits.BACKUP_BYTES_MAX, 1 << 30);
+
+  /// For the backup of a restore: it contains every task, so the limit follows the heap.
+  static final BodyLimit BACKUP = new BodyLimit(BACKUP_BYTES, BACKUP_BYTES);
 
   private final int bytesMax;
   private final Semaphore pieces;
@@ -87,7 +90,8 @@ final class BodyLimit {
   /// answer.
   private BodyRefused tooLong(InputStream in) throws IOException {
     var _ = in.skip(bytesMax);
-    return new BodyRefused(413, "request body longer than " + bytesMax + " bytes");
+    var advice = equals(BACKUP) ? ": raise SKEP_HEAP to four times the size of the backup" : "";
+    return new BodyRefused(413, "request body longer than " + bytesMax + " bytes" + advice);
   }
 
   /// A request body. Close it when the request is answered.

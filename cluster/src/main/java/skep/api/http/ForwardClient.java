@@ -20,12 +20,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
+import skep.api.JsonList;
 import skep.api.PeerCalls;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
@@ -43,6 +45,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
           ApiClient.REQUEST_ID,
           ApiClient.REGISTRY_AUTH,
           ApiClient.FOR_DOCKER,
+          JsonList.STREAM,
           "Skep-Hops",
           "Content-Type");
 
@@ -140,9 +143,11 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
   /// queue fills and slows the other node.
   static final class RemoteLines implements LineSource {
     private static final int QUEUE_LINES = 1_000;
+    private static final int QUEUE_CHARS = 4 << 20;
     private static final String END = "\n";
 
     private final BlockingQueue<String> queue = new ArrayBlockingQueue<>(QUEUE_LINES);
+    private final Semaphore room = new Semaphore(QUEUE_CHARS);
     private final InputStream in;
     private final Thread thread;
     private boolean ended;
@@ -164,6 +169,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
         queue.drainTo(lines);
       }
       ended = lines.remove(END);
+      lines.forEach(line -> room.release(weight(line)));
       return ended && lines.isEmpty() ? Optional.empty() : Optional.of(lines);
     }
 
@@ -190,10 +196,15 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
       try (var reader = new BufferedReader(new InputStreamReader(in, UTF_8))) {
         for (var line = reader.readLine(); line != null; line = reader.readLine()) {
           if (!line.isBlank()) {
+            room.acquire(weight(line));
             queue.put(line);
           }
         }
       }
+    }
+
+    private static int weight(String line) {
+      return Math.min(line.length(), QUEUE_CHARS);
     }
 
     private void putEnd() {

@@ -11,6 +11,7 @@ import org.pcollections.TreePMap;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
+import skep.api.JsonList;
 import skep.api.ReadAccess;
 import skep.api.server.SwarmApi;
 import skep.client.ApiClient;
@@ -41,6 +42,7 @@ final class LocalReads implements ReadAccess {
       }
     }
     var headers = new TreeMap<>(Collections.singletonMap(ApiClient.SCOPE, "swarm"));
+    headers.put(JsonList.STREAM, "1");
     return api.handle(new ApiRequest("GET", decoded(path), query, headers, "", new Origin.Local()));
   }
 

@@ -1,5 +1,6 @@
 package skep.api.local;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
 import skep.api.ApiVersion;
 import skep.api.CommandHandler;
+import skep.api.JsonList;
 import skep.api.ReadAccess;
 import skep.api.Route;
 import skep.api.server.SwarmApi;
@@ -84,7 +86,9 @@ public final class NodeApi {
   /// Never blocks; any thread may call it. Futures never fail: failures are responses.
   public CompletableFuture<ApiResponse> handle(ApiRequest given) {
     boolean isForSwarm = given.header(ApiClient.SCOPE).isPresent();
-    var request = isForSwarm ? given : given.withHeader(ApiClient.FOR_DOCKER, "1");
+    var request =
+        (isForSwarm ? given : given.withHeader(ApiClient.FOR_DOCKER, "1"))
+            .withHeader(JsonList.STREAM, "1");
     var segments = Route.segments(ApiVersion.stripped(request.path()));
     if (segments.equals(ImageEndpoints.RESOLVE) && request.method().equals("POST")) {
       return images.resolve(request);
@@ -146,9 +150,20 @@ public final class NodeApi {
           response.withBody(
               new Body.Bytes(
                   events, type, event -> bytes.apply(ReadOnlyRequests.withoutCommand(event))));
+      case Body.Lines(var list) when response.headers().containsKey(JsonList.STREAM) ->
+          response.withBody(new Body.Bytes(list, "application/json", NodeApi::forReading));
       case Body.Lines _ ->
           throw new IllegalStateException("no stream of skep's own is allowed for reading");
     };
+  }
+
+  /// @param line of a {@link JsonList}
+  private static byte[] forReading(String line) {
+    var shown =
+        line.startsWith("{")
+            ? JsonText.write(ReadOnlyRequests.withoutValues(JsonText.read(line)))
+            : line;
+    return shown.getBytes(StandardCharsets.UTF_8);
   }
 
   /// Clients use the newest API version that both support.

@@ -45,9 +45,7 @@ public final class ServiceEndpoints {
 
   public static List<Route> routes() {
     return List.of(
-        Route.read(
-            "/services",
-            (reads, call) -> reads.list(Service.KIND, call, s -> shown(reads, call, s))),
+        Route.read("/services", ServiceEndpoints::list),
         Route.read(
             "/services/{id}",
             (reads, call) -> reads.one(Service.KIND, call, s -> shown(reads, call, s))),
@@ -124,6 +122,10 @@ public final class ServiceEndpoints {
             () ->
                 ControlException.rpc(
                     Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name)));
+  }
+
+  private static ApiResponse list(ClusterReads reads, Call call) {
+    return call.list(reads.matching(Service.KIND, call).map(each -> shown(reads, call, each)));
   }
 
   /// Adds the values that are not stored.

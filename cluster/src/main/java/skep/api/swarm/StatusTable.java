@@ -15,6 +15,7 @@ import skep.client.SwarmStatus;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Webhook;
+import skep.orchestrator.Capacity;
 import skep.store.ClusterState;
 import skep.view.GroupView;
 import skep.view.Quorum;
@@ -57,6 +58,7 @@ record StatusTable(
     var managers = sight.members().stream().map(this::row).toList();
     var quorum = quorum(managers);
     var quorumState = quorumState(quorum);
+    var capacity = Capacity.of(state);
     return new SwarmStatus(
         state.cluster().map(cluster -> cluster.id()).orElse(""),
         nameOf(sight.self()),
@@ -77,8 +79,18 @@ record StatusTable(
         quorum.needed(),
         quorum.tolerates(),
         sight.leader().isPresent() && quorum.isHeld() && quorumState != QuorumState.STALLED,
-        warnings(managers, quorum, quorumState),
-        managers);
+        warnings(managers, quorum, quorumState, capacity),
+        managers,
+        capacity
+            .smallest()
+            .map(
+                node ->
+                    new SwarmStatus.TaskCapacity(
+                        capacity.tasks(),
+                        capacity.possibleTasks(),
+                        capacity.percent(),
+                        node.name(),
+                        capacity.heapBytes())));
   }
 
   private static Quorum quorum(List<SwarmStatus.Manager> managers) {
@@ -202,7 +214,10 @@ record StatusTable(
   }
 
   private List<String> warnings(
-      List<SwarmStatus.Manager> managers, Quorum quorum, QuorumState quorumState) {
+      List<SwarmStatus.Manager> managers,
+      Quorum quorum,
+      QuorumState quorumState,
+      Capacity capacity) {
     var warnings = new ArrayList<String>();
     managers.forEach(manager -> missing(manager).ifPresent(warnings::add));
     if (sight.leader().isEmpty() && quorum.isHeld()) {
@@ -231,6 +246,11 @@ record StatusTable(
     }
     managers.forEach(manager -> certificate(manager).ifPresent(warnings::add));
     managers.forEach(manager -> clock(manager).ifPresent(warnings::add));
+    if (capacity.isNearlyFull()) {
+      warnings.add(
+          "the swarm uses %d %% of its capacity: %s"
+              .formatted(capacity.percent(), capacity.advice()));
+    }
     boolean isUndecided =
         state.cluster().filter(cluster -> cluster.spec().workerAccess().isEmpty()).isPresent();
     if (isUndecided && quorumState != QuorumState.NO_QUORUM) {

@@ -9,6 +9,7 @@ import skep.api.Call;
 import skep.api.ClusterReads;
 import skep.api.ClusterWrites;
 import skep.api.Filters;
+import skep.api.JsonList;
 import skep.api.Route;
 import skep.manager.ControlRequest;
 import skep.manager.Lookup;
@@ -65,11 +66,11 @@ public final class TaskEndpoints {
                     nodes.map(ids -> ids.contains(task.nodeId().orElse(""))).orElse(true)
                         && upToDate(filters, task))
             .filter(task -> filters.match(Task.KIND, task, labels(task)))
-            .map(task -> shown(task.redacted(), call))
             .toList();
-    return call.isForDocker()
-        ? ApiResponse.rawJson(200, taskTexts.list(found))
-        : call.answer(found);
+    var shown = found.stream().map(task -> shown(task.redacted(), call));
+    return call.isForDocker() && found.size() <= TaskTexts.MAX
+        ? JsonList.of(call.request(), shown.map(taskTexts::text).iterator())
+        : call.list(shown);
   }
 
   private Task shown(Task task, Call call) {

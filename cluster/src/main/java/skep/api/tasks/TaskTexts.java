@@ -1,9 +1,7 @@
 package skep.api.tasks;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import skep.api.json.DockerJson;
 import skep.model.Task;
 
@@ -17,22 +15,15 @@ final class TaskTexts {
 
   private record Text(Task task, String json) {}
 
-  String list(List<Task> tasks) {
-    if (tasks.size() > MAX) {
-      return DockerJson.writeForDocker(tasks);
-    }
-    if (texts.size() > MAX) {
-      texts.clear();
-    }
-    return tasks.stream().map(this::text).collect(Collectors.joining(",", "[", "]"));
-  }
-
-  private String text(Task task) {
+  String text(Task task) {
     var known = texts.get(task.id());
     if (known != null && known.task().equals(task)) {
       return known.json();
     }
     var json = DockerJson.writeForDocker(task);
+    if (texts.size() > MAX) {
+      texts.clear();
+    }
     texts.put(task.id(), new Text(task, json));
     return json;
   }

@@ -17,10 +17,8 @@ class TaskTextsTest {
     var second = SampleSwarm.task("t2", "s1", 2, "w1");
     var stopping = second.withDesiredState(TaskState.SHUTDOWN);
 
-    assertThat(texts.list(List.of())).isEqualTo("[]");
-    assertThat(texts.list(List.of(first, second)))
-        .isEqualTo(DockerJson.writeForDocker(List.of(first, second)));
-    assertThat(texts.list(List.of(first, stopping)))
-        .isEqualTo(DockerJson.writeForDocker(List.of(first, stopping)));
+    for (var task : List.of(first, second, first, stopping)) {
+      assertThat(texts.text(task)).isEqualTo(DockerJson.writeForDocker(task));
+    }
   }
 }

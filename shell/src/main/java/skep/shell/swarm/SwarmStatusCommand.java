@@ -94,16 +94,25 @@ public final class SwarmStatusCommand {
     }
 
     static String of(SwarmStatus status) {
-      return new Lines()
+      var lines =
+          new Lines()
               .add("Quorum:  " + summary(status))
               .add("Leader:  " + leader(status))
               .add(
                   "Index:   %d committed, %d last"
-                      .formatted(status.commitIndex(), status.lastIndex()))
-              .add("As of:   " + asOf(status))
-              .add("")
-              .toString()
-          + table(status);
+                      .formatted(status.commitIndex(), status.lastIndex()));
+      status.capacity().ifPresent(capacity -> lines.add("Tasks:   " + capacity(capacity)));
+      return lines.add("As of:   " + asOf(status)).add("").toString() + table(status);
+    }
+
+    private static String capacity(SwarmStatus.TaskCapacity capacity) {
+      return "%d of about %d (%d %% of capacity), limited by the %d MiB heap of %s"
+          .formatted(
+              capacity.tasks(),
+              capacity.possibleTasks(),
+              capacity.percent(),
+              capacity.heapBytes() >> 20,
+              capacity.manager());
     }
 
     private static String leader(SwarmStatus status) {
