@@ -29,6 +29,11 @@ public record IngressPort(
     nodes = JsonDefaults.list(nodes);
   }
 
+  /// Whether nodes open the port on their loopback only.
+  public boolean onLoopbackOnly() {
+    return options.stream().anyMatch(option -> option.startsWith("host-ip="));
+  }
+
   /// One task that serves the port; counts are sums over all nodes.
   ///
   /// @param address that other nodes dial

@@ -177,7 +177,7 @@ final class LongForms {
   /// `8080-8081:80-81/udp` is two mappings.
   static ComposeNode port(ComposeNode node) {
     if (!(node instanceof Scalar(var value, var place))) {
-      PortSpec.checkAddress(node.text("host_ip"));
+      var _ = PortSpec.hostIps(node.text("host_ip"), node.text("mode"));
       if (!node.has("target")) {
         throw new IllegalArgumentException("needs a target, the port in the container");
       }
@@ -195,6 +195,7 @@ final class LongForms {
     for (var port : parsed) {
       var fields = new LinkedHashMap<String, ComposeNode>();
       fields.put("mode", ComposeNode.text(port.mode(), place));
+      port.hostIps().forEach(ip -> fields.put("host_ip", ComposeNode.text(ip, place)));
       fields.put("target", scalar(Value.of(port.target()), place));
       if (port.published() != 0) {
         fields.put("published", scalar(Value.of(port.published()), place));
@@ -207,7 +208,12 @@ final class LongForms {
 
   static String portIdentity(ComposeNode port) {
     var protocol = port.has("protocol") ? port.text("protocol") : "tcp";
-    return port.text("published") + ":" + port.text("target") + "/" + protocol;
+    return PortSpec.hostIps(port.text("host_ip"), "host")
+        + port.text("published")
+        + ":"
+        + port.text("target")
+        + "/"
+        + protocol;
   }
 
   /// `data:/var/lib/data:ro` is a mapping with type, source, target and options.

@@ -523,30 +523,13 @@ final class ServiceConverter {
     return options.value();
   }
 
-  /// `/run:size=64m,mode=1777`.
   private Value tmpfs(String text) {
-    int colon = text.indexOf(':');
-    var options = new Document();
-    for (var option :
-        colon < 0 ? List.<String>of() : List.of(text.substring(colon + 1).split(","))) {
-      try {
-        if (option.startsWith("size=")) {
-          options.with("SizeBytes", ServiceParts.size(option.substring(5)));
-        } else if (option.startsWith("mode=")) {
-          options.with("Mode", Value.of(Long.parseLong(option.substring(5), 8)));
-        } else if (!option.equals("rw")) {
-          faults.warn(
-              place("tmpfs"), path("tmpfs"), "the option %s has no effect".formatted(option));
-        }
-      } catch (IllegalArgumentException _) {
-        fault("tmpfs", "'%s' is not a size or a mode".formatted(option));
-      }
+    try {
+      return ServiceParts.tmpfs(text);
+    } catch (IllegalArgumentException e) {
+      fault("tmpfs", String.valueOf(e.getMessage()));
+      return Value.nothing();
     }
-    return new Document()
-        .with("Type", "tmpfs")
-        .with("Target", colon < 0 ? text : text.substring(0, colon))
-        .with("TmpfsOptions", options.value())
-        .value();
   }
 
   private Value files(String kind, String field) {
@@ -593,16 +576,18 @@ final class ServiceConverter {
   }
 
   private Value endpoint() {
-    var ports = new ArrayList<Value>();
+    var given = new ArrayList<PortSpec>();
     for (var port : service.items("ports")) {
-      ports.add(
+      given.add(
           new PortSpec(
-                  (int) texts(port, "target").number(),
-                  (int) texts(port, "published").number(),
-                  port.text("protocol"),
-                  port.text("mode"))
-              .toValue());
+              (int) texts(port, "target").number(),
+              (int) texts(port, "published").number(),
+              port.text("protocol"),
+              port.text("mode"),
+              Value.noFields(),
+              PortSpec.hostIps(port.text("host_ip"), port.text("mode"))));
     }
+    var ports = new ArrayList<>(PortSpec.merged(given).stream().map(PortSpec::toValue).toList());
     // Docker's client 28 keeps the order of ports that are published alike.
     ports.sort(Comparator.comparingLong(port -> port.get("PublishedPort").number()));
     return new Document()

@@ -32,9 +32,11 @@ public record Feature(String name, int level) {
   public static final Feature NETWORK_MTU = new Feature("a network with its own MTU", 3);
   public static final Feature ACME_BINDING = new Feature("an external account binding", 4);
   public static final Feature LARGE_SWARMS = new Feature("a swarm of this size", 5);
+  public static final Feature HOST_IPS = new Feature("a port on one address", 6);
+  public static final Feature TMPFS_OPTIONS = new Feature("an option of a tmpfs", 7);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 5;
+  public static final int LEVEL = 7;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 /// @param publishMode ingress (every node accepts connections) or host (only the task's own node
 ///   does)
 /// @param ingress options of skep's ingress (skep's field); absent without options
+/// @param hostIps the only addresses of a node on which the port is open (skep's field); empty: all
 @Json
 @RecordBuilder
 public record PortConfig(
@@ -21,14 +22,42 @@ public record PortConfig(
     @Json.Property("TargetPort") int targetPort,
     @Json.Property("PublishedPort") int publishedPort,
     @Json.Property("PublishMode") String publishMode,
-    @Json.Property("SkepIngress") Optional<IngressOptions> ingress)
+    @Json.Property("SkepIngress") Optional<IngressOptions> ingress,
+    @Json.Property("SkepHostIPs") List<String> hostIps)
     implements PortConfigBuilder.With {
 
+  @Json.Creator
   public PortConfig {
+    hostIps = Fields.list(hostIps).stream().distinct().sorted().toList();
     name = Fields.text(name);
     protocol = Fields.or(protocol, "tcp");
     publishMode = Fields.or(publishMode, "ingress");
     ingress = Fields.option(ingress).filter(options -> !options.equals(IngressOptions.NONE));
+  }
+
+  /// A port on all addresses.
+  public PortConfig(
+      String name,
+      String protocol,
+      int targetPort,
+      int publishedPort,
+      String publishMode,
+      Optional<IngressOptions> ingress) {
+    this(name, protocol, targetPort, publishedPort, publishMode, ingress, List.of());
+  }
+
+  /// What managers and nodes must know for these ports.
+  public static Feature feature(List<PortConfig> ports) {
+    return ports.stream().allMatch(port -> port.hostIps.isEmpty())
+        ? Feature.NONE
+        : Feature.HOST_IPS;
+  }
+
+  /// The addresses as they stand before a port number: `*`, or `127.0.0.1` and `[::1]`.
+  public List<String> hosts() {
+    return hostIps.isEmpty()
+        ? List.of("*")
+        : hostIps.stream().map(ip -> ip.contains(":") ? "[" + ip + "]" : ip).toList();
   }
 
   /// A port without skep's options.

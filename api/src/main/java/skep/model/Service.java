@@ -150,7 +150,11 @@ public record Service(
   /// for it, and how, changes without a new container.
   private static List<String> containerPorts(EndpointSpec endpoint) {
     return endpoint.ports().stream()
-        .map(port -> port.isHostMode() ? port.published() + ":" + port.target() : port.target())
+        .map(
+            port ->
+                port.isHostMode()
+                    ? port.hostIps() + port.published() + ":" + port.target()
+                    : port.target())
         .sorted()
         .distinct()
         .toList();
@@ -186,6 +190,7 @@ public record Service(
   public Feature feature() {
     return (spec.mode().isJob() ? Feature.JOBS : Feature.NONE)
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
+        .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(spec.taskTemplate().feature());
   }
 

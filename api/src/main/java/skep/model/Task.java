@@ -244,7 +244,7 @@ public record Task(
 
   @Override
   public Feature feature() {
-    return spec.feature();
+    return spec.feature().and(PortConfig.feature(endpoint.ports()));
   }
 
   @Override

@@ -1,11 +1,14 @@
 package skep.spec;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import skep.text.KeyValue;
 import skep.text.Value;
 
@@ -16,14 +19,27 @@ import skep.text.Value;
 /// @param protocol tcp, udp or sctp; empty: tcp
 /// @param mode ingress or host; empty: ingress
 /// @param options skep's own, by the name they have in JSON
-public record PortSpec(int target, int published, String protocol, String mode, Value options) {
+/// @param hostIps the only addresses of a node on which it is open; empty: all
+public record PortSpec(
+    int target, int published, String protocol, String mode, Value options, List<String> hostIps) {
+  /// The JSON field with the addresses.
+  public static final String HOST_IPS = "SkepHostIPs";
+
   private static final Pattern SHORT =
       Pattern.compile(
-          "(?:(?<ip>\\[[0-9a-fA-F:.]*]|\\d+[.][\\d.]+|):)?(?:(?<published>\\d+(?:-\\d+)?)?:)?"
+          "(?:(?<ip>\\[[0-9a-fA-F:.]*]|::1(?=:\\d*(?:-\\d+)?:)|\\d+[.][\\d.]+|):)?(?:(?<published>\\d+(?:-\\d+)?)?:)?"
               + "(?<target>\\d+(?:-\\d+)?)(?:/(?<protocol>[a-zA-Z]+))?");
   private static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
-  private static final List<String> ALL_ADDRESSES = List.of("", "0.0.0.0", "[::]", "::");
   private static final int PORT_MAX = 65_535;
+
+  public PortSpec {
+    hostIps = List.copyOf(hostIps);
+  }
+
+  /// On all addresses.
+  public PortSpec(int target, int published, String protocol, String mode, Value options) {
+    this(target, published, protocol, mode, options, List.of());
+  }
 
   /// Without skep's options.
   public PortSpec(int target, int published, String protocol, String mode) {
@@ -31,18 +47,48 @@ public record PortSpec(int target, int published, String protocol, String mode, 
   }
 
   /// The ports of `8080:80/tcp`, `8000-8002:80-82` or `published=8080,target=80,mode=host`. The
-  /// long form also has skep's own `proxy-protocol=v2`, `client-address=keep` and `accelerate=nft`.
+  /// long form also has skep's own `host-ip=127.0.0.1`, `proxy-protocol=v2`, `client-address=keep`
+  /// and `accelerate=nft`.
   public static List<PortSpec> parse(String text) {
     return text.contains("=") ? List.of(parseLong(text)) : parseShort(text);
   }
 
-  /// Docker's JSON of the port, without skep's options.
+  /// Joins ports that differ only in their address, such as `127.0.0.1:80:80` and `[::1]:80:80`.
+  public static List<PortSpec> merged(List<PortSpec> ports) {
+    var merged = new ArrayList<PortSpec>();
+    var positions = new TreeMap<String, Integer>();
+    for (var port : ports) {
+      var known = positions.putIfAbsent(port.key(), merged.size());
+      if (known == null || merged.get(known).hostIps.equals(port.hostIps)) {
+        merged.add(port);
+      } else {
+        merged.set(known, port.alsoOn(merged.get(known).hostIps));
+      }
+    }
+    return merged;
+  }
+
+  private String key() {
+    return "%d:%d/%s %s"
+        .formatted(published, target, protocol.isEmpty() ? "tcp" : protocol, mode.equals("host"));
+  }
+
+  private PortSpec alsoOn(List<String> others) {
+    var all =
+        hostIps.isEmpty() || others.isEmpty()
+            ? List.<String>of()
+            : Stream.concat(hostIps.stream(), others.stream()).distinct().sorted().toList();
+    return new PortSpec(target, published, protocol, mode, options, all);
+  }
+
+  /// Docker's JSON of the port, with its addresses and without the options of the ingress.
   public Value toValue() {
     return Value.noFields()
         .withFilled("Protocol", Value.of(protocol))
         .withFilled("TargetPort", Value.of(target))
         .withFilled("PublishedPort", Value.of(published))
-        .withFilled("PublishMode", Value.of(mode));
+        .withFilled("PublishMode", Value.of(mode))
+        .withFilled(HOST_IPS, Value.ofTexts(hostIps));
   }
 
   private static PortSpec parseLong(String text) {
@@ -50,6 +96,7 @@ public record PortSpec(int target, int published, String protocol, String mode, 
     int published = 0;
     var protocol = "tcp";
     var mode = "ingress";
+    var address = "";
     var options = Value.noFields();
     for (var field : KeyValue.list(text)) {
       switch (field.key()) {
@@ -57,6 +104,7 @@ public record PortSpec(int target, int published, String protocol, String mode, 
         case "published" -> published = number(field.value(), 1);
         case "protocol" -> protocol = protocol(field.value());
         case "mode" -> mode = mode(field.value());
+        case "host-ip", "host_ip" -> address = field.needed();
         case "proxy-protocol" -> options = options.with("ProxyProtocol", only("v2", field));
         case "client-address" -> options = options.with("ClientAddress", only("keep", field));
         case "accelerate" -> options = options.with("Accelerate", only("nft", field));
@@ -70,7 +118,7 @@ public record PortSpec(int target, int published, String protocol, String mode, 
       throw new IllegalArgumentException(
           "proxy-protocol, client-address and accelerate are for mode=ingress");
     }
-    return new PortSpec(target, published, protocol, mode, options);
+    return new PortSpec(target, published, protocol, mode, options, hostIps(address, mode));
   }
 
   private static String only(String allowed, KeyValue field) {
@@ -87,7 +135,7 @@ public record PortSpec(int target, int published, String protocol, String mode, 
       throw new IllegalArgumentException(
           "'%s' is not a port; write [PUBLISHED:]TARGET[/PROTOCOL]".formatted(text));
     }
-    checkAddress(Optional.ofNullable(match.group("ip")).orElse(""));
+    var hostIps = hostIps(Optional.ofNullable(match.group("ip")).orElse(""), "ingress");
     var protocol = protocol(Optional.ofNullable(match.group("protocol")).orElse("tcp"));
     var targets = range(match.group("target"), 1);
     var published =
@@ -102,7 +150,14 @@ public record PortSpec(int target, int published, String protocol, String mode, 
     for (int i = 0; i < published.size(); i++) {
       // All published ports of a range may lead to one target.
       int target = targets.get(Math.min(i, targets.size() - 1));
-      ports.add(new PortSpec(target, isPublished ? published.get(i) : 0, protocol, "ingress"));
+      ports.add(
+          new PortSpec(
+              target,
+              isPublished ? published.get(i) : 0,
+              protocol,
+              "ingress",
+              Value.noFields(),
+              hostIps));
     }
     return ports;
   }
@@ -126,15 +181,35 @@ public record PortSpec(int target, int published, String protocol, String mode, 
     return port;
   }
 
-  /// Refuses an address of one node, since a port that was meant for it must not be open to the
-  /// world.
+  /// Refuses an address on which the ingress cannot publish a port.
   public static void checkAddress(String address) {
-    if (!ALL_ADDRESSES.contains(address)) {
-      throw new IllegalArgumentException(
-          "a swarm publishes ports on all addresses of its nodes, not on "
-              + address
-              + " only; leave the address out, or do not publish the port");
+    var _ = hostIps(address, "ingress");
+  }
+
+  /// `address` in its stored form; nothing for all addresses. The ingress opens a port on every
+  /// node, so only a loopback address fits it. A port of mode `host` may have any.
+  ///
+  /// @throws IllegalArgumentException if it is no IP address, or does not fit the mode
+  public static List<String> hostIps(String address, String mode) {
+    if (address.isEmpty()) {
+      return List.of();
     }
+    InetAddress ip;
+    try {
+      ip = InetAddress.ofLiteral(address);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "'%s' is not an IP address such as 127.0.0.1".formatted(address), e);
+    }
+    if (ip.isAnyLocalAddress()) {
+      return List.of();
+    }
+    if (!ip.isLoopbackAddress() && !mode.equals("host")) {
+      throw new IllegalArgumentException(
+          "a swarm publishes ports on all addresses of its nodes or on their loopback, not on %1$s only; use 127.0.0.1, or the long form with mode host and host_ip %1$s on the node that has this address"
+              .formatted(address));
+    }
+    return List.of(ip.getHostAddress().replaceFirst("^(0:){7}", "::"));
   }
 
   private static String protocol(String text) {

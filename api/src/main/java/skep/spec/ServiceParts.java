@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import skep.model.TmpfsOptions;
 import skep.model.Volume;
 import skep.text.ByteSize;
 import skep.text.Cpus;
@@ -184,6 +185,9 @@ public final class ServiceParts {
       case "volume-subpath" -> options.with("VolumeOptions.Subpath", field.needed());
       case "image-subpath" -> options.with("ImageOptions.Subpath", field.needed());
       case "tmpfs-size" -> options.with("TmpfsOptions.SizeBytes", size(field.needed()));
+      case "tmpfs-opt" ->
+          options.with(
+              "TmpfsOptions", TmpfsOptions.with(options.get("TmpfsOptions"), field.needed()));
       case "tmpfs-mode" -> options.with("TmpfsOptions.Mode", octal(field.needed()));
       default ->
           throw new IllegalArgumentException(
@@ -224,6 +228,25 @@ public final class ServiceParts {
                       .formatted(how)
                   + " or \"readonly\")");
     };
+  }
+
+  /// A tmpfs as in `docker run --tmpfs`: `/run:size=64m,mode=1777,exec,uid=1000`.
+  public static Value tmpfs(String text) {
+    var parts = text.split(":", 2);
+    var options = Value.noFields();
+    boolean isReadOnly = false;
+    for (var option : parts.length < 2 ? List.<String>of() : List.of(parts[1].split(","))) {
+      if (option.equals("ro") || option.equals("rw")) {
+        isReadOnly = option.equals("ro");
+      } else if (option.startsWith("size=") && !option.endsWith("%")) {
+        options = options.with("SizeBytes", size(option.substring("size=".length())));
+      } else if (option.matches("mode=0*[1-7][0-7]{0,3}")) {
+        options = options.with("Mode", octal(option.substring("mode=".length())));
+      } else if (!option.isEmpty()) {
+        options = TmpfsOptions.with(options, option);
+      }
+    }
+    return mount("tmpfs", "", parts[0], isReadOnly).withFilled("TmpfsOptions", options);
   }
 
   /// @param source empty for a tmpfs or an anonymous volume

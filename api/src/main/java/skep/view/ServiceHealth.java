@@ -393,7 +393,15 @@ public record ServiceHealth(
   /// `8080->80/tcp, 53->53/udp`; empty when nothing is published.
   public String ports() {
     return service.ports().stream()
-        .map(port -> port.publishedPort() + "->" + port.target())
+        .flatMap(
+            port ->
+                port.hosts().stream()
+                    .map(
+                        host ->
+                            (port.hostIps().isEmpty() ? "" : host + ":")
+                                + port.publishedPort()
+                                + "->"
+                                + port.target()))
         .collect(Collectors.joining(", "));
   }
 

@@ -220,8 +220,10 @@ class ComposeProjectTest {
         .isEqualTo(
             "stack.yml:1: services.a.build: `stack deploy` does not build images; use `skep up`,"
                 + " or name one under image:");
-    assertThat(faults("services: {a: {image: x, ports: [\"127.0.0.1:80:80\"]}}"))
-        .contains("not on 127.0.0.1 only");
+    assertThat(faults("services: {a: {image: x, ports: [\"10.0.0.5:80:80\"]}}"))
+        .contains("not on 10.0.0.5 only");
+    assertThat(faults("services: {a: {image: x, tmpfs: [\"/t:uid=me\"]}}"))
+        .contains("services.a.tmpfs: invalid tmpfs option \"uid=me\"");
     assertThat(faults("services: {a: {image: \"$REGISTRY/x\"}}"))
         .endsWith("is not a name of an image\nnot set, so empty: REGISTRY");
     assertThat(faults("services: {a: {image: x, volumes_from: [b]}}"))

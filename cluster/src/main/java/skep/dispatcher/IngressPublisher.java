@@ -30,6 +30,7 @@ import skep.manager.Store;
 import skep.model.Cluster;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.IngressConfig;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.RouteSpec.Match;
@@ -342,7 +343,25 @@ final class IngressPublisher {
     }
 
     void tell(List<? extends AgentMessage.FromManager> parts) {
-      parts.forEach(link::send);
+      for (var part : parts) {
+        boolean isOld = level < Feature.HOST_IPS.level();
+        link.send(isOld && part instanceof IngressRoutes routes ? withoutHostIps(routes) : part);
+      }
+    }
+
+    /// An earlier version would open such a port on all addresses, so it is told to close it.
+    static IngressRoutes withoutHostIps(IngressRoutes part) {
+      var known = new ArrayList<PortRoute>();
+      var removed = new ArrayList<>(part.removed());
+      for (var route : part.routes()) {
+        if (route.options().hostIps().isEmpty()) {
+          known.add(route);
+        } else {
+          removed.add(route.published());
+        }
+      }
+      return new IngressRoutes(
+          part.version(), part.base(), part.part(), part.parts(), known, removed, part.http());
     }
 
     /// Version of the table that the node serves; 0 until it has reported.

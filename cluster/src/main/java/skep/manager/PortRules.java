@@ -1,5 +1,6 @@
 package skep.manager;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import skep.allocator.PublishedPorts;
@@ -7,6 +8,7 @@ import skep.manager.ControlException.Kind;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
 import skep.model.Service;
+import skep.spec.PortSpec;
 import skep.store.ClusterState;
 
 /// Validates the ports of a service, alone and against those of other services, with swarmkit's
@@ -64,6 +66,25 @@ final class PortRules {
               .formatted(port.targetPort()));
     }
     port.ingress().ifPresent(options -> options(port, options));
+    port.hostIps().forEach(address -> hostIp(port, address));
+  }
+
+  private static void hostIp(PortConfig port, String address) {
+    try {
+      if (!PortSpec.hostIps(address, port.publishMode()).equals(List.of(address))) {
+        throw new IllegalArgumentException(
+            "write the address as 127.0.0.1 or ::1, or leave it out");
+      }
+    } catch (IllegalArgumentException e) {
+      throw invalid("port %d: %s".formatted(port.targetPort(), e.getMessage()));
+    }
+    if (port.ingress()
+        .filter(options -> options.accelerate().isPresent() || options.clientAddress().isPresent())
+        .isPresent()) {
+      throw invalid(
+          "port %d: accelerate and client-address do not work on %s"
+              .formatted(port.targetPort(), address));
+    }
   }
 
   private static void options(PortConfig port, IngressOptions options) {

@@ -21,6 +21,7 @@ import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.SocketAccess;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.ResourceLimits;
+import skep.model.TmpfsOptions;
 import skep.template.TaskTemplate;
 import skep.template.Template.TemplateException;
 import skep.text.ClosestWord;
@@ -165,6 +166,11 @@ final class ServiceSpecCheck {
         throw invalid(
             "ContainerSpec: invalid mount target, must be an absolute path: "
                 + Limits.shortened(mount.target()));
+      }
+      try {
+        TmpfsOptions.listed(mount.tmpfsOptions()).forEach(TmpfsOptions::check);
+      } catch (IllegalArgumentException e) {
+        throw invalid("ContainerSpec: " + e.getMessage());
       }
       if (!targets.add(mount.target())) {
         throw invalid("ContainerSpec: duplicate mount point: " + mount.target());

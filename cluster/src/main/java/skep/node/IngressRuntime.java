@@ -322,14 +322,23 @@ final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   private void serveKept() {
-    if (kept.isEmpty() || !Files.exists(kept.get())) {
+    var file =
+        kept.filter(Files::exists)
+            .or(() -> kept.map(IngressRuntime::withHostIps).filter(Files::exists));
+    if (file.isEmpty()) {
       return;
     }
     try {
-      apply(ModelJson.read(IngressTable.class, Files.readAllBytes(kept.get())));
+      apply(ModelJson.read(IngressTable.class, Files.readAllBytes(file.get())));
     } catch (IOException | IllegalArgumentException damaged) {
-      LOG.log(Level.WARNING, "published ports wait for a manager: " + kept.get(), damaged);
+      LOG.log(Level.WARNING, "published ports wait for a manager: " + file.get(), damaged);
     }
+  }
+
+  /// The file for a table with ports on single addresses. An earlier version must not find it after
+  /// a downgrade: it would open them on all addresses.
+  private static Path withHostIps(Path kept) {
+    return kept.resolveSibling(kept.getFileName() + ".host-ips");
   }
 
   /// Not forced to disk: it is a copy of what the managers know.
@@ -338,13 +347,17 @@ final class IngressRuntime implements Ingress, AutoCloseable {
       return;
     }
     try {
+      boolean isPlain =
+          table.routes().stream().allMatch(route -> route.options().hostIps().isEmpty());
+      var file = isPlain ? kept.get() : withHostIps(kept.get());
+      Files.deleteIfExists(isPlain ? withHostIps(kept.get()) : kept.get());
       if (table.isEmpty()) {
-        Files.deleteIfExists(kept.get());
+        Files.deleteIfExists(file);
         return;
       }
       var next = kept.get().resolveSibling(kept.get().getFileName() + ".new");
       Files.write(next, ModelJson.bytes(table));
-      Files.move(next, kept.get(), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the table of published ports could not be saved: " + e);
     }

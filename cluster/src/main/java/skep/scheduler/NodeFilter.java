@@ -63,7 +63,7 @@ sealed interface NodeFilter {
     if (state.encryptsPorts() && task.endpoint().ports().stream().anyMatch(p -> !p.isHostMode())) {
       filters.add(new PortTunnels());
     }
-    var feature = task.spec().feature();
+    var feature = task.feature();
     if (!feature.equals(Feature.NONE)) {
       filters.add(new KnownFeature(feature));
     }

@@ -139,6 +139,27 @@ class IngressPublisherTest {
     assertThat(link.addresses().getLast()).contains("198.18.0.2");
   }
 
+  @Test
+  void an_earlier_version_is_told_to_close_a_port_that_moves_to_the_loopback() {
+    var current = new FakeLink("n1", loop, dispatcher);
+    current.say(new Hello(described("192.0.2.1/24")));
+    var earlier = joined("n2");
+    var ports = List.of(PORT.withHostIps(List.of("127.0.0.1")));
+    var endpoint = new EndpointSpec("vip", ports);
+
+    put(
+        web(2)
+            .withSpec(web(2).spec().withEndpointSpec(endpoint))
+            .withEndpoint(Optional.of(new Endpoint(endpoint, ports))));
+
+    assertThat(current.tables().getLast().routes().getFirst().options().hostIps())
+        .containsExactly("127.0.0.1");
+    var change = earlier.tables().getLast();
+    assertThat(change.routes()).isEmpty();
+    assertThat(change.removed()).hasToString("[8080/tcp]");
+    assertThat(joined("n2").tables().getLast().routes()).isEmpty();
+  }
+
   private static NodeDescription described(String... addresses) {
     return NodeDescription.ofLevel(Feature.LEVEL).withAddresses(List.of(addresses));
   }

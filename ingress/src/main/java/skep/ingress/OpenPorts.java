@@ -1,5 +1,6 @@
 package skep.ingress;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +30,17 @@ public final class OpenPorts<L> {
     /// Why this node cannot serve `route`; empty if it can.
     Optional<PortProblem> refusal(PortRoute route);
 
-    L open(ServedPort port) throws PortRefused;
+    /// @param ip the only address to listen on; empty: all
+    L open(ServedPort port, Optional<InetAddress> ip) throws PortRefused;
+
+    /// Waits until the sockets of closed listeners are closed.
+    default void awaitClosed() {}
 
     /// Accepts no more connections; existing ones continue.
     void close(L listener);
   }
 
-  private record Open<L>(ServedPort port, L listener) {}
+  private record Open<L>(ServedPort port, List<L> listeners) {}
 
   public OpenPorts(DataPathSettings settings, Opener<L> opener) {
     this.settings = settings;
@@ -71,15 +76,28 @@ public final class OpenPorts<L> {
       close(published);
       return refusal;
     }
-    if (current != null) {
+    var ips = route.options().hostIps();
+    if (current != null && current.port().options().hostIps().equals(ips)) {
       current.port().update(route);
       return Optional.empty();
     }
+    if (current != null) {
+      close(published);
+      opener.awaitClosed();
+    }
     var port = new ServedPort(route, settings);
+    var listeners = new ArrayList<L>();
     try {
-      open.put(published, new Open<>(port, opener.open(port)));
+      if (ips.isEmpty()) {
+        listeners.add(opener.open(port, Optional.empty()));
+      }
+      for (var ip : ips) {
+        listeners.add(opener.open(port, Optional.of(InetAddress.ofLiteral(ip))));
+      }
+      open.put(published, new Open<>(port, listeners));
       return Optional.empty();
     } catch (PortRefused refused) {
+      listeners.forEach(opener::close);
       return Optional.of(new PortProblem(published, refused.kind(), refused.text()));
     }
   }
@@ -87,7 +105,7 @@ public final class OpenPorts<L> {
   private void close(PublishedPort published) {
     var closing = open.remove(published);
     if (closing != null) {
-      opener.close(closing.listener());
+      closing.listeners().forEach(opener::close);
     }
   }
 }

@@ -7,6 +7,7 @@ import static skep.Await.await;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -521,5 +522,23 @@ abstract class DataPathContract extends DataPathFixture {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  @Test
+  void a_port_is_open_on_its_addresses_only_also_when_they_change() throws IOException {
+    var task = started(TcpTask.echoing("a"));
+    serve(task);
+    var options = new RouteOptions(false, false, false, List.of("127.0.0.1", "::1"));
+    var route = route(PublishedPort.tcp(port), options, List.of(task.backend()));
+
+    await("the port has moved", () -> apply(route).problems().isEmpty());
+
+    assertThat(Client.ask("127.0.0.1", port, "ping")).isEqualTo("ping");
+    assertThat(Client.ask("::1", port, "ping")).isEqualTo("ping");
+    assertThatThrownBy(() -> Client.ask("127.0.0.2", port, "ping"))
+        .isInstanceOf(ConnectException.class);
+
+    await("the port is on all addresses", () -> apply(route(task)).problems().isEmpty());
+    assertThat(Client.ask("127.0.0.2", port, "ping")).isEqualTo("ping");
   }
 }

@@ -182,4 +182,18 @@ abstract class UdpContract extends DataPathFixture {
       socket.close();
     }
   }
+
+  @Test
+  void a_port_on_the_loopback_leaves_other_addresses_free() throws IOException {
+    var options = new RouteOptions(false, false, false, List.of("127.0.0.1", "::1"));
+    var task = started(new UdpTask("a"));
+    var backend = TcpTask.backend(task.name, task.socket.getLocalPort());
+    apply(route(PublishedPort.udp(port), options, List.of(backend)));
+
+    try (var client = client();
+        var _ = new DatagramSocket(port, InetAddress.ofLiteral("127.0.0.2"))) {
+      assertThat(asked(client, "127.0.0.1")).isEqualTo("a");
+      assertThat(asked(client, "::1")).isEqualTo("a");
+    }
+  }
 }

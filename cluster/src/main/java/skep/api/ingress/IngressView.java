@@ -15,6 +15,7 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Task;
 import skep.store.ClusterState;
@@ -43,6 +44,7 @@ record IngressView(ClusterState state, IngressFacts facts) {
 
   private static List<String> options(RouteOptions options) {
     var words = new ArrayList<String>();
+    options.hostIps().forEach(ip -> words.add("host-ip=" + ip));
     if (options.isProxyProtocol()) {
       words.add("proxy-protocol=v2");
     }
@@ -82,6 +84,13 @@ record IngressView(ClusterState state, IngressFacts facts) {
             .flatMap(heard -> heard.faults().stream())
             .filter(found -> found.port().equals(port))
             .findFirst();
+    if (!route.options().hostIps().isEmpty()
+        && node.description().level() < Feature.HOST_IPS.level()) {
+      fault =
+          Optional.of(
+              new PortFault(
+                  port, "UNSUPPORTED", Feature.HOST_IPS.name() + " needs a newer version of skep"));
+    }
     var counters = said.flatMap(heard -> counters(heard, port));
     return new IngressPort.OnNode(
         node.id(),

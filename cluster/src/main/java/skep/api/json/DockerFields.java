@@ -302,7 +302,7 @@ final class DockerFields {
           field("MaxFailureRatio", RATIO).always(),
           field("Order", choice("stop-first", "start-first")).always());
 
-  private static final DockerType PORT_CONFIG =
+  static final Struct PORT_CONFIG =
       struct(
           "PortConfig",
           field("Name", TEXT),

@@ -36,6 +36,7 @@ import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.TextJson;
+import skep.spec.PortSpec;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -81,6 +82,7 @@ public final class DockerJson {
       var form = ServiceForm.of(fieldsOf(given));
       read = readStruct("", struct.get(), form.spec(), fieldsOf(old));
       read.put(FORM, form.marks());
+      keepHostIps(portsOf(read), portsOf(old));
     } else {
       read = readStruct("", struct.get(), fieldsOf(given), fieldsOf(old));
     }
@@ -89,6 +91,32 @@ public final class DockerJson {
       writer.jsonValue(read);
     }
     return ModelJson.read(type, text.toString());
+  }
+
+  private static List<Map<String, @Nullable Object>> portsOf(@Nullable Object spec) {
+    return elementsOf(fieldsOf(fieldsOf(spec).get("EndpointSpec")).get("Ports")).stream()
+        .map(DockerJson::fieldsOf)
+        .toList();
+  }
+
+  /// Docker's clients cannot name a port's address. A port that they publish under another number
+  /// or in another mode keeps its addresses, instead of being opened to the world.
+  private static void keepHostIps(
+      List<Map<String, @Nullable Object>> ports, List<Map<String, @Nullable Object>> before) {
+    var struct = DockerFields.PORT_CONFIG;
+    for (var old : before) {
+      if (isEmpty(old.get(PortSpec.HOST_IPS)) || twin(struct, old, ports) != null) {
+        continue;
+      }
+      for (var port : ports) {
+        boolean isSameTarget =
+            Stream.of("TargetPort", "Protocol")
+                .allMatch(name -> Objects.equals(port.get(name), old.get(name)));
+        if (isSameTarget && twin(struct, port, before) == null) {
+          port.putIfAbsent(PortSpec.HOST_IPS, old.get(PortSpec.HOST_IPS));
+        }
+      }
+    }
   }
 
   private static String plain(@Nullable Object value) {

@@ -40,6 +40,7 @@ import skep.model.GenericResource;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
 import skep.model.Task;
+import skep.model.TmpfsOptions;
 import skep.spec.SelinuxRelabel;
 import skep.template.TaskTemplate;
 import skep.text.Value;
@@ -131,7 +132,7 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
         new OpenHostConfig(options(spec, templates))
             .withMounts(
                 spec.mounts().stream()
-                    .filter(mount -> !needsBindSyntax(mount))
+                    .filter(mount -> !needsBindSyntax(mount) && !needsTmpfsSyntax(mount))
                     .map(mount -> mount(mount, templates))
                     .toList())
             .withBinds(
@@ -139,6 +140,7 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
                     .filter(this::needsBindSyntax)
                     .map(mount -> bind(mount, templates))
                     .toArray(Bind[]::new))
+            .withTmpFs(tmpfs(spec, templates))
             .withReadonlyRootfs(spec.readOnly())
             .withGroupAdd(spec.groups())
             .withSysctls(spec.sysctls())
@@ -350,6 +352,23 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
     return mount.bindOptions().get("CreateMountpoint").isTrue();
   }
 
+  /// `Mounts` has no `uid` or `gid`, and Engines before 27 ignore its `exec`.
+  private static boolean needsTmpfsSyntax(ContainerSpec.Mount mount) {
+    return mount.type().equals("tmpfs") && !TmpfsOptions.listed(mount.tmpfsOptions()).isEmpty();
+  }
+
+  private static Map<String, String> tmpfs(ContainerSpec spec, TaskTemplate templates) {
+    var options = new TreeMap<String, String>();
+    for (var mount : spec.mounts()) {
+      if (needsTmpfsSyntax(mount)) {
+        options.put(
+            templates.apply(mount.target()),
+            TmpfsOptions.text(mount.tmpfsOptions(), mount.readOnly()));
+      }
+    }
+    return options;
+  }
+
   /// Only `Binds` can relabel; `Mounts` cannot.
   private boolean needsBindSyntax(ContainerSpec.Mount mount) {
     return makesSource(mount) || relabel(mount) != SELContext.none;
@@ -406,17 +425,20 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
     var bound = new TreeSet<String>();
     for (var port : task.endpoint().ports()) {
       if (port.isHostMode() || bound.add(port.target())) {
-        bindings.add(binding(port));
+        bindings.addAll(bindings(port));
       }
     }
     return bindings;
   }
 
-  private static PortBinding binding(PortConfig port) {
+  private static List<PortBinding> bindings(PortConfig port) {
     boolean isGiven = port.isHostMode() && port.publishedPort() > 0;
-    return new PortBinding(
-        isGiven ? Ports.Binding.bindPort(port.publishedPort()) : Ports.Binding.empty(),
-        exposed(port));
+    var number = isGiven ? String.valueOf(port.publishedPort()) : null;
+    var addresses =
+        port.isHostMode() && !port.hostIps().isEmpty()
+            ? port.hostIps().stream().map(ip -> new Ports.Binding(ip, number))
+            : Stream.of(new Ports.Binding(null, number));
+    return addresses.map(address -> new PortBinding(address, exposed(port))).toList();
   }
 
   private static HealthCheck healthCheck(HealthConfig asked) {

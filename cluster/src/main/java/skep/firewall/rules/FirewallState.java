@@ -33,10 +33,13 @@ public record FirewallState(
     handled = List.copyOf(handled);
   }
 
-  /// The ports of `table` that this node has bound. Opening another one would expose whichever
-  /// program holds it.
+  /// The ports of `table` that this node has bound for other hosts. Opening another one would
+  /// expose whichever program holds it.
   public static List<PublishedPort> listening(IngressTable table, List<PortFault> faults) {
-    var ports = new TreeSet<>(table.byPort().keySet());
+    var ports = new TreeSet<PublishedPort>();
+    table.routes().stream()
+        .filter(route -> route.options().hostIps().isEmpty())
+        .forEach(route -> ports.add(route.published()));
     table.httpRoutes().forEach(route -> ports.addAll(table.httpPorts().of(route.spec())));
     faults.stream()
         .filter(fault -> !fault.isServed() && !fault.kind().equals("TOO_MANY_FILES"))

@@ -73,6 +73,9 @@ record Acceleration(List<Port> ports, List<PortProblem> problems) {
   }
 
   private static Optional<String> obstacle(PortRoute route, String node) {
+    if (!route.options().hostIps().isEmpty()) {
+      return Optional.of("the kernel's rules would open the port on all addresses");
+    }
     if (route.options().isProxyProtocol()) {
       return Optional.of("the kernel cannot write the header of proxy-protocol");
     }

@@ -172,15 +172,17 @@ public final class IngressRouter {
         service.id(),
         service.spec().name(),
         port.targetPort(),
-        port.ingress().map(IngressRouter::options).orElse(RouteOptions.NONE),
+        options(port),
         tasks.stream().flatMap(task -> backend(state, task, port).stream()).toList());
   }
 
-  private static RouteOptions options(IngressOptions asked) {
+  private static RouteOptions options(PortConfig port) {
+    var asked = port.ingress().orElse(IngressOptions.NONE);
     return new RouteOptions(
         asked.proxyProtocol().isPresent(),
         asked.clientAddress().isPresent(),
-        asked.accelerate().isPresent());
+        asked.accelerate().isPresent(),
+        port.hostIps());
   }
 
   /// Whether new connections may go to `task`: it runs, is healthy and is to stay, on a node that

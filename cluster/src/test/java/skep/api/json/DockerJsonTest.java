@@ -14,6 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.api.json.DockerType.Choice;
 import skep.api.json.DockerType.Field;
 import skep.api.json.DockerType.ListOf;
@@ -168,6 +170,30 @@ class DockerJsonTest {
         .extracting(PortConfig::ingress)
         .containsExactly(
             Optional.empty(), Optional.empty(), before.endpointSpec().ports().getFirst().ingress());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"TargetPort":5432,"PublishedPort":5432,"Protocol":"tcp"} | [[127.0.0.1]]
+          {"TargetPort":5432,"PublishedPort":5433} | [[127.0.0.1]]
+          {"TargetPort":5432,"PublishedPort":5432,"PublishMode":"host"} | [[127.0.0.1]]
+          {"TargetPort":5432,"PublishedPort":5432},{"TargetPort":5432,"PublishedPort":1} | [[127.0.0.1], []]
+          {"TargetPort":5432,"PublishedPort":5432,"SkepHostIPs":[]} | [[]]
+          {"TargetPort":80,"PublishedPort":5432} | [[]]
+          """)
+  void a_port_stays_on_the_loopback_through_an_update(String ports, String addresses) {
+    var endpoint = ",\"EndpointSpec\":{\"Ports\":[%s]}";
+    var port = "{\"TargetPort\":5432,\"PublishedPort\":5432,\"SkepHostIPs\":[\"127.0.0.1\"]}";
+    var before = web(endpoint.formatted(port));
+
+    var after =
+        DockerJson.read(ServiceSpec.class, service(endpoint.formatted(ports)), Optional.of(before));
+
+    assertThat(after.endpointSpec().ports().stream().map(PortConfig::hostIps).toList())
+        .hasToString(addresses);
   }
 
   @Test

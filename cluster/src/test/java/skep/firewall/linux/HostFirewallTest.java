@@ -102,6 +102,14 @@ class HostFirewallTest {
         .isEmpty();
   }
 
+  @Test
+  void a_port_on_the_loopback_is_not_opened() {
+    var options = new RouteOptions(false, false, false, List.of("127.0.0.1"));
+    var table = TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "web", 80, options, List.of())));
+
+    assertThat(FirewallState.listening(table, List.of())).isEmpty();
+  }
+
   private static final class FakeUfw implements FirewallHost {
     /// `PROTOCOL PORTS SOURCE`
     final TreeSet<String> rules = new TreeSet<>();

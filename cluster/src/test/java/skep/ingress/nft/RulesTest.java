@@ -109,6 +109,14 @@ class RulesTest {
   }
 
   @Test
+  void the_kernel_gets_no_rule_for_a_port_on_the_loopback() {
+    var options = new RouteOptions(false, false, true, List.of("127.0.0.1"));
+
+    assertThat(Acceleration.of(table(route(options, remote("a"))), "here", Set.of(WEB)).ports())
+        .isEmpty();
+  }
+
+  @Test
   void a_task_of_this_node_is_reached_in_its_container() {
     var table =
         table(route(ACCELERATED, new Backend("a", "here", "10.0.0.11", 9, "172.17.0.2", 80)));

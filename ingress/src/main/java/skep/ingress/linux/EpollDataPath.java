@@ -1,5 +1,7 @@
 package skep.ingress.linux;
 
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,18 +146,23 @@ final class EpollDataPath implements DataPath {
     }
 
     @Override
-    public EpollListener open(ServedPort port) throws PortRefused {
+    public EpollListener open(ServedPort port, Optional<InetAddress> ip) throws PortRefused {
       var listener =
           port.published().protocol().equals("udp")
               ? new EpollUdpListener(
                   loops.of(port.published().port()),
                   port,
-                  sockets.datagram(port.published()),
+                  sockets.datagram(port.published(), ip),
                   listening,
                   udpIdleNanos)
-              : new EpollTcpListener(loops, sockets, port.published(), new PortNewcomers(port));
+              : new EpollTcpListener(loops, sockets, port.published(), ip, new PortNewcomers(port));
       listener.open();
       return listener;
+    }
+
+    @Override
+    public void awaitClosed() {
+      loops.settle();
     }
 
     @Override
@@ -196,26 +203,30 @@ final class EpollDataPath implements DataPath {
     }
 
     /// A listening socket. Accepted connections inherit its options.
-    int listening(PublishedPort published) throws PortRefused {
-      return opened(published, Libc.SOCK_STREAM);
+    ///
+    /// @param ip the only address to listen on; empty: all
+    int listening(PublishedPort published, Optional<InetAddress> ip) throws PortRefused {
+      return opened(published, ip, Libc.SOCK_STREAM);
     }
 
     /// A datagram socket that reports the local address of each datagram.
-    int datagram(PublishedPort published) throws PortRefused {
-      return opened(published, Libc.SOCK_DGRAM);
+    int datagram(PublishedPort published, Optional<InetAddress> ip) throws PortRefused {
+      return opened(published, ip, Libc.SOCK_DGRAM);
     }
 
-    private int opened(PublishedPort published, int type) throws PortRefused {
+    private int opened(PublishedPort published, Optional<InetAddress> ip, int type)
+        throws PortRefused {
       if (!budget.take(1)) {
         throw new PortRefused(PortProblem.Kind.TOO_MANY_FILES, budget.toString());
       }
-      int family = Libc.AF_INET6;
+      int family =
+          ip.filter(Inet4Address.class::isInstance).isPresent() ? Libc.AF_INET : Libc.AF_INET6;
       int fd = sys.socket(family, type);
-      if (fd == Errno.EAFNOSUPPORT) {
+      if (fd == Errno.EAFNOSUPPORT && ip.isEmpty()) {
         family = Libc.AF_INET;
         fd = sys.socket(family, type);
       }
-      int failure = fd < 0 ? fd : prepared(fd, family, type, published);
+      int failure = fd < 0 ? fd : prepared(fd, family, type, published, ip);
       var inherited =
           failure == Errno.EADDRINUSE ? listening.take(type, address) : OptionalInt.empty();
       if (inherited.isPresent()) {
@@ -232,11 +243,13 @@ final class EpollDataPath implements DataPath {
       return fd;
     }
 
-    private int prepared(int fd, int family, int type, PublishedPort published) {
+    private int prepared(
+        int fd, int family, int type, PublishedPort published, Optional<InetAddress> ip) {
       if (family == Libc.AF_INET6) {
         sys.setOption(fd, Libc.IPPROTO_IPV6, Libc.IPV6_V6ONLY, 0);
       }
       address.setAny(family, published.port());
+      ip.ifPresent(only -> address.set(only.getAddress(), published.port()));
       if (type == Libc.SOCK_DGRAM) {
         if (family == Libc.AF_INET6) {
           sys.setOption(fd, Libc.IPPROTO_IPV6, Libc.IPV6_RECVPKTINFO, 1);
@@ -317,12 +330,17 @@ final class EpollDataPath implements DataPath {
     private final List<Acceptor> acceptors;
     private final AtomicInteger watching;
 
-    EpollTcpListener(Loops loops, Sockets sockets, PublishedPort published, Newcomers newcomers)
+    EpollTcpListener(
+        Loops loops,
+        Sockets sockets,
+        PublishedPort published,
+        Optional<InetAddress> ip,
+        Newcomers newcomers)
         throws PortRefused {
       this.loops = loops;
       this.sockets = sockets;
       this.newcomers = newcomers;
-      this.fd = sockets.listening(published);
+      this.fd = sockets.listening(published, ip);
       this.acceptors = loops.all().stream().map(Acceptor::new).toList();
       this.watching = new AtomicInteger(acceptors.size());
     }

@@ -110,7 +110,7 @@ final class HttpListeners {
           certificates.library(); // or the first client would wait for it, and others on its loop
         }
         var clients = new Clients(isTls);
-        var listener = new EpollTcpListener(loops, sockets, published, clients);
+        var listener = new EpollTcpListener(loops, sockets, published, Optional.empty(), clients);
         listener.open();
         open.put(port, listener);
       } catch (PortRefused refused) {

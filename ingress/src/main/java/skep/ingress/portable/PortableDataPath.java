@@ -2,6 +2,8 @@ package skep.ingress.portable;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -79,13 +81,14 @@ public final class PortableDataPath implements DataPath {
     }
 
     @Override
-    public PortableListener open(ServedPort port) throws PortRefused {
+    public PortableListener open(ServedPort port, Optional<InetAddress> ip) throws PortRefused {
       var published = port.published();
+      var address = new InetSocketAddress(ip.orElse(null), published.port());
       try {
         var listener =
             published.protocol().equals("udp")
-                ? new PortableUdpListener(port, settings.udpIdle())
-                : new PortableTcpListener(port, settings.connectTimeout());
+                ? new PortableUdpListener(port, address, settings.udpIdle())
+                : new PortableTcpListener(port, address, settings.connectTimeout());
         listeners.add(listener);
         return listener;
       } catch (BindException e) {

@@ -28,13 +28,14 @@ final class PortableTcpListener implements PortableListener {
   private final Thread acceptor;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  PortableTcpListener(ServedPort port, Duration connectTimeout) throws IOException {
+  PortableTcpListener(ServedPort port, InetSocketAddress address, Duration connectTimeout)
+      throws IOException {
     this.port = port;
     this.connectTimeoutMillis = (int) connectTimeout.toMillis();
     this.server = new ServerSocket();
     try {
       server.setReuseAddress(true);
-      server.bind(new InetSocketAddress(port.published().port()), BACKLOG);
+      server.bind(address, BACKLOG);
     } catch (IOException e) {
       server.close();
       throw e;

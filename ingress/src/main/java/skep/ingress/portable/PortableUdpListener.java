@@ -26,12 +26,13 @@ final class PortableUdpListener implements PortableListener {
   private final DatagramChannel server;
   private final Map<SocketAddress, Session> sessions = new ConcurrentHashMap<>();
 
-  PortableUdpListener(ServedPort port, Duration idle) throws IOException {
+  PortableUdpListener(ServedPort port, InetSocketAddress address, Duration idle)
+      throws IOException {
     this.port = port;
     this.idle = idle;
     this.server = DatagramChannel.open();
     try {
-      server.bind(new InetSocketAddress(port.published().port()));
+      server.bind(address);
     } catch (IOException e) {
       server.close();
       throw e;

@@ -149,13 +149,26 @@ public record IngressTable(
   /// @param isProxyProtocol whether connections to tasks begin with a PROXY protocol v2 header
   /// @param isClientAddressKept whether tasks see the client's address, if the node supports it
   /// @param isAccelerated whether the kernel (nftables) may forward connections without the proxy
+  /// @param hostIps the only addresses on which a node opens the port; empty: all
   @Json
   public record RouteOptions(
       @Json.Property("ProxyProtocol") boolean isProxyProtocol,
       @Json.Property("KeepClientAddress") boolean isClientAddressKept,
-      @Json.Property("Accelerate") boolean isAccelerated) {
+      @Json.Property("Accelerate") boolean isAccelerated,
+      @Json.Property("HostIPs") List<String> hostIps) {
 
     public static final RouteOptions NONE = new RouteOptions(false, false, false);
+
+    @Json.Creator
+    public RouteOptions {
+      hostIps = Fields.list(hostIps);
+    }
+
+    /// On all addresses.
+    public RouteOptions(
+        boolean isProxyProtocol, boolean isClientAddressKept, boolean isAccelerated) {
+      this(isProxyProtocol, isClientAddressKept, isAccelerated, List.of());
+    }
   }
 
   /// A port that every node of the swarm serves.

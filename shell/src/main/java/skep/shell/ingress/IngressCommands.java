@@ -143,6 +143,12 @@ public final class IngressCommands {
       throw UserError.usage(
           "only tcp ports can be tested", "see `skep ingress inspect --pretty " + name(port) + "`");
     }
+    if (port.onLoopbackOnly()) {
+      throw UserError.usage(
+          "port %s is open on the nodes' loopback only, so it cannot be tested from outside"
+              .formatted(name(port)),
+          "see `skep ingress inspect --pretty " + name(port) + "`");
+    }
     var timeout = arguments.duration("--timeout").orElse(PortQuestion.TIMEOUT);
     var answers = PortQuestion.askAll(port, timeout);
     var listing =

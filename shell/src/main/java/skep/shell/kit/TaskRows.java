@@ -144,12 +144,28 @@ public final class TaskRows {
   private static String ports(Task task) {
     return task.status()
         .portStatus()
-        .map(status -> String.join(",", status.ports().stream().map(TaskRows::port).toList()))
+        .map(
+            status ->
+                String.join(
+                    ",",
+                    status.ports().stream().map(port -> port(onAddresses(task, port))).toList()))
         .orElse("");
   }
 
+  /// A node reports the numbers of its ports; their addresses are in the task's endpoint.
+  private static PortConfig onAddresses(Task task, PortConfig reported) {
+    return task.endpoint().ports().stream()
+        .filter(asked -> asked.isHostMode() && asked.target().equals(reported.target()))
+        .filter(
+            asked -> asked.publishedPort() == 0 || asked.published().equals(reported.published()))
+        .findFirst()
+        .map(asked -> reported.withHostIps(asked.hostIps()))
+        .orElse(reported);
+  }
+
   static String port(PortConfig port) {
-    return "*:%d->%d/%s".formatted(port.publishedPort(), port.targetPort(), port.protocol());
+    var ports = ":%d->%s".formatted(port.publishedPort(), port.target());
+    return String.join(",", port.hosts().stream().map(host -> host + ports).toList());
   }
 
   /// Finds the task that somebody means by an id, the beginning of one, or a name such as `web.1`.

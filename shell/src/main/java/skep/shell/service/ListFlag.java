@@ -3,6 +3,7 @@ package skep.shell.service;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +136,11 @@ record ListFlag(String stem, String path, Form form, String help) {
       }
     }
     var seen = new LinkedHashMap<String, String>();
+    var ports = new ArrayList<PortSpec>();
     for (var text : added) {
+      if (form == Form.PORT) {
+        ports.addAll(arguments.parsed(addFlag, text, PortSpec::parse));
+      }
       for (var element : arguments.parsed(addFlag, text, this::parse)) {
         boolean isRepeated = seen.put(key(element), text) != null;
         if (isRepeated && form == Form.MOUNT) {
@@ -148,6 +153,9 @@ record ListFlag(String stem, String path, Form form, String help) {
         elements.put(key(element), element);
       }
     }
+    PortSpec.merged(ports).stream()
+        .map(ListFlag::port)
+        .forEach(port -> elements.put(key(port), port));
     return spec.with(path, form == Form.MAP ? map(elements) : new Value.Items(list(elements)));
   }
 
@@ -271,12 +279,15 @@ record ListFlag(String stem, String path, Form form, String help) {
       case NETWORK -> List.of(ServiceParts.network(text));
       case ULIMIT -> List.of(ServiceParts.ulimit(text));
       case SPREAD -> List.of(ServiceParts.preference(text));
-      // A port without the field would keep the options that it had.
-      case PORT ->
-          Value.list(
-                  PortSpec.parse(text), port -> port.toValue().with("SkepIngress", port.options()))
-              .items();
+      case PORT -> PortSpec.parse(text).stream().map(ListFlag::port).toList();
     };
+  }
+
+  /// A port without skep's fields would keep the options and addresses that it had.
+  private static Value port(PortSpec port) {
+    return port.toValue()
+        .with("SkepIngress", port.options())
+        .with(PortSpec.HOST_IPS, Value.ofTexts(port.hostIps()));
   }
 
   /// Whoever adds a file wants its data of now, also when the service had an earlier version.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.TreeMap;
 import skep.shell.format.TextTable.Lines;
 import skep.shell.kit.OutputFlags;
+import skep.spec.PortSpec;
 import skep.spec.ServiceParts;
 import skep.text.ByteSize;
 import skep.text.Cpus;
@@ -161,6 +162,7 @@ final class PrettyService {
       lines.add("  Protocol = " + port.get("Protocol").text());
       lines.add("  TargetPort = " + port.get("TargetPort").number());
       lines.add("  PublishMode = " + port.get("PublishMode").text());
+      lines.given("  HostIP = ", String.join(", ", port.get(PortSpec.HOST_IPS).texts()));
       var options = port.get("SkepIngress");
       lines.given("  ProxyProtocol = ", options.get("ProxyProtocol").text());
       lines.given("  ClientAddress = ", options.get("ClientAddress").text());

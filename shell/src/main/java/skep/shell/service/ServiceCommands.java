@@ -521,6 +521,7 @@ public final class ServiceCommands {
   /// Ports that every node answers, as Docker shows them: `*:80-81->8080-8081/tcp`. What is
   /// published on the nodes of the tasks alone is shown with the tasks.
   static final class PortRanges {
+    private final List<String> hosts;
     private final String protocol;
     private final int firstPublished;
     private final int firstTarget;
@@ -528,6 +529,7 @@ public final class ServiceCommands {
     private int lastTarget;
 
     private PortRanges(PortConfig port) {
+      this.hosts = port.hosts();
       this.protocol = port.protocol();
       this.firstPublished = port.publishedPort();
       this.firstTarget = port.targetPort();
@@ -558,6 +560,7 @@ public final class ServiceCommands {
       boolean isManyToOne = lastPublished > firstPublished && lastTarget == firstTarget;
       boolean isNext =
           port.protocol().equals(protocol)
+              && port.hosts().equals(hosts)
               && port.publishedPort() == lastPublished + 1
               && (lastPublished == firstPublished
                   ? step == 0 || step == 1
@@ -570,9 +573,11 @@ public final class ServiceCommands {
     }
 
     private String text() {
-      return "*:%s->%s/%s"
-          .formatted(
-              range(firstPublished, lastPublished), range(firstTarget, lastTarget), protocol);
+      var ports =
+          ":%s->%s/%s"
+              .formatted(
+                  range(firstPublished, lastPublished), range(firstTarget, lastTarget), protocol);
+      return String.join(", ", hosts.stream().map(host -> host + ports).toList());
     }
 
     private static String range(int first, int last) {

@@ -247,6 +247,7 @@ final class DoctorCommand {
     var probes = new ProbeFindings(list(Node.class, ApiPath.of("nodes")), reports());
     var published =
         list(IngressPort.class, INGRESS).stream()
+            .filter(port -> !port.onLoopbackOnly())
             .map(port -> port.publishedPort() + "/" + port.protocol());
     var found = new ArrayList<>(probes.all(published.toList()));
     if (!probes.workingPorts().isEmpty()) {

@@ -220,6 +220,21 @@ public class ServiceCommandsTest {
     assertThat(spec.updateConfig().orElseThrow().parallelism()).isEqualTo(1);
   }
 
+  @Test
+  void ports_on_both_loopback_addresses_are_one() {
+    var api = cluster();
+
+    Run.of(
+            api,
+            "service create -d --name web -p 127.0.0.1:80:80 -p [::1]:80:80 -p target=81,host-ip=::1 nginx")
+        .exits(0);
+
+    var spec = ModelJson.read(ServiceSpec.class, api.body("POST /services/create"));
+    assertThat(ServiceCommands.PortRanges.of(spec.endpointSpec().ports()))
+        .isEqualTo("127.0.0.1:80->80/tcp, [::1]:80->80/tcp");
+    assertThat(spec.endpointSpec().ports().getLast().hostIps()).containsExactly("::1");
+  }
+
   private static void assertContains(Value kept, Value sent, String path) {
     if (sent.fields().isEmpty()) {
       if (!sent.items().isEmpty() && !sent.items().getFirst().fields().isEmpty()) {
@@ -237,7 +252,7 @@ public class ServiceCommandsTest {
       delimiter = '|',
       value = {
         "--secret=x --secret=x nginx|duplicate secret target for x not allowed",
-        "-p 1.2.3.4:80:80 nginx|a swarm publishes ports on all addresses of its nodes, not on"
+        "-p 1.2.3.4:80:80 nginx|a swarm publishes ports on all addresses of its nodes or on their loopback, not on"
             + " 1.2.3.4 only",
         "-p published=80 nginx|missing mandatory field 'target'",
         "-p target=80,mode=x nginx|invalid publish mode value (x): must be either 'ingress' or"

@@ -1,0 +1,83 @@
+package skep.compose;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ComposeProject.Source;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.PortConfig;
+import skep.model.ServiceSpec;
+import skep.model.TmpfsOptions;
+import skep.text.JsonText;
+
+/// Addresses of ports and options of a tmpfs, from a compose file to a service's spec.
+final class PortsAndTmpfsTest {
+  private static ServiceSpec service(String keys) throws ComposeException {
+    var text = "services: {a: {image: x, " + keys + "}}";
+    var source =
+        new Source(
+            List.of("stack.yml"),
+            "/work",
+            new TreeMap<>(),
+            List.of(),
+            path -> Optional.of(text.getBytes(UTF_8)).filter(_ -> path.endsWith("stack.yml")));
+    var specs = StackSpecs.read("demo", source);
+    assertThat(specs.warnings()).isEmpty();
+    return ModelJson.read(
+        ServiceSpec.class, JsonText.write(specs.services().firstEntry().getValue()));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "127.0.0.1:5432:5432" | [127.0.0.1] 5432/tcp
+          "127.0.0.1::5432" | [127.0.0.1] 0/tcp
+          "127.0.0.2:53-54:53-54/udp" | [127.0.0.2] 53/udp; [127.0.0.2] 54/udp
+          "[::1]:80:80" | [::1] 80/tcp
+          "::1:80:80" | [::1] 80/tcp
+          "[::1]:80:80", {target: 80, published: 80, host_ip: 127.0.0.1} | [127.0.0.1, ::1] 80/tcp
+          "127.0.0.1:80:80", "80:80" | [] 80/tcp
+          "0.0.0.0:80:80" | [] 80/tcp
+          {target: 80, published: "81", host_ip: "::1"} | [::1] 81/tcp
+          {target: 80, published: 80, host_ip: 10.0.0.5, mode: host} | [10.0.0.5] 80/tcp
+          """)
+  void a_port_keeps_its_address(String given, String expected) throws ComposeException {
+    var ports = service("ports: [" + given + "]").endpointSpec().ports();
+
+    assertThat(ports)
+        .extracting(port -> port.hostIps() + " " + port.published())
+        .containsExactly(expected.split("; "));
+    assertThat(PortConfig.feature(ports))
+        .isEqualTo(expected.startsWith("[]") ? Feature.NONE : Feature.HOST_IPS);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /t | '' | false
+          /t:rw,size=1k,mode=1777 | size=1024,mode=1777 | false
+          /t:exec | exec | false
+          /t:exec,uid=1000,mode=700 | mode=700,exec,uid=1000 | true
+          /t:ro,nosuid,gid=5,size=10%,nr_inodes=1k,mode=0 | nosuid,gid=5,size=10%,nr_inodes=1k,mode=0,ro | true
+          """)
+  void a_tmpfs_keeps_its_options(String given, String expected, boolean isNew)
+      throws ComposeException {
+    var template = service("tmpfs: ['" + given + "']").taskTemplate();
+    var mount = template.containerSpec().mounts().getFirst();
+
+    assertThat(mount.target()).isEqualTo("/t");
+    assertThat(TmpfsOptions.text(mount.tmpfsOptions(), mount.readOnly())).isEqualTo(expected);
+    assertThat(template.feature().equals(Feature.TMPFS_OPTIONS)).isEqualTo(isNew);
+  }
+}
