@@ -54,5 +54,13 @@ public final class ImageRequests {
       platforms = JsonDefaults.list(platforms);
       error = JsonDefaults.text(error);
     }
+
+    /// The warning for a service that keeps its digest because of the error.
+    ///
+    /// @param pinned the service's image
+    public String keeps(String pinned) {
+      return "tasks keep running %s, which may be older than the registry's: %s"
+          .formatted(pinned, error);
+    }
   }
 }

@@ -124,7 +124,8 @@ public record Service(
 
   /// Whether `task` has to be replaced to be what this service asks for now. Not when only the
   /// placement changed and its node satisfies the new one, nor when only the registry's credentials
-  /// or the ingress's part of a port changed. After any change of its template, a job runs again.
+  /// or the ingress's part of a port changed, nor when its tag got the digest that it runs. After
+  /// any change of its template, a job runs again.
   ///
   /// @param nodes finds a node by its id
   public boolean isOutdated(Task task, Function<String, Optional<Node>> nodes) {
@@ -136,7 +137,7 @@ public record Service(
     }
     var template = spec.taskTemplate();
     if (!containerPorts(task.endpoint()).equals(containerPorts(taskEndpoint()))
-        || !comparable(task.spec(), template).equals(comparable(template, template))) {
+        || !comparable(asRun(task), template).isEquivalent(comparable(template, template))) {
       return true;
     }
     return !task.spec().placement().equals(template.placement())
@@ -144,6 +145,15 @@ public record Service(
             .flatMap(nodes)
             .filter(node -> Constraint.allMet(template.placement().constraints(), node))
             .isEmpty();
+  }
+
+  /// The task's spec, with this service's digest if the task's tag meant that image.
+  private TaskSpec asRun(Task task) {
+    var wanted = spec.taskTemplate().containerSpec().image();
+    var tagged = task.spec().containerSpec().image();
+    return task.image().filter(image -> image.isPinnedBy(wanted, tagged)).isPresent()
+        ? task.spec().withImage(wanted)
+        : task.spec();
   }
 
   /// What a container has to do with of its service's ports. Under which number the ingress answers

@@ -205,6 +205,12 @@ public record Task(
     return status.state();
   }
 
+  /// What the tag in its spec meant on its node; empty if the spec has a digest, or until the node
+  /// has reported it.
+  public Optional<TaskImage> image() {
+    return status.containerStatus().flatMap(ContainerStatus::image);
+  }
+
   /// The slot for people, from 1; 0 for a task that belongs to its node.
   public int number() {
     return jobIteration.map(JobIteration::slot).orElse(slot);
@@ -291,14 +297,25 @@ public record Task(
   /// The container of a task.
   ///
   /// @param exitCode valid after the task has ended
+  /// @param image absent if the task's spec names a digest (skep's field). Earlier versions drop
+  ///   it, which only costs a restart when the service gets a digest, so it does not raise the
+  ///   log's level
   @Json
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
       @Json.Property("PID") int pid,
-      @Json.Property("ExitCode") int exitCode) {
+      @Json.Property("ExitCode") int exitCode,
+      @Json.Property("SkepImage") Optional<TaskImage> image) {
 
+    @Json.Creator
     public ContainerStatus {
       containerId = Fields.text(containerId);
+      image = Fields.option(image);
+    }
+
+    /// Without its image.
+    public ContainerStatus(String containerId, int pid, int exitCode) {
+      this(containerId, pid, exitCode, Optional.empty());
     }
   }
 

@@ -62,6 +62,15 @@ public record TaskSpec(
         .and(containerSpec.feature());
   }
 
+  /// Whether both ask for the same, even if one spells out defaults or has lists in another order.
+  public boolean isEquivalent(TaskSpec other) {
+    return equals(other) || CanonicalSpec.of(this).equals(CanonicalSpec.of(other));
+  }
+
+  public TaskSpec withImage(String image) {
+    return withContainerSpec(containerSpec.withImage(image));
+  }
+
   /// Without registry credentials.
   public TaskSpec redacted() {
     return withContainerSpec(containerSpec.withPullOptions(Optional.empty()));

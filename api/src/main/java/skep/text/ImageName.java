@@ -37,6 +37,13 @@ public final class ImageName {
     return name + (rest.isEmpty() ? ":latest" : rest);
   }
 
+  /// The first part of an image's name if it looks like a host, else `docker.io`.
+  public static String registry(String image) {
+    var first = image.substring(0, Math.max(0, image.indexOf('/')));
+    boolean isHost = first.contains(".") || first.contains(":") || first.equals("localhost");
+    return isHost ? first : "docker.io";
+  }
+
   /// Whether `image` is `tagged` with a digest: `nginx:1@sha256:...` and `nginx:1`.
   public static boolean isPinned(String image, String tagged) {
     return image.startsWith(tagged + "@");

@@ -22,6 +22,8 @@ import skep.model.Task.TaskStatus;
 /// SHUTDOWN, FAILED, or REJECTED if it failed before STARTING. The state never moves back.
 public final class AgentReconciler {
   private static final String GONE = "container was removed by someone else";
+  private static final String INTERRUPTED =
+      "container was stopped from outside, for example by a restart of Docker or the host";
 
   private AgentReconciler() {}
 
@@ -208,7 +210,9 @@ public final class AgentReconciler {
 
   private static TaskStep exited(Observation seen, TaskContainer container, Instant now) {
     if (container.exitCode() == 0 && !seen.isUnhealthy() && container.error().isEmpty()) {
-      return to(TaskState.COMPLETE, "finished", seen, now);
+      return container.isInterrupted()
+          ? end(TaskState.FAILED, "started", INTERRUPTED, seen, now)
+          : to(TaskState.COMPLETE, "finished", seen, now);
     }
     var cause = seen.isUnhealthy() ? unhealthy(container) : container.error();
     var error =
@@ -242,7 +246,10 @@ public final class AgentReconciler {
       TaskState state, String message, String error, Observation seen, Instant now) {
     var container =
         seen.container()
-            .map(found -> new ContainerStatus(found.containerId(), found.pid(), found.exitCode()));
+            .map(
+                found ->
+                    new ContainerStatus(
+                        found.containerId(), found.pid(), found.exitCode(), found.image()));
     Optional<PortStatus> ports =
         seen.container().filter(found -> !found.ports().isEmpty()).map(AgentReconciler::portStatus);
     return TaskStep.report(new TaskStatus(now, state, message, error, container, ports));

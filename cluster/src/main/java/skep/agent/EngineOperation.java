@@ -6,7 +6,7 @@ import skep.model.Task;
 /// An engine call that a task needs next.
 public sealed interface EngineOperation {
 
-  /// Pulls the task's image if it is absent.
+  /// Pulls the task's image if it is absent or may be outdated.
   record Pull(Task task) implements EngineOperation {}
 
   record Create(Task task) implements EngineOperation {}

@@ -25,9 +25,9 @@ public interface Engine {
   /// All containers of this swarm on this engine, in any state.
   CompletableFuture<List<TaskContainer>> containers();
 
-  /// Pulls the task's image if it is absent, unless its pull policy says otherwise. An existing
-  /// image is used without asking a registry, which may not answer; a service's image is resolved
-  /// to a digest for freshness. Fails with the registry's own message.
+  /// Pulls the task's image if it is absent or named by a tag without a digest, unless its pull
+  /// policy says otherwise. If a tag cannot be pulled, the node's cached image is used, and {@link
+  /// TaskContainer#image} says so. Fails with the registry's own message.
   ///
   /// @param progress called now and then with a short text, `downloading 3.1 of 12 MB`
   CompletableFuture<Void> pull(Task task, Consumer<String> progress);

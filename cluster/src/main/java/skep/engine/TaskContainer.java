@@ -2,7 +2,9 @@ package skep.engine;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import skep.model.PortConfig;
+import skep.model.TaskImage;
 
 /// A task's container as the engine reports it.
 ///
@@ -16,6 +18,9 @@ import skep.model.PortConfig;
 /// @param written names of the volumes and host paths that it mounts writable; may be empty until
 ///   the container is inspected
 /// @param failedCheck exit code and output of the last health check in one line, if that failed
+/// @param image that it was created from, if its task names a tag without a digest
+/// @param isInterrupted whether it was stopped from outside, for example by a restart of the engine
+///   or the host; known only for exit code 0
 public record TaskContainer(
     String containerId,
     String taskId,
@@ -28,7 +33,9 @@ public record TaskContainer(
     List<PortConfig> ports,
     String address,
     List<String> written,
-    String failedCheck) {
+    String failedCheck,
+    Optional<TaskImage> image,
+    boolean isInterrupted) {
 
   /// Label: id of the swarm that owns the container.
   public static final String SWARM_LABEL = "skep.swarm.id";
@@ -38,7 +45,7 @@ public record TaskContainer(
     written = List.copyOf(written);
   }
 
-  /// A container whose last health check did not fail.
+  /// A container of an engine that reports nothing about failed checks, images and signals.
   public TaskContainer(
       String containerId,
       String taskId,
@@ -63,7 +70,9 @@ public record TaskContainer(
         ports,
         address,
         written,
-        "");
+        "",
+        Optional.empty(),
+        false);
   }
 
   /// A container without writable mounts.
@@ -90,6 +99,25 @@ public record TaskContainer(
         ports,
         address,
         List.of());
+  }
+
+  /// The same container, stopped from outside.
+  public TaskContainer interrupted() {
+    return new TaskContainer(
+        containerId,
+        taskId,
+        phase,
+        health,
+        pid,
+        exitCode,
+        error,
+        changedAt,
+        ports,
+        address,
+        written,
+        failedCheck,
+        image,
+        true);
   }
 
   /// A new container.

@@ -364,14 +364,31 @@ final class ControlHandler {
 
   private void changeService(Service service, ServiceSpec given, boolean isRollback) {
     boolean isTemplateChanged =
-        !given.taskTemplate().equals(pinnedLike(given, service.spec()).taskTemplate())
+        !given.taskTemplate().isEquivalent(service.spec().taskTemplate())
             || !service.withSpec(given).taskEndpoint().equals(service.taskEndpoint());
     var changed =
         begun(service, isRollback)
-            .withPreviousSpec(Optional.of(service.spec()))
+            .withPreviousSpec(Optional.of(rollbackTarget(service, given)))
             .withSpec(given)
             .withUpdatedAt(now);
     draft.put(isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed);
+  }
+
+  /// The service's spec. When `given` pins its tag, the tag may have moved, so a rollback needs the
+  /// digest that the tasks run.
+  private ServiceSpec rollbackTarget(Service service, ServiceSpec given) {
+    var template = service.spec().taskTemplate();
+    var tagged = template.containerSpec().image();
+    if (!ImageName.isPinned(given.taskTemplate().containerSpec().image(), tagged)) {
+      return service.spec();
+    }
+    return draft.state().tasksOfService(service.id()).values().stream()
+        .filter(task -> task.isLive() && task.spec().containerSpec().image().equals(tagged))
+        .flatMap(task -> task.image().stream())
+        .flatMap(image -> image.digests().stream())
+        .findFirst()
+        .map(digest -> service.spec().withTaskTemplate(template.withImage(tagged + "@" + digest)))
+        .orElse(service.spec());
   }
 
   /// The spec as it is to be stored in place of the service's own.
@@ -384,8 +401,8 @@ final class ControlHandler {
     return withReferences(pinnedLike(service.spec(), given), choice);
   }
 
-  /// `spec` with the digest that `known` has for the same tag. A registry that did not answer once,
-  /// before or now, is no reason to replace tasks.
+  /// `spec` with the digest that `known` has for the same tag. A registry that does not answer now
+  /// is no reason to replace tasks.
   private static ServiceSpec pinnedLike(ServiceSpec known, ServiceSpec spec) {
     var image = known.taskTemplate().containerSpec().image();
     var template = spec.taskTemplate();

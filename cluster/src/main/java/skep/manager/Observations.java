@@ -12,6 +12,7 @@ import skep.manager.LeaderLoop.LeaderInput.NodeDescribed;
 import skep.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.manager.LeaderLoop.LeaderInput.Reported;
 import skep.model.ClusterObject.Version;
+import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
@@ -21,6 +22,7 @@ import skep.model.NodeDescription.Platform;
 import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Task;
+import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.orchestrator.LostContact;
@@ -97,8 +99,15 @@ final class Observations {
         said.state(),
         Limits.shortened(said.message(), Limits.TASK_TEXT_MAX),
         Limits.shortened(said.err(), Limits.TASK_TEXT_MAX),
-        said.containerStatus(),
+        said.containerStatus().map(this::known),
         said.portStatus());
+  }
+
+  /// Without the image until all managers know that field.
+  private ContainerStatus known(ContainerStatus said) {
+    return said.image().isEmpty() || draft.state().managersWithout(Feature.TASK_IMAGES).isEmpty()
+        ? said
+        : new ContainerStatus(said.containerId(), said.pid(), said.exitCode());
   }
 
   private static boolean isNews(Task task, TaskStatus status) {

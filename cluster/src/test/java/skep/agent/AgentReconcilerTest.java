@@ -283,7 +283,20 @@ class AgentReconcilerTest {
 
   private static TaskContainer checked(Phase phase, Health health, String check) {
     return new TaskContainer(
-        "c-t1", "t1", phase, health, 0, 0, "", Tasks.NOW, List.of(), "", List.of(), check);
+        "c-t1",
+        "t1",
+        phase,
+        health,
+        0,
+        0,
+        "",
+        Tasks.NOW,
+        List.of(),
+        "",
+        List.of(),
+        check,
+        Optional.empty(),
+        false);
   }
 
   @Test
@@ -338,5 +351,20 @@ class AgentReconcilerTest {
   private static String said(Observation seen) {
     var status = next(seen).report().orElseThrow();
     return "%s %s: %s".formatted(status.state(), status.message(), status.err());
+  }
+
+  @Test
+  void a_container_that_was_stopped_from_outside_has_not_completed() {
+    var seen =
+        Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
+            .withContainer(container(Phase.EXITED, Health.NONE, 0).interrupted());
+
+    var status = AgentReconciler.next(TASK, seen, Tasks.NOW).report().orElseThrow();
+
+    assertThat(status.state()).isEqualTo(TaskState.FAILED);
+    assertThat(status.err()).contains("stopped from outside");
+    assertThat(
+            draw(AgentReconciler.next(TASK.withDesiredState(TaskState.SHUTDOWN), seen, Tasks.NOW)))
+        .isEqualTo("SHUTDOWN");
   }
 }

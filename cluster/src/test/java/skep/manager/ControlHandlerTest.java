@@ -600,10 +600,10 @@ class ControlHandlerTest {
     assertThat(imageAfter("nginx:1")).isEqualTo("nginx:1");
     var tagged = draft.state().service("s1").orElseThrow().specVersion();
     assertThat(tagged).isNotEqualTo(first);
-    for (var image : List.of("nginx:1" + digest, "nginx:1")) {
-      assertThat(imageAfter(image)).isEqualTo("nginx:1" + digest);
-      assertThat(draft.state().service("s1").orElseThrow().specVersion()).isEqualTo(tagged);
-    }
+    assertThat(imageAfter("nginx:1" + digest)).isEqualTo("nginx:1" + digest);
+    var pinned = draft.state().service("s1").orElseThrow().specVersion();
+    assertThat(imageAfter("nginx:1")).isEqualTo("nginx:1" + digest);
+    assertThat(draft.state().service("s1").orElseThrow().specVersion()).isEqualTo(pinned);
     assertThat(imageAfter("nginx:2")).isEqualTo("nginx:2");
   }
 

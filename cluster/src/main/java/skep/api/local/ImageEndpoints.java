@@ -3,9 +3,9 @@ package skep.api.local;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import skep.api.ApiRequest;
@@ -21,29 +21,29 @@ import skep.client.ImageRequests.ResolvedImage;
 import skep.client.ImageRequests.TaggedImage;
 import skep.client.UnreachableException;
 import skep.engine.EngineDialer;
+import skep.engine.RegistryLimits;
 import skep.manager.ControlException;
 import skep.model.Limits;
 import skep.model.NodeDescription.Platform;
+import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
 
-/// Questions to registries, which the node's own Docker Engine asks. A registry that cannot be
-/// reached delays a command by 3 s, and others of the next minute not at all.
+/// Questions to registries, which the node's own Docker Engine asks. {@link RegistryLimits} says
+/// how long they may take.
 final class ImageEndpoints {
   static final List<String> RESOLVE = List.of("skep", "images", "resolve");
 
-  private static final Duration LIMIT = Duration.ofSeconds(3);
-  private static final long SILENT_NANOS = Duration.ofMinutes(1).toNanos();
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final String DIGESTS_BY_CLIENTS = "1.30";
   private static final int NOT_FOUND = 404;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final int REASON_MAX = 200;
 
   private final EngineDialer dialer;
   private final Executor executor;
 
-  /// When each registry failed to answer, by its name.
-  private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
+  private final RegistryLimits limits = new RegistryLimits();
 
   /// @param executor runs calls to the engine, each on its own thread
   ImageEndpoints(EngineDialer dialer, Executor executor) {
@@ -77,18 +77,18 @@ final class ImageEndpoints {
             _ -> ApiResponse.json(200, answers.stream().map(CompletableFuture::join).toList()));
   }
 
-  /// Whether the daemon is to find the digest of a service's image. Clients of older API versions
-  /// leave it to the daemon, and Portainer names such a version when it updates a service.
-  static boolean isDigestWanted(ApiRequest request) {
-    return request.method().equals("POST")
-        && request.query("rollback").isEmpty()
-        && ApiVersion.isBefore(request.header("version").orElse(""), DIGESTS_BY_CLIENTS);
-  }
-
-  /// Sends the request with the digest of its image to `next`. Without a digest, the tag is used
-  /// and the answer has a warning.
+  /// Sends a request under `/services` to `next`, with the digest of its image where that is the
+  /// daemon's job. Clients of older API versions leave it to the daemon, and Portainer names such a
+  /// version when it updates a service. Also, a service that has a digest keeps one, so an update
+  /// that names its tag again must learn what the tag means now.
   CompletableFuture<ApiResponse> withDigest(
-      ApiRequest request, Function<ApiRequest, CompletableFuture<ApiResponse>> next) {
+      ApiRequest request,
+      List<String> path,
+      Function<ApiRequest, CompletableFuture<ApiResponse>> next) {
+    if (!request.method().equals("POST")
+        || request.query("rollback").filter(how -> !how.isEmpty()).isPresent()) {
+      return next.apply(request);
+    }
     Value spec;
     try {
       spec = JsonText.read(request.body());
@@ -99,12 +99,48 @@ final class ImageEndpoints {
     if (image.isEmpty() || image.contains("@")) {
       return next.apply(request);
     }
+    boolean isOldClient =
+        ApiVersion.isBefore(request.header("version").orElse(""), DIGESTS_BY_CLIENTS);
+    return pinnedImage(request, path, image, next)
+        .thenCompose(
+            pinned ->
+                isOldClient || pinned.isPresent()
+                    ? resolving(request, spec, pinned, next)
+                    : next.apply(request));
+  }
+
+  /// The image of the service that `request` updates, if it is `tagged` with a digest.
+  private static CompletableFuture<Optional<String>> pinnedImage(
+      ApiRequest request,
+      List<String> path,
+      String tagged,
+      Function<ApiRequest, CompletableFuture<ApiResponse>> next) {
+    if (path.size() != 3 || !path.getLast().equals("update")) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    var read = request.with("GET", "/services/" + path.get(1), "").withQuery(new TreeMap<>());
+    return next.apply(read)
+        .thenApply(
+            service ->
+                Optional.of(service)
+                    .filter(found -> found.status() == 200)
+                    .map(found -> JsonText.read(found.text()).at("Spec." + IMAGE).text())
+                    .filter(image -> ImageName.isPinned(image, tagged)));
+  }
+
+  /// Without a digest from the registry, the request goes on as it is and the answer has a warning.
+  private CompletableFuture<ApiResponse> resolving(
+      ApiRequest request,
+      Value spec,
+      Optional<String> pinned,
+      Function<ApiRequest, CompletableFuture<ApiResponse>> next) {
+    var image = spec.at(IMAGE).text();
     var auth = request.header(ApiClient.REGISTRY_AUTH).orElse("");
     return CompletableFuture.supplyAsync(() -> resolved(new TaggedImage(image, auth)), executor)
         .thenCompose(
             found ->
                 found.digest().isEmpty()
-                    ? next.apply(request).thenApply(answer -> warned(answer, found))
+                    ? next.apply(request).thenApply(answer -> warned(answer, found, pinned))
                     : next.apply(
                         request.with(
                             request.method(),
@@ -112,15 +148,19 @@ final class ImageEndpoints {
                             JsonText.write(spec.with(IMAGE, image + "@" + found.digest())))));
   }
 
-  private static ApiResponse warned(ApiResponse answer, ResolvedImage image) {
+  private static ApiResponse warned(
+      ApiResponse answer, ResolvedImage image, Optional<String> pinned) {
     if (answer.status() >= 300 || image.error().isEmpty()) {
       return answer;
     }
     var document = JsonText.read(answer.text());
     var warnings = new ArrayList<>(document.get("Warnings").texts());
     warnings.add(
-        "no digest for %s, so each node may run another version of it: %s"
-            .formatted(image.image(), image.error()));
+        pinned
+            .map(image::keeps)
+            .orElse(
+                "no digest for %s, so each node may run another version of it: %s"
+                    .formatted(image.image(), image.error())));
     return ApiResponse.rawJson(
         answer.status(), JsonText.write(document.with("Warnings", Value.ofTexts(warnings))));
   }
@@ -146,41 +186,59 @@ final class ImageEndpoints {
     return new Platform(architecture.equals("arm") ? "" : architecture, platform.get("os").text());
   }
 
-  /// The engine's answer; never fails.
+  /// The engine's answer; never fails. A rate-limited request is repeated while there is time.
   private ApiResponse ask(String image, String registryAuth) {
-    var registry = registry(image);
-    var since = silentSince.get(registry);
-    if (since != null && System.nanoTime() - since < SILENT_NANOS) {
-      return silent(registry);
+    var timeout = limits.timeout(image);
+    long start = System.nanoTime();
+    var response = askOnce(image, registryAuth, timeout, timeout);
+    for (var delay : RegistryLimits.RETRY_DELAYS) {
+      var left = timeout.minusNanos(System.nanoTime() - start).minus(delay);
+      if (!isRateLimit(response) || !left.isPositive()) {
+        break;
+      }
+      try {
+        Thread.sleep(delay);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+      response = askOnce(image, registryAuth, left, timeout);
     }
+    if (response.status() == 200) {
+      limits.succeeded(image);
+    } else if (!isRateLimit(response)) {
+      limits.failed(image, Duration.ofNanos(System.nanoTime() - start));
+    }
+    return response;
+  }
+
+  private static boolean isRateLimit(ApiResponse response) {
+    return response.status() == TOO_MANY_REQUESTS
+        || (response.status() != 200 && RegistryLimits.isRateLimit(response.text()));
+  }
+
+  /// @param left of `timeout`
+  private ApiResponse askOnce(String image, String registryAuth, Duration left, Duration timeout) {
     var path = new ArrayList<>(List.of("distribution"));
     path.addAll(Route.segments(image));
     path.add("json");
+    long start = System.nanoTime();
     try {
       var answer =
           ApiClient.over("", "", dialer::dial)
-              .withTimeout(LIMIT)
+              .withTimeout(left)
               .get(ApiPath.of(path.toArray(String[]::new)).toString(), registryAuth);
-      silentSince.remove(registry);
       return ApiResponse.rawJson(200, answer.body());
     } catch (ApiException refusal) {
       var reason = String.valueOf(refusal.getMessage()).lines().findFirst().orElse("");
       return ApiResponse.error(refusal.status(), Limits.shortened(reason, REASON_MAX));
     } catch (UnreachableException _) {
-      silentSince.put(registry, System.nanoTime());
-      return silent(registry);
+      boolean isLate = System.nanoTime() - start >= left.toNanos();
+      return ApiResponse.error(
+          503,
+          isLate
+              ? RegistryLimits.noResponse(image, timeout)
+              : "the node's Docker Engine does not respond");
     }
-  }
-
-  private static ApiResponse silent(String registry) {
-    return ApiResponse.error(
-        503, "%s does not answer within %d s".formatted(registry, LIMIT.toSeconds()));
-  }
-
-  /// The first part of an image's name if it looks like a host.
-  private static String registry(String image) {
-    var first = image.substring(0, Math.max(0, image.indexOf('/')));
-    boolean isHost = first.contains(".") || first.contains(":") || first.equals("localhost");
-    return isHost ? first : "docker.io";
   }
 }

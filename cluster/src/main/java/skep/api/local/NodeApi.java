@@ -110,10 +110,7 @@ public final class NodeApi {
       case "version" -> both(request, NodeApi::version);
       case "info" -> both(request, NodeApi::info);
       case DISTRIBUTION -> images.distribution(request, segments);
-      case "services" ->
-          ImageEndpoints.isDigestWanted(request)
-              ? images.withDigest(request, swarm::handle)
-              : swarm.handle(request);
+      case "services" -> images.withDigest(request, segments, swarm::handle);
       case "networks" -> networks.answer(request, segments.subList(1, segments.size()));
       default -> swarm.handle(request);
     };

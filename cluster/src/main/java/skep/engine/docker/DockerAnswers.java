@@ -68,7 +68,9 @@ final class DockerAnswers {
         ports(said, labels.getOrDefault(Labels.INGRESS_PORTS, "")),
         address(said, labels.getOrDefault(Labels.FIRST_NETWORK, "")),
         written(said),
-        failedCheck(state.getHealth()));
+        failedCheck(state.getHealth()),
+        DockerImages.ofContainer(text(said.getImageId()), labels),
+        false);
   }
 
   /// Long output is cut to its end, where programs put the error.

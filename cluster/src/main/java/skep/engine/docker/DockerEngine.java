@@ -4,28 +4,22 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
-import com.github.dockerjava.api.model.PullResponseItem;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
-import com.github.dockerjava.core.NameParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -33,13 +27,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import skep.engine.Engine;
-import skep.engine.Engine.EngineException;
 import skep.engine.EngineDialer;
 import skep.engine.EngineVolumes;
 import skep.engine.TaskContainer;
 import skep.engine.TaskNetworks;
 import skep.engine.TaskStreams;
-import skep.model.ContainerOption;
 import skep.model.Fields;
 import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
@@ -48,10 +40,6 @@ import skep.overlay.plan.BridgeNetwork;
 import skep.template.TaskTemplate;
 
 /// A Docker Engine, reached over its socket. Each call blocks a virtual thread of its own.
-///
-/// An existing image is used as it is, by tag or by digest, without asking a registry. Swarm asks
-/// for every tag, which delays each task by 20 to 45 s when the registry cannot be reached. For
-/// freshness, the image is resolved to a digest when a service is created or updated.
 public final class DockerEngine implements Engine, AutoCloseable {
   /// The daemon's runtime directory, which lasts until the host restarts.
   private static final Path RUNTIME = Path.of("/run/skep");
@@ -59,7 +47,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private static final Path FILES = RUNTIME.resolve("files");
 
   /// Longest time without a byte; the progress of a pull counts.
-  private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(60);
+  static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(60);
 
   /// Time that a stop may take beyond its grace period.
   private static final Duration STOP_SLACK = Duration.ofSeconds(60);
@@ -77,10 +65,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private final TaskFiles files;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-  /// Running image lookups, by image.
-  private final Map<String, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
-
-  private final Map<String, DockerPull> pulls = new ConcurrentHashMap<>();
+  private final DockerImages images;
+  private final DockerExits exits;
   private volatile NodeDescription node = NodeDescription.UNKNOWN;
 
   /// Host id of a container's root; more than 0 with `userns-remap`.
@@ -95,6 +81,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
     this.client =
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)));
     this.patient = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
+    this.images = new DockerImages(client, threads);
+    this.exits = new DockerExits(client);
     this.networks = new DockerNetworks(client, clusterId);
     this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"), isShared);
     this.streams = new DockerStreams(client, patient, config, clusterId, threads);
@@ -183,7 +171,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private Optional<TaskContainer> look(String containerId) {
     try {
       var said = client.inspectContainerCmd(containerId).exec();
-      return Optional.of(DockerAnswers.container(said));
+      return Optional.of(exits.explained(DockerAnswers.container(said)));
     } catch (NotFoundException goneMeanwhile) {
       return Optional.empty();
     }
@@ -208,95 +196,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
-    var container = task.spec().containerSpec();
-    var image = container.image();
-    var policy = container.options().get(ContainerOption.PULL_POLICY).text();
-    if (policy.equals("always")) {
-      return pulled(task, image, progress);
-    }
-    return presence(image)
-        .thenCompose(
-            isPresent -> {
-              if (isPresent) {
-                return CompletableFuture.completedFuture(null);
-              }
-              return policy.equals("never")
-                  ? CompletableFuture.failedFuture(
-                      new EngineException(
-                          EngineException.Kind.REFUSED,
-                          "image %s is not on this node, and the pull policy is never"
-                              .formatted(image)))
-                  : pulled(task, image, progress);
-            });
-  }
-
-  /// Tasks that need the same image at the same time share one lookup.
-  private CompletableFuture<Boolean> presence(String image) {
-    var check = checks.computeIfAbsent(image, _ -> async(() -> isPresent(image)));
-    return check.whenComplete((_, _) -> checks.remove(image, check));
-  }
-
-  private boolean isPresent(String image) {
-    try {
-      client.inspectImageCmd(image).exec();
-      return true;
-    } catch (NotFoundException absent) {
-      return false;
-    }
-  }
-
-  /// Tasks that need the same image with the same credentials share one pull.
-  private CompletableFuture<Void> pulled(Task task, String image, Consumer<String> progress) {
-    var auth =
-        task.spec().containerSpec().pullOptions().map(options -> options.registryAuth()).orElse("");
-    var key = image + " " + auth;
-    var fresh = new DockerPull();
-    var pull = pulls.computeIfAbsent(key, _ -> fresh);
-    var joined = pull.join(progress);
-    if (pull == fresh) {
-      var _ =
-          asyncRun(() -> download(image, auth, fresh))
-              .whenComplete(
-                  (_, error) -> {
-                    pulls.remove(key);
-                    if (error == null) {
-                      fresh.done().complete(null);
-                    } else {
-                      fresh.done().completeExceptionally(error);
-                    }
-                  });
-    }
-    return joined;
-  }
-
-  private void download(String image, String auth, DockerPull pull) {
-    var reference = NameParser.parseRepositoryTag(image);
-    var command = client.pullImageCmd(reference.repos);
-    if (!image.contains("@")) {
-      command.withTag(reference.tag.isEmpty() ? "latest" : reference.tag);
-    }
-    if (!auth.isEmpty()) {
-      command.withAuthConfig(DockerAnswers.auth(auth));
-    }
-    try (var answers = new Answers<>(pull::heard)) {
-      command.exec(answers).awaitEnd();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new EngineException(
-          EngineException.Kind.UNREACHABLE, "interrupted while pulling " + image);
-    } catch (IOException unclosed) {
-      throw new UncheckedIOException(unclosed);
-    } catch (RuntimeException error) { // docker-java wraps every transport error in one
-      if (error.getCause() instanceof SocketTimeoutException) {
-        throw new EngineException(
-            EngineException.Kind.REFUSED,
-            "pulling %s: nothing arrived for %d s".formatted(image, SILENCE_TIMEOUT.toSeconds()));
-      }
-      throw error;
-    }
-    if (pull.error().isPresent()) {
-      throw new EngineException(EngineException.Kind.REFUSED, pull.error().get());
-    }
+    return asyncRun(() -> images.pull(task.spec().containerSpec(), progress));
   }
 
   @Override
@@ -326,6 +226,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
     var mounted = socket.map(mount -> mount.in(task)).orElse(task);
     var request = new ContainerRequest(mounted, clusterId, node, hasSelinux);
     var command = request.fill(client.createContainerCmd(task.spec().containerSpec().image()));
+    images.label(command);
     DockerNetworks.fill(command, task.spec(), given, isPublished);
     try {
       var id = command.exec().getId();
@@ -416,6 +317,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
             client.removeContainerCmd(containerId).withForce(true).withRemoveVolumes(true).exec();
           } catch (NotFoundException | ConflictException goneOrGoing) {
             return;
+          } finally {
+            exits.forget(containerId);
           }
           files.sweep(true, this::taskIds);
         });
@@ -423,7 +326,10 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
-    return async(() -> DockerAnswers.container(client.inspectContainerCmd(containerId).exec()));
+    return async(
+        () ->
+            exits.explained(
+                DockerAnswers.container(client.inspectContainerCmd(containerId).exec())));
   }
 
   @Override
@@ -439,63 +345,5 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public AutoCloseable watch(EngineListener listener) {
     return DockerWatch.ofTasks(patient, clusterId, listener);
-  }
-
-  /// A running pull, shared by all tasks that wait for the image. Called by docker-java's thread;
-  /// listeners may join from any thread.
-  static final class DockerPull {
-    private static final double MEGABYTE = 1e6;
-
-    private final CompletableFuture<Void> done = new CompletableFuture<>();
-    private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
-    private final Map<String, Layer> layers = new TreeMap<>();
-    private volatile Optional<String> error = Optional.empty();
-
-    private record Layer(long current, long total) {}
-
-    /// @return completes when the pull does
-    CompletableFuture<Void> join(Consumer<String> progress) {
-      listeners.add(progress);
-      return done.copy();
-    }
-
-    CompletableFuture<Void> done() {
-      return done;
-    }
-
-    /// The error of the registry or the engine.
-    Optional<String> error() {
-      return error;
-    }
-
-    void heard(PullResponseItem item) {
-      var said = item.getErrorDetail();
-      if (said != null && said.getMessage() != null) {
-        error = Optional.of(said.getMessage());
-      }
-      var detail = item.getProgressDetail();
-      if (detail == null || item.getId() == null || !"Downloading".equals(item.getStatus())) {
-        return;
-      }
-      var current = detail.getCurrent();
-      var total = detail.getTotal();
-      if (current != null && total != null) {
-        layers.put(item.getId(), new Layer(current, total));
-        tell();
-      }
-    }
-
-    private void tell() {
-      long current = layers.values().stream().mapToLong(Layer::current).sum();
-      long total = layers.values().stream().mapToLong(Layer::total).sum();
-      var text =
-          String.format(
-              Locale.ROOT,
-              "downloading %.1f of %.0f MB (%d%%)",
-              current / MEGABYTE,
-              total / MEGABYTE,
-              total == 0 ? 0 : 100 * current / total);
-      listeners.forEach(listener -> listener.accept(text));
-    }
   }
 }

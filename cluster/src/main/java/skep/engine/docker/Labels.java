@@ -33,5 +33,12 @@ final class Labels {
   /// tells it from a later volume with the same name.
   static final String CREATED_BY = "skep.volume.created-by";
 
+  /// If the task names a tag without a digest: the digests of the container's image, separated by
+  /// commas.
+  static final String IMAGE_DIGESTS = "skep.image.digests";
+
+  /// Why the node's cached image was used without knowing that it is current.
+  static final String PULL_ERROR = "skep.image.pull-error";
+
   private Labels() {}
 }

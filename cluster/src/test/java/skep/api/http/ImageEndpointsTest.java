@@ -1,15 +1,20 @@
 package skep.api.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.api.ApiRequest;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ImageRequests.ResolveImages;
@@ -70,15 +75,67 @@ class ImageEndpointsTest {
         .containsExactly("true manifest unknown", "false denied: access");
   }
 
-  @Test
-  void a_silent_registry_is_not_asked_again_at_once() {
-    engine.on("GET /distribution/slow.local/a%3A1/json", (_, out) -> out.close());
+  private static void respond(OutputStream out, int status, String json) throws IOException {
+    out.write(
+        "HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(status, json.length(), json)
+            .getBytes(UTF_8));
+  }
 
-    for (int i = 0; i < 2; i++) {
-      assertThat(resolve("slow.local/a:1").getFirst().error())
-          .isEqualTo("slow.local does not answer within 3 s");
-    }
-    assertThat(engine.heads).hasSize(1);
+  @Test
+  void a_rate_limited_request_is_repeated() {
+    engine.on(
+        "GET /distribution/busy.local/a%3A1/json",
+        (_, out) -> {
+          boolean isFirst = engine.heads.size() == 1;
+          respond(
+              out,
+              isFirst ? 500 : 200,
+              isFirst ? "{\"message\":\"toomanyrequests: wait\"}" : ANSWER);
+        });
+
+    assertThat(resolve("busy.local/a:1").getFirst().digest()).isEqualTo("sha256:ab");
+  }
+
+  @Test
+  void an_update_that_names_the_tag_of_a_digest_gets_the_current_one_or_a_warning() {
+    var service = api.manager.state().services().values().iterator().next();
+    var template = service.spec().taskTemplate();
+    api.manager.write(
+        draft ->
+            draft.put(
+                service.withSpec(
+                    service
+                        .spec()
+                        .withTaskTemplate(template.withImage("reg.local/a:1@sha256:01")))));
+    var body =
+        ModelJson.write(service.spec().withTaskTemplate(template.withImage("reg.local/a:1")));
+    var update =
+        new ApiRequest(
+            "POST",
+            "/v1.45/services/" + service.id() + "/update",
+            new TreeMap<>(Map.of("version", "1")),
+            new TreeMap<>(),
+            body,
+            new ApiRequest.Origin.Local());
+    var node = ApiOnSocket.nodeApi(api.node, engine.dialer());
+
+    engine.on("GET /distribution/reg.local/a%3A1/json", 500, "{\"message\":\"no route\"}");
+    assertThat(node.handle(update).join().text())
+        .contains("tasks keep running reg.local/a:1@sha256:01", "no route");
+
+    engine.on("GET /distribution/reg.local/a%3A1/json", 200, ANSWER);
+    assertThat(node.handle(update).join().status()).isEqualTo(200);
+    assertThat(api.manager.submitted.getLast().toString()).contains("reg.local/a:1@sha256:ab");
+  }
+
+  @Test
+  void a_registry_is_asked_again_after_a_failure() {
+    engine.on("GET /distribution/slow.local/a%3A1/json", (_, out) -> out.close());
+    assertThat(resolve("slow.local/a:1").getFirst().error()).isNotEmpty();
+
+    engine.on("GET /distribution/slow.local/a%3A1/json", 200, ANSWER);
+    assertThat(resolve("slow.local/a:1").getFirst().digest()).isEqualTo("sha256:ab");
     assertThatExceptionOfType(ApiException.class)
         .isThrownBy(() -> ApiClient.unix(api.socket).post("/skep/images/resolve", "[]", "r"));
   }

@@ -26,6 +26,7 @@ import skep.engine.Engine;
 import skep.engine.Engine.Connection;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineContract;
+import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskStreams.LogPiece;
@@ -36,6 +37,7 @@ import skep.model.ModelJson;
 import skep.model.TaskSpec.NetworkTarget;
 import skep.overlay.plan.BridgeNetwork;
 import skep.overlay.plan.BridgeNetwork.BridgeSubnet;
+import skep.spec.ServiceParts;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -377,5 +379,39 @@ class DockerEngineTest implements TaskStreamsContract {
     public void reachable(boolean reachable) {
       changes.add(reachable ? "reachable" : "unreachable");
     }
+  }
+
+  private TaskContainer exited(String id) throws Exception {
+    host.docker("wait " + id);
+    return EngineContract.get(engine.inspect(id));
+  }
+
+  @Test
+  void an_exit_on_a_signal_differs_from_the_end_of_the_work() throws Exception {
+    var finished = run(EngineContract.task("finished", shell("exit 0")));
+    var stopped = run(EngineContract.task("stopped", lasting()));
+    host.docker("exec " + stopped + " /bin/busybox true");
+    host.docker("stop " + stopped);
+
+    assertThat(exited(finished).isInterrupted()).isFalse();
+    assertThat(exited(stopped).exitCode()).isZero();
+    assertThat(exited(stopped).isInterrupted()).isTrue();
+    EngineContract.get(engine.remove(finished));
+    EngineContract.get(engine.remove(stopped));
+  }
+
+  @Test
+  void a_tmpfs_has_its_options() throws Exception {
+    var mount =
+        ModelJson.read(
+            ContainerSpec.Mount.class,
+            JsonText.write(ServiceParts.tmpfs("/t:exec,uid=1000,gid=5,mode=700,size=1m")));
+    var script =
+        "busybox grep ' /t ' /proc/mounts | busybox grep -v noexec | busybox grep size=1024k"
+            + " && [ $(busybox stat -c %u:%g:%a /t) = 1000:5:700 ]";
+    var id = run(EngineContract.task("tmpfs", shell(script).withMounts(List.of(mount))));
+
+    assertThat(exited(id).exitCode()).isZero();
+    EngineContract.get(engine.remove(id));
   }
 }

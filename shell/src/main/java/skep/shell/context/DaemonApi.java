@@ -21,7 +21,7 @@ import skep.shell.kit.Api.LineFeed;
 /// newest there is comes with a word of warning.
 public final class DaemonApi implements Api {
   /// A daemon takes up to 20 s to join a swarm before it says that it goes on in the background,
-  /// and may have to stop its manager before that.
+  /// and may have to stop its manager before that. A registry gets 30 s.
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
 
   private final ApiClient client;
@@ -89,7 +89,10 @@ public final class DaemonApi implements Api {
   @Override
   public String post(ApiPath path, String json) {
     var text = path.toString();
-    boolean isLong = text.startsWith("/swarm/") || text.startsWith("/skep/re");
+    boolean isLong =
+        text.startsWith("/swarm/")
+            || text.startsWith("/skep/re")
+            || text.startsWith("/skep/images/");
     var patient = isLong ? client.withTimeout(MEMBERSHIP_TIMEOUT) : client;
     return patient.post(text, json, UUID.randomUUID().toString()).body();
   }

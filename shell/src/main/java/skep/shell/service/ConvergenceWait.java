@@ -24,6 +24,7 @@ import skep.shell.kit.Wait;
 import skep.shell.volume.VolumeClient;
 import skep.text.GoDuration;
 import skep.view.DisplayWidth;
+import skep.view.RunningImages;
 import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
@@ -97,8 +98,15 @@ public final class ConvergenceWait {
     return exit;
   }
 
-  /// Prints the risks to the service's data that show only once its tasks run.
+  /// Prints what shows only once the service's tasks run: which image a tag without a digest means,
+  /// and risks to its data.
   public void warnOfData() {
+    last.map(RunningImages::of)
+        .ifPresent(
+            images ->
+                images.lines().stream()
+                    .map(SafeText::line)
+                    .forEach(images.isDoubtful() ? session::warn : screen::say));
     var volumes = new VolumeClient(session);
     volumes.warn(volumes.warnings(id));
   }

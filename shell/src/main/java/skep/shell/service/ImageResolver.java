@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ImageRequests.ResolveImages;
@@ -16,11 +17,12 @@ import skep.model.ModelJson;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.text.ImageName;
 import skep.text.Value;
 
 /// Resolves the tags of images to digests, so that all tasks of a service run the same image. The
-/// node that is asked has its Docker Engine ask the registries. When a registry gives no answer,
-/// the tag is used.
+/// node that is asked has its Docker Engine ask the registries. When a registry gives no answer, a
+/// service keeps the digest that it has for the tag, or else the tag is used.
 public final class ImageResolver {
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final String INVALID = "invalid reference format";
@@ -31,9 +33,13 @@ public final class ImageResolver {
   /// Asks for all of `images` at once.
   ///
   /// @param logins of `--with-registry-auth`, by registry
+  /// @param current the images of the services before the change; called only if a registry fails
   /// @throws UserError when a registry says that there is no such image
   public ImageResolver(
-      CommandContext session, Collection<String> images, Map<String, String> logins) {
+      CommandContext session,
+      Collection<String> images,
+      Map<String, String> logins,
+      Supplier<List<String>> current) {
     var questions = new ArrayList<TaggedImage>();
     for (var image : new TreeSet<>(images)) {
       if (!image.contains("@")) {
@@ -47,7 +53,7 @@ public final class ImageResolver {
     }
     refuseInvalid();
     refuseMissing();
-    warn(session);
+    warn(session, current);
   }
 
   /// The spec of a service with the digest of its image.
@@ -68,12 +74,28 @@ public final class ImageResolver {
   }
 
   /// The service's image is the only one.
-  static Value pinned(CommandContext session, Value spec) {
+  ///
+  /// @param current its image before the change; none for a new service
+  static Value pinned(CommandContext session, Value spec, String... current) {
     var image = spec.at(IMAGE).text();
     var login = spec.at("TaskTemplate.ContainerSpec.PullOptions.RegistryAuth").text();
     Map<String, String> logins =
         login.isEmpty() ? Map.of() : Map.of(RegistryAuth.registry(image), login);
-    return new ImageResolver(session, List.of(image), logins).pinned(spec);
+    return new ImageResolver(session, List.of(image), logins, () -> List.of(current)).pinned(spec);
+  }
+
+  /// The spec for `service update --image`. Naming the service's tag again asks for what it means
+  /// now, also without resolving: a service with a digest gets the current one, and the tasks of a
+  /// service without one are replaced, so that their nodes pull.
+  ///
+  /// @param before the service's spec
+  static Value updated(CommandContext session, Value before, Value spec, boolean resolves) {
+    var current = before.at(IMAGE).text();
+    var image = spec.at(IMAGE).text();
+    if (resolves || ImageName.isPinned(current, image)) {
+      return pinned(session, spec, current);
+    }
+    return image.equals(current) && !image.contains("@") ? ServiceSpecEdit.restarted(spec) : spec;
   }
 
   private static List<ResolvedImage> answers(CommandContext session, ResolveImages questions) {
@@ -125,10 +147,14 @@ public final class ImageResolver {
   }
 
   /// One line for all images with the same reason.
-  private void warn(CommandContext session) {
+  private void warn(CommandContext session, Supplier<List<String>> current) {
+    var failed = resolved.values().stream().filter(answer -> !answer.error().isEmpty()).toList();
+    var known = new TreeSet<>(failed.isEmpty() ? List.<String>of() : current.get());
     var reasons = new TreeMap<String, List<String>>();
-    for (var answer : resolved.values()) {
-      if (!answer.error().isEmpty()) {
+    for (var answer : failed) {
+      var kept = known.stream().filter(image -> ImageName.isPinned(image, answer.image())).toList();
+      kept.forEach(image -> session.warn(answer.keeps(image)));
+      if (kept.isEmpty()) {
         reasons.computeIfAbsent(answer.error(), _ -> new ArrayList<>()).add(answer.image());
       }
     }

@@ -192,8 +192,10 @@ public final class ServiceCommands {
     var edit = new ServiceSpecEdit(arguments, session.console().environment());
     var networks = new ServiceNetworks(session);
     var spec = edit.updated(networks.named(service.get("Spec"), arguments));
-    if (arguments.has("--image") && !arguments.isOn(ServiceOptions.NO_RESOLVE)) {
-      spec = ImageResolver.pinned(session, spec);
+    if (arguments.has("--image")) {
+      spec =
+          ImageResolver.updated(
+              session, service.get("Spec"), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
     }
     post(session, service, spec, "registryAuthFrom", "spec");
     session.line(name);

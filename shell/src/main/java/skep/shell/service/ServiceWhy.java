@@ -31,6 +31,7 @@ import skep.shell.kit.Exit;
 import skep.shell.volume.VolumeClient;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
+import skep.view.RunningImages;
 import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
@@ -105,6 +106,7 @@ public final class ServiceWhy {
     if (isBroken && service.previousSpec().isPresent()) {
       line("the version before comes back with: skep service rollback " + health.name());
     }
+    RunningImages.of(health).lines().forEach(this::line);
     explainData();
     new Names().explain();
     session.console().out().flush();

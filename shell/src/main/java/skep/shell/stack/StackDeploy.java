@@ -170,13 +170,19 @@ public final class StackDeploy {
       services.values().forEach(service -> images.add(service.at(IMAGE).text()));
     }
     if (resolve == Resolve.CHANGED) {
-      session.list(Service.class, servicesOf(specs.stack())).stream()
-          .map(service -> service.spec().taskTemplate().containerSpec().image())
+      currentImages(session, specs.stack())
           .forEach(image -> images.remove(image.replaceFirst("@.*", "")));
     }
-    var resolver = new ImageResolver(session, images, logins);
+    var resolver =
+        new ImageResolver(session, images, logins, () -> currentImages(session, specs.stack()));
     services.replaceAll((_, service) -> resolver.pinned(service));
     return specs.withServices(services);
+  }
+
+  private static List<String> currentImages(CommandContext session, String stack) {
+    return session.list(Service.class, servicesOf(stack)).stream()
+        .map(service -> service.spec().taskTemplate().containerSpec().image())
+        .toList();
   }
 
   /// Has the leader make a stack what `specs` say.

@@ -1,0 +1,304 @@
+package skep.engine.docker;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.PullResponseItem;
+import com.github.dockerjava.core.NameParser;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import skep.engine.Engine.EngineException;
+import skep.engine.RegistryLimits;
+import skep.model.ContainerOption;
+import skep.model.ContainerSpec;
+import skep.model.ContainerSpec.PullOptions;
+import skep.model.Fields;
+import skep.model.TaskImage;
+import skep.text.ImageName;
+
+/// The images of tasks. One that is named by a digest is pulled only if it is absent. A tag may
+/// have moved, so it is pulled for each task; if that fails, the cached image is used and the
+/// container's labels say why. Calls block; any thread may make them.
+final class DockerImages {
+  private final DockerClient client;
+  private final Executor threads;
+  private final RegistryLimits limits = new RegistryLimits();
+  private final Map<String, DockerPull> pulls = new ConcurrentHashMap<>();
+
+  /// Why the last pull of each cached tag failed.
+  private final Map<String, String> pullErrors = new ConcurrentHashMap<>();
+
+  DockerImages(DockerClient client, Executor threads) {
+    this.client = client;
+    this.threads = threads;
+  }
+
+  /// See {@link skep.engine.Engine#pull}.
+  void pull(ContainerSpec container, Consumer<String> progress) {
+    var image = container.image();
+    var policy = container.options().get(ContainerOption.PULL_POLICY).text();
+    var cached = policy.equals("always") ? Optional.<InspectImageResponse>empty() : inspect(image);
+    if (cached.isEmpty() && policy.equals("never")) {
+      throw refused("image %s is not on this node, and the pull policy is never".formatted(image));
+    }
+    var error = Optional.<String>empty();
+    try {
+      if (cached.isEmpty()) {
+        await(pulling(container, progress).done());
+      } else if (policy.isEmpty() && mayHaveMoved(image, cached.get())) {
+        error = refresh(image, pulling(container, progress));
+      }
+    } catch (InterruptedException e) {
+      throw interrupted(image);
+    }
+    error.ifPresentOrElse(why -> pullErrors.put(image, why), () -> pullErrors.remove(image));
+  }
+
+  /// Records in the labels of a new container which image its tag means now.
+  void label(CreateContainerCmd command) {
+    var image = String.valueOf(command.getImage());
+    if (image.contains("@")) {
+      return;
+    }
+    var labels = new TreeMap<>(Fields.or(command.getLabels(), Map.of()));
+    inspect(image)
+        .ifPresent(
+            found -> labels.put(Labels.IMAGE_DIGESTS, String.join(",", digests(image, found))));
+    Optional.ofNullable(pullErrors.get(image)).ifPresent(why -> labels.put(Labels.PULL_ERROR, why));
+    command.withLabels(labels);
+  }
+
+  /// Reads what {@link #label} has written.
+  static Optional<TaskImage> ofContainer(String imageId, Map<String, String> labels) {
+    return Optional.ofNullable(labels.get(Labels.IMAGE_DIGESTS))
+        .map(text -> Stream.of(text.split(",")).filter(digest -> !digest.isEmpty()).toList())
+        .map(
+            digests -> new TaskImage(imageId, digests, labels.getOrDefault(Labels.PULL_ERROR, "")));
+  }
+
+  private Optional<InspectImageResponse> inspect(String image) {
+    try {
+      return Optional.of(client.inspectImageCmd(image).exec());
+    } catch (NotFoundException absent) {
+      return Optional.empty();
+    }
+  }
+
+  /// A name such as `app:1` means an official image of Docker Hub. If the cached image did not come
+  /// from there, it was built here, and a pull could only replace it with something unrelated.
+  private static boolean mayHaveMoved(String image, InspectImageResponse cached) {
+    return !image.contains("@")
+        && (ImageName.complete(image).contains("/") || !digests(image, cached).isEmpty());
+  }
+
+  /// The digests of `cached` in the repository that `image` names.
+  private static List<String> digests(String image, InspectImageResponse cached) {
+    var prefix = ImageName.complete(image).replaceFirst(":[^:/]*$", "") + "@";
+    return Fields.list(cached.getRepoDigests()).stream()
+        .map(ImageName::complete)
+        .filter(name -> name.startsWith(prefix))
+        .map(name -> name.substring(prefix.length()))
+        .toList();
+  }
+
+  /// Waits for the pull of a cached tag, but only for a limited time until the registry responds.
+  ///
+  /// @return why the cached image must do; empty if the tag is current now
+  private Optional<String> refresh(String image, DockerPull pull) throws InterruptedException {
+    var timeout = limits.timeout(image);
+    long start = System.nanoTime();
+    String error;
+    try {
+      var _ =
+          pull.responded().exceptionally(_ -> null).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      await(pull.done());
+      limits.succeeded(image);
+      return Optional.empty();
+    } catch (TimeoutException | ExecutionException e) {
+      error = RegistryLimits.noResponse(image, timeout);
+    } catch (EngineException e) {
+      if (e.kind() == EngineException.Kind.UNREACHABLE) {
+        throw e;
+      }
+      error = String.valueOf(e.getMessage()).lines().findFirst().orElse("the pull failed");
+    }
+    limits.failed(image, Duration.ofNanos(System.nanoTime() - start));
+    return Optional.of(error);
+  }
+
+  private void await(CompletableFuture<Void> done) throws InterruptedException {
+    try {
+      done.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof EngineException known
+          ? known
+          : refused(String.valueOf(e.getCause()));
+    }
+  }
+
+  /// Tasks that need the same image with the same credentials share one pull.
+  private DockerPull pulling(ContainerSpec container, Consumer<String> progress) {
+    var auth = container.pullOptions().map(PullOptions::registryAuth).orElse("");
+    var key = container.image() + " " + auth;
+    var fresh = new DockerPull();
+    var pull = pulls.computeIfAbsent(key, _ -> fresh);
+    pull.join(progress);
+    if (pull == fresh) {
+      var _ =
+          CompletableFuture.runAsync(
+                  () -> downloadWithRetries(container.image(), auth, fresh), threads)
+              .whenComplete(
+                  (_, error) -> {
+                    pulls.remove(key);
+                    if (error == null) {
+                      fresh.done().complete(null);
+                    } else {
+                      fresh.done().completeExceptionally(error);
+                    }
+                  });
+    }
+    return pull;
+  }
+
+  private void downloadWithRetries(String image, String auth, DockerPull pull) {
+    var delays = RegistryLimits.RETRY_DELAYS.iterator();
+    try {
+      while (true) {
+        try {
+          download(image, auth, pull);
+          return;
+        } catch (RuntimeException error) { // docker-java's exceptions have no other common type
+          var typed = DockerErrors.of(client, error);
+          if (!delays.hasNext()
+              || !RegistryLimits.isRateLimit(String.valueOf(typed.getMessage()))) {
+            throw typed;
+          }
+        }
+        Thread.sleep(delays.next());
+        pull.restart();
+      }
+    } catch (InterruptedException e) {
+      throw interrupted(image);
+    }
+  }
+
+  private void download(String image, String auth, DockerPull pull) throws InterruptedException {
+    var reference = NameParser.parseRepositoryTag(image);
+    var command = client.pullImageCmd(reference.repos);
+    if (!image.contains("@")) {
+      command.withTag(reference.tag.isEmpty() ? "latest" : reference.tag);
+    }
+    if (!auth.isEmpty()) {
+      command.withAuthConfig(DockerAnswers.auth(auth));
+    }
+    try (var answers = new Answers<>(pull::heard)) {
+      command.exec(answers).awaitEnd();
+    } catch (IOException unclosed) {
+      throw new UncheckedIOException(unclosed);
+    } catch (RuntimeException error) { // docker-java wraps every transport error in one
+      if (error.getCause() instanceof SocketTimeoutException) {
+        throw refused(
+            "pulling %s: nothing arrived for %d s"
+                .formatted(image, DockerEngine.SILENCE_TIMEOUT.toSeconds()));
+      }
+      throw error;
+    }
+    if (pull.error().isPresent()) {
+      throw refused(pull.error().get());
+    }
+  }
+
+  private static EngineException refused(String why) {
+    return new EngineException(EngineException.Kind.REFUSED, why);
+  }
+
+  private static EngineException interrupted(String image) {
+    Thread.currentThread().interrupt();
+    return new EngineException(
+        EngineException.Kind.UNREACHABLE, "interrupted while pulling " + image);
+  }
+
+  /// A running pull, shared by all tasks that wait for the image. Called by docker-java's thread;
+  /// listeners may join from any thread.
+  private static final class DockerPull {
+    private static final double MEGABYTE = 1e6;
+
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
+    private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
+    private final Map<String, Layer> layers = new TreeMap<>();
+    private volatile Optional<String> error = Optional.empty();
+
+    private record Layer(long current, long total) {}
+
+    void join(Consumer<String> progress) {
+      listeners.add(progress);
+    }
+
+    CompletableFuture<Void> done() {
+      return done;
+    }
+
+    /// Completes when the registry has sent the manifest, or the pull has ended.
+    CompletableFuture<?> responded() {
+      return CompletableFuture.anyOf(responded, done);
+    }
+
+    void restart() {
+      error = Optional.empty();
+    }
+
+    /// The error of the registry or the engine.
+    Optional<String> error() {
+      return error;
+    }
+
+    void heard(PullResponseItem item) {
+      responded.complete(true);
+      var said = item.getErrorDetail();
+      if (said != null && said.getMessage() != null) {
+        error = Optional.of(said.getMessage());
+      }
+      var detail = item.getProgressDetail();
+      if (detail == null || item.getId() == null || !"Downloading".equals(item.getStatus())) {
+        return;
+      }
+      var current = detail.getCurrent();
+      var total = detail.getTotal();
+      if (current != null && total != null) {
+        layers.put(item.getId(), new Layer(current, total));
+        tell();
+      }
+    }
+
+    private void tell() {
+      long current = layers.values().stream().mapToLong(Layer::current).sum();
+      long total = layers.values().stream().mapToLong(Layer::total).sum();
+      var text =
+          String.format(
+              Locale.ROOT,
+              "downloading %.1f of %.0f MB (%d%%)",
+              current / MEGABYTE,
+              total / MEGABYTE,
+              total == 0 ? 0 : 100 * current / total);
+      listeners.forEach(listener -> listener.accept(text));
+    }
+  }
+}
