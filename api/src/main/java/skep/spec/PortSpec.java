@@ -1,6 +1,5 @@
 package skep.spec;
 
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import skep.model.IpRange;
 import skep.text.KeyValue;
 import skep.text.Value;
 
@@ -194,22 +194,23 @@ public record PortSpec(
     if (address.isEmpty()) {
       return List.of();
     }
-    InetAddress ip;
-    try {
-      ip = InetAddress.ofLiteral(address);
-    } catch (IllegalArgumentException e) {
+    var ip = address.replaceFirst("^\\[(.*)]$", "$1");
+    if (ip.contains("/") || IpRange.parse(ip).isEmpty()) {
       throw new IllegalArgumentException(
-          "'%s' is not an IP address such as 127.0.0.1".formatted(address), e);
+          "'%s' is not an IP address such as 127.0.0.1".formatted(address));
     }
-    if (ip.isAnyLocalAddress()) {
+    if (IpRange.overlap(ip, "0.0.0.0") || IpRange.overlap(ip, "::")) {
       return List.of();
     }
-    if (!ip.isLoopbackAddress() && !mode.equals("host")) {
+    if (IpRange.overlap(ip, "::1")) {
+      return List.of("::1");
+    }
+    if (!IpRange.overlap(ip, "127.0.0.0/8") && !mode.equals("host")) {
       throw new IllegalArgumentException(
           "a swarm publishes ports on all addresses of its nodes or on their loopback, not on %1$s only; use 127.0.0.1, or the long form with mode host and host_ip %1$s on the node that has this address"
               .formatted(address));
     }
-    return List.of(ip.getHostAddress().replaceFirst("^(0:){7}", "::"));
+    return List.of(IpRange.canonical(ip));
   }
 
   private static String protocol(String text) {
