@@ -123,6 +123,14 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
             .map(PortConfig::target)
             .distinct()
             .collect(Collectors.joining(",")));
+    var hostPorts =
+        task.endpoint().ports().stream()
+            .filter(PortConfig::isHostMode)
+            .map(port -> port.publishedPort() + ":" + port.target())
+            .toList();
+    if (!hostPorts.isEmpty()) {
+      labels.put(Labels.HOST_PORTS, String.join(",", hostPorts));
+    }
     return labels;
   }
 

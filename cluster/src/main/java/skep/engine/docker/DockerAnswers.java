@@ -36,7 +36,6 @@ import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
-import skep.model.PortConfig;
 
 /// Converts Docker's answers to the types of the port.
 final class DockerAnswers {
@@ -65,7 +64,9 @@ final class DockerAnswers {
         Math.toIntExact(number(state.getExitCodeLong())),
         text(state.getError()),
         instant(text(changedAt)),
-        ports(said, labels.getOrDefault(Labels.INGRESS_PORTS, "")),
+        BoundPorts.of(
+            said.getNetworkSettings() == null ? null : said.getNetworkSettings().getPorts(),
+            labels),
         address(said, labels.getOrDefault(Labels.FIRST_NETWORK, "")),
         written(said),
         failedCheck(state.getHealth()),
@@ -134,37 +135,6 @@ final class DockerAnswers {
       case "unhealthy" -> Health.UNHEALTHY;
       default -> Health.NONE;
     };
-  }
-
-  /// Docker lists a port once for IPv4 and once for IPv6. Automatically chosen numbers may differ;
-  /// IPv4 comes first.
-  private static List<PortConfig> ports(InspectContainerResponse said, String ingressPorts) {
-    var ports = new TreeMap<String, PortConfig>();
-    var settings = said.getNetworkSettings();
-    if (settings == null || settings.getPorts() == null) {
-      return List.of();
-    }
-    var ingress = List.of(ingressPorts.split(","));
-    settings
-        .getPorts()
-        .getBindings()
-        .forEach(
-            (target, bindings) -> {
-              if (bindings == null || bindings.length == 0) {
-                return;
-              }
-              var protocol = target.getProtocol().toString();
-              var key = target.getPort() + "/" + protocol;
-              var mode = ingress.contains(key) ? "ingress" : "host";
-              for (var binding : bindings) {
-                int port = Integer.parseInt(binding.getHostPortSpec());
-                var found = PortConfig.of(protocol, target.getPort(), port, mode);
-                if (!ports.containsValue(found)) {
-                  ports.put(key + (ports.containsKey(key) ? " " : ""), found);
-                }
-              }
-            });
-    return List.copyOf(ports.values());
   }
 
   /// Host id of a container's root: with `userns-remap` the engine's directory is named after it,

@@ -23,6 +23,9 @@ final class Labels {
   /// Target ports with an automatically chosen host port for the ingress, `80/tcp,53/udp`.
   static final String INGRESS_PORTS = "skep.ingress.ports";
 
+  /// Ports published in host mode, `8080:80/tcp,0:53/udp`; 0 is chosen automatically.
+  static final String HOST_PORTS = "skep.host.ports";
+
   /// Name of the network that Docker publishes the container's ports by.
   static final String FIRST_NETWORK = "skep.network.first";
 
