@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import skep.node.DaemonMain;
+import skep.node.ResolverProcess;
 import skep.proxy.ProxyMain;
 import skep.shell.NodeEntries;
 import skep.shell.ProcessOutput;
@@ -30,6 +31,9 @@ public final class Main {
     Thread.currentThread().setUncaughtExceptionHandler((_, bug) -> end(bug));
     if (words.length == 3 && words[0].equals("__proxy")) {
       System.exit(ProxyMain.run(words[1], words[2], System.getenv()));
+    }
+    if (words.length == 3 && words[0].equals("__resolver")) {
+      System.exit(ResolverProcess.run(words[1], words[2]));
     }
     var environment = Utf8Arguments.environment(System.getenv());
     var out = new ProcessOutput(FileDescriptor.out);

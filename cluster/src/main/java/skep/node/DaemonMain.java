@@ -27,6 +27,7 @@ import skep.loop.ThreadLoop;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.ModelJson;
 import skep.model.Task;
+import skep.node.ProxySupervisor.Program;
 import skep.outgoing.OutgoingHttp;
 import skep.overlay.Overlay;
 import skep.overlay.linux.LinuxOverlay;
@@ -56,10 +57,17 @@ public final class DaemonMain {
     return Path.of(URI.create(host).getPath());
   }
 
-  private static Overlay overlay(Engine engine, String nodeId, Path state) {
-    return System.getProperty("os.name").equals("Linux")
-        ? new LinuxOverlay(engine, nodeId, state.resolve(LinuxOverlay.FILE))
-        : Overlay.NONE;
+  private static Overlay overlay(
+      Engine engine, String nodeId, Map<String, String> environment, Supplier<String> launcher) {
+    if (!System.getProperty("os.name").equals("Linux")) {
+      return Overlay.NONE;
+    }
+    var state = state(environment);
+    var table = state.resolve(LinuxOverlay.FILE);
+    var directory = ResolverProcess.directory(socket(environment));
+    var supervisor = new ProxySupervisor(Program.RESOLVER, directory, state, environment, launcher);
+    var standby = new ResolverProcess(directory, supervisor, nodeId, table);
+    return new LinuxOverlay(engine, nodeId, table, standby::ensure);
   }
 
   private static Optional<ProxyProcess> proxy(
@@ -68,7 +76,8 @@ public final class DaemonMain {
       return Optional.empty();
     }
     var directory = ProxyProcess.directory(socket(environment));
-    var supervisor = new ProxySupervisor(directory, state(environment), environment, launcher);
+    var supervisor =
+        new ProxySupervisor(Program.PROXY, directory, state(environment), environment, launcher);
     return Optional.of(new ProxyProcess(directory, supervisor, environment));
   }
 
@@ -98,7 +107,7 @@ public final class DaemonMain {
             DockerEngine.dialerOfEnvironment(),
             nodeId ->
                 IngressRuntime.onThisSystem(nodeId, proxy, state.resolve(IngressRuntime.FILE)),
-            (engine, nodeId) -> overlay(engine, nodeId, state),
+            (engine, nodeId) -> overlay(engine, nodeId, environment, launcher),
             version,
             CaConfig.MIN_EXPIRY,
             commands,

@@ -21,7 +21,7 @@ import skep.seal.PrivateFiles;
 
 /// Starts the proxy through the launcher, with the daemon's jar and Java, so that it outlives the
 /// daemon and is restarted when it dies: as a transient unit if the daemon is a systemd service,
-/// otherwise in a shell loop with a session of its own.
+/// otherwise in a shell loop with a session of its own. The standby resolver is started likewise.
 final class ProxySupervisor implements ProxyProcess.Supervisor {
   private static final System.Logger LOG = System.getLogger(ProxySupervisor.class.getName());
 
@@ -29,11 +29,35 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
   private static final String LOOP =
       "while [ -e \"$0\" ]; do /bin/sh \"$0\" \"$@\"; case $? in 0 | 143) break ;; esac; sleep 1; done";
 
-  /// Only properties that systemd 239 knows. The proxy drops all capabilities but the last two
-  /// before it accepts a client.
+  /// @param name in the entry point and the unit's name
+  /// @param unit properties besides the common ones
+  /// @param readsState whether it may see the node's state directory
+  record Program(String name, List<String> unit, boolean readsState) {
+    /// It drops all capabilities but the last two before it accepts a client.
+    static final Program PROXY =
+        new Program(
+            "proxy",
+            List.of(
+                "Description=skep proxy for published ports and routes",
+                "CapabilityBoundingSet=CAP_SETUID CAP_SETGID CAP_DAC_READ_SEARCH"
+                    + " CAP_NET_BIND_SERVICE CAP_NET_RAW",
+                "RestrictNamespaces=yes"),
+            false);
+
+    /// CAP_SYS_ADMIN opens sockets in the network namespace of the overlay networks.
+    static final Program RESOLVER =
+        new Program(
+            "resolver",
+            List.of(
+                "Description=skep resolver of service names while the daemon is away",
+                "CapabilityBoundingSet=CAP_SYS_ADMIN CAP_DAC_READ_SEARCH",
+                "RestrictNamespaces=net"),
+            true);
+  }
+
+  /// Only properties that systemd 239 knows.
   private static final List<String> UNIT =
       List.of(
-          "Description=skep proxy for published ports and routes",
           "Before=skep.service",
           "After=network.target",
           "Restart=on-failure",
@@ -42,8 +66,6 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
           "TimeoutStopSec=10",
           "OOMScoreAdjust=-400",
           "NoNewPrivileges=yes",
-          "CapabilityBoundingSet=CAP_SETUID CAP_SETGID CAP_DAC_READ_SEARCH"
-              + " CAP_NET_BIND_SERVICE CAP_NET_RAW",
           "LockPersonality=yes",
           "PrivateDevices=yes",
           "ProtectControlGroups=yes",
@@ -52,13 +74,13 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
           "ProtectKernelTunables=yes",
           "ProtectSystem=strict",
           "RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6",
-          "RestrictNamespaces=yes",
           "RestrictRealtime=yes",
           "SystemCallArchitectures=native",
           "SystemCallFilter=~@clock @cpu-emulation @debug @module @mount @obsolete @raw-io @reboot"
               + " @swap",
           "SystemCallErrorNumber=EPERM");
 
+  private final Program program;
   private final Path directory;
   private final Path state;
   private final Path cache;
@@ -73,8 +95,13 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
   /// @param state of the node, which the proxy must not see
   /// @param launcher the text of `launch.sh`
   ProxySupervisor(
-      Path directory, Path state, Map<String, String> daemon, Supplier<String> launcher) {
+      Program program,
+      Path directory,
+      Path state,
+      Map<String, String> daemon,
+      Supplier<String> launcher) {
     boolean isRoot = "root".equals(System.getProperty("user.name"));
+    this.program = program;
     this.directory = directory;
     this.state = state.toAbsolutePath();
     this.cache =
@@ -114,7 +141,9 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
       if (started.isDone()) {
         return;
       }
-      LOG.log(Level.WARNING, "starting the proxy without systemd: " + started.why());
+      LOG.log(
+          Level.WARNING,
+          "starting the %s without systemd: %s".formatted(program.name(), started.why()));
     }
     var command = new ArrayList<String>();
     if (Stream.of("/usr/bin/setsid", "/bin/setsid").map(Path::of).anyMatch(Files::isExecutable)) {
@@ -136,10 +165,11 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
   private List<String> unitCommand(String instance) {
     var command = new ArrayList<>(List.of("systemd-run", "--quiet", "--collect"));
     command.add("--unit=" + unit(instance));
-    UNIT.forEach(property -> command.add("--property=" + property));
+    Stream.concat(program.unit().stream(), UNIT.stream())
+        .forEach(property -> command.add("--property=" + property));
     command.add("--property=LimitNOFILE=" + fileLimit);
     command.add("--property=ReadWritePaths=\"%s\" \"%s\"".formatted(directory, cache));
-    if (!directory.startsWith(state) && !cache.startsWith(state)) {
+    if (!program.readsState() && !directory.startsWith(state) && !cache.startsWith(state)) {
       command.add("--property=InaccessiblePaths=\"-%s\"".formatted(state));
     }
     environment.forEach((name, value) -> command.add("--setenv=" + name + "=" + value));
@@ -153,7 +183,7 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
     if (isService) {
       HostCommand.run("systemctl", "kill", "--signal=KILL", unit(instance));
     }
-    var end = " __proxy " + directory + " " + instance;
+    var end = " __" + program.name() + " " + directory + " " + instance;
     try (var processes = ProcessHandle.allProcesses()) {
       processes
           .filter(process -> process.info().commandLine().orElse("").endsWith(end))
@@ -163,19 +193,19 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
 
   @Override
   public String logHint() {
-    return isService ? "journalctl -u 'skep-proxy-*'" : log().toString();
+    return isService ? "journalctl -u 'skep-%s-*'".formatted(program.name()) : log().toString();
   }
 
   private List<String> arguments(String instance) {
-    return List.of(script().toString(), "__proxy", directory.toString(), instance);
+    return List.of(script().toString(), "__" + program.name(), directory.toString(), instance);
   }
 
   private Path script() {
     return directory.resolve("launch.sh");
   }
 
-  private static String unit(String instance) {
-    return "skep-proxy-" + instance + ".service";
+  private String unit(String instance) {
+    return "skep-" + program.name() + "-" + instance + ".service";
   }
 
   /// The daemon's log if that is a file. A terminal or pipe may be gone before the proxy is.

@@ -60,10 +60,27 @@ final class NamesTest {
   }
 
   @Test
-  void lookups_wait_while_the_daemon_restarts() {
+  void lookups_are_answered_while_the_daemon_is_dead() {
+    var lookups =
+        """
+        export RES_OPTIONS='timeout:2 attempts:1'
+        getent ahostsv4 api | grep -c STREAM
+        RES_OPTIONS="$RES_OPTIONS use-vc" getent ahostsv4 api | grep -c STREAM
+        busybox nslookup -type=a api 127.0.0.11 | grep -c ^Name
+        """;
+    Await.within(
+        CONVERGED,
+        "the standby resolver listens",
+        () -> skep().shell(1, "ip netns exec skep ss -ltn").ok().contains(":15353 "));
+    inside(1, "web", "true");
+
     skep().killDaemon(1);
+    var found = inside(1, "web", lookups);
     skep().launchDaemon(1);
 
+    assertThat(found)
+        .as("by UDP, by TCP and through Docker's resolver")
+        .containsExactly("1", "1", "1");
     assertThat(inside(1, "web", "for i in 1 2 3; do curl -sm 30 http://api/ || echo failed; done"))
         .hasSize(3)
         .doesNotContain("failed");

@@ -37,7 +37,7 @@ record Skep(Lab lab) {
 
   /// Kills every daemon and proxy of a host. No proxy is restarted once its directory is gone.
   static final String KILL_ALL =
-      "for p in %s; do kill -9 $p; done; rm -rf /run/skep-proxy; for p in %s; do kill -9 $p; done; "
+      "for p in %s; do kill -9 $p; done; rm -rf /run/skep-proxy /run/skep-resolver; for p in %s; do kill -9 $p; done; "
           .formatted(DAEMON, PROXY);
 
   /// All hosts up, skep installed, every daemon, container and trace of an earlier swarm gone.

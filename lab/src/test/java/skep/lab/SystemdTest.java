@@ -106,6 +106,45 @@ final class SystemdTest {
   }
 
   @Test
+  void names_resolve_while_the_daemon_is_stopped() {
+    assumeTrue(Files.isExecutable(SYSTEMD), "there is no systemd on this machine");
+    var lab = Lab.anew(1, "--systemd");
+    try {
+      var host = lab.host(1);
+      var operator = Operator.at(home);
+      var inventory = operator.write("hosts.yaml", new BareHosts(lab).inventory()).toString();
+      operator.skep("bootstrap", "apply", "--yes", "-f", inventory).ok();
+      operator.skep("network", "create", "front").ok();
+      operator.skep("network", "create", "back").ok();
+      var create = "service create --name web --network front --network back -p 80:80 ";
+      operator.skep((create + lab.image("nginx")).split(" ")).ok();
+      var standby = "ip netns exec skep ss -ltn | grep -q :15353";
+      Await.within(Skep.SOON, "it listens", () -> host.exec("sh", "-c", standby).exit() == 0);
+
+      host.exec("sh", "-c", "systemctl kill -s KILL skep; systemctl stop skep").ok();
+
+      var task = "docker exec $(docker ps -q) ";
+      assertThat(host.exec("sh", "-c", task + "timeout 4 wget -qO- http://web").ok())
+          .contains("index page");
+      assertThat(host.exec("sh", "-c", task + "cat /etc/resolv.conf").ok())
+          .as("the unit lets the daemon prepare containers")
+          .doesNotContain("nameserver 127.0.0.11");
+      var rules =
+          "nsenter -n -t $(docker inspect -f {{.State.Pid}} $(docker ps -q)) nft list tables";
+      assertThat(host.exec("sh", "-c", rules).ok()).contains("skep_ports");
+      var memory = "grep -E '^(Rss|Pss):' /proc/$(pgrep -f '[s]kep.Main __resolver')/smaps_rollup";
+      System.out.println("the standby resolver: " + host.exec("sh", "-c", memory).ok());
+      var units = "systemctl list-units --all --no-legend 'skep-resolver-*'";
+      assertThat(host.exec("sh", "-c", units).ok()).contains("active running");
+
+      operator.skep("bootstrap", "reset", "-f", inventory, "--confirm", "lab").ok();
+      Await.within(Skep.SOON, "it ends", () -> host.exec("sh", "-c", units).stdout().isEmpty());
+    } finally {
+      Skep.scrap(lab);
+    }
+  }
+
+  @Test
   void the_proxy_has_a_unit_of_its_own() throws IOException {
     assumeTrue(Files.isExecutable(SYSTEMD), "there is no systemd on this machine");
     var lab = Lab.anew(1, "--systemd");

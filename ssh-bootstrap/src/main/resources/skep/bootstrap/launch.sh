@@ -163,6 +163,14 @@ __proxy)
     -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
     -XX:+ErrorFileToStderr --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
+__resolver)
+  # Started by the daemon, and idle while that runs: as small as possible.
+  export MALLOC_ARENA_MAX=1
+  exec "$java" -XX:+UseSerialGC -Xms4m -Xmn1m -Xmx128m -Xss256k -XX:TieredStopAtLevel=1 \
+    -XX:CompileThresholdScaling=4 -XX:ReservedCodeCacheSize=8m -XX:-UsePerfData \
+    -XX:TrimNativeHeapInterval=60000 -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
+    -XX:+ErrorFileToStderr --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
+  ;;
 demo)
   # five daemons in one process
   exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m -XX:+ExitOnOutOfMemoryError \

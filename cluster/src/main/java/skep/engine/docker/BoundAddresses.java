@@ -37,12 +37,30 @@ final class BoundAddresses {
     var namespace = "--net=" + settings.getSandboxKey();
     var rules = rules(addresses, ports);
     var result = HostCommand.runWith(rules, "nsenter", namespace, "nft", "-f", "-");
+    if (!result.isDone() && System.getenv("INVOCATION_ID") != null) {
+      result = loadOutsideUnit(rules, running.getState().getPidLong());
+    }
     if (!result.isDone()) {
       LOG.log(
           Level.WARNING,
           "published ports of %s work only if it listens on 0.0.0.0: %s"
               .formatted(running.getName(), result.why()));
     }
+  }
+
+  /// The daemon's unit does not see the Engine's namespace files where mounts are private, as in
+  /// LXC, and may not open the namespace of another process.
+  private static HostCommand.Result loadOutsideUnit(String rules, @Nullable Long pid) {
+    return HostCommand.run(
+        "systemd-run",
+        "--quiet",
+        "--collect",
+        "--service-type=oneshot",
+        "--description=skep: published ports of a container",
+        "nsenter",
+        "--net=/proc/" + pid + "/ns/net",
+        "nft",
+        rules);
   }
 
   /// Published target ports as nftables elements, `tcp . 80`.

@@ -44,12 +44,6 @@ record TaskResolver(Path file, String address) {
       labels.put(Labels.RESOLVER, address);
     }
     command.withLabels(labels);
-    var options = host.getDnsOptions();
-    if (options == null || options.isEmpty()) {
-      // Lookups wait for a daemon that restarts. For glibc the timeout is that of each attempt,
-      // for musl that of all together.
-      host.withDnsOptions(List.of("timeout:5", "attempts:5"));
-    }
   }
 
   /// @param containers the Engine's directory of containers

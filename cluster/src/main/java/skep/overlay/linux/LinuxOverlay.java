@@ -53,7 +53,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   /// Name of the file in the state directory.
   public static final String FILE = "overlay.json";
 
-  private static final String CLIENTS_FILE = "overlay-clients.json";
+  static final String CLIENTS_FILE = "overlay-clients.json";
 
   private static final System.Logger LOG = System.getLogger(LinuxOverlay.class.getName());
 
@@ -70,6 +70,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private final Engine engine;
   private final String nodeId;
   private final Path kept;
+  private final Runnable ensureStandby;
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
   private final ThreadLoop loop = new ThreadLoop("skep-overlay", bug -> failed.complete(bug));
   private final NetworkServices services;
@@ -104,6 +105,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private boolean hasLooked;
   private boolean isPrepared;
 
+  /// Whether the kernel has taken the standby resolver's rules; empty: not tried yet.
+  private Optional<Boolean> hasStandbyRules = Optional.empty();
+
   /// Whether the node has no networks and no remains of any.
   private boolean isClean;
 
@@ -115,7 +119,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   /// @param kept file of the last table, so that a node has its networks even if it starts while
   ///   the swarm has no leader
-  public LinuxOverlay(Engine engine, String nodeId, Path kept) {
+  /// @param ensureStandby starts the process of the {@link StandbyResolver} unless it runs
+  public LinuxOverlay(Engine engine, String nodeId, Path kept, Runnable ensureStandby) {
+    this.ensureStandby = ensureStandby;
     this.engine = engine;
     this.nodeId = nodeId;
     this.kept = kept;
@@ -245,6 +251,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
                   keep();
                   told = allProblems();
                   waitingForIt.forEach(answer -> answer.complete(told));
+                  keepStandby();
                 }));
   }
 
@@ -254,7 +261,25 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     return all;
   }
 
+  /// After the table has been saved, because the standby resolver exits without one.
+  private void keepStandby() {
+    if (table.networks().isEmpty() || !isPrepared) {
+      return;
+    }
+    if (hasStandbyRules.isEmpty()) {
+      var loaded = StandbyResolver.loadRules();
+      hasStandbyRules = Optional.of(loaded.isDone());
+      if (!loaded.isDone()) {
+        LOG.log(Level.WARNING, "lookups will wait while this daemon restarts: " + loaded.why());
+      }
+    }
+    if (hasStandbyRules.get() && Files.exists(kept)) {
+      ensureStandby.run();
+    }
+  }
+
   private void lookedAfter() {
+    keepStandby();
     unserved = services.lookAfter();
     plain.look(table);
     var now = allProblems();
@@ -620,6 +645,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
             "net.ipv4.conf.all.send_redirects=0",
             "net.ipv4.conf.default.send_redirects=0"));
     isPrepared = true;
+    hasStandbyRules = Optional.empty();
   }
 
   /// @return the reason if a step failed

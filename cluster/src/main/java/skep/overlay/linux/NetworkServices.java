@@ -126,7 +126,7 @@ final class NetworkServices implements AutoCloseable {
     }
   }
 
-  /// Virtual addresses continue to work; lookups wait for the next daemon.
+  /// Virtual addresses continue to work; lookups go to the {@link StandbyResolver}.
   @Override
   public void close() {
     resolver.close();

@@ -89,7 +89,7 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
   /// @param generation also determines the first task, because the kernel starts counting again
   String load(long generation) {
     var text = new StringBuilder();
-    // While the daemon restarts, a lookup is not refused but waits for its next attempt.
+    // Without the daemon and its standby, a lookup is not refused but waits for its next attempt.
     text.append(
         """
         table %1$s

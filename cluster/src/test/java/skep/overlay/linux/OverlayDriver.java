@@ -29,7 +29,8 @@ public final class OverlayDriver {
   public static void main(String[] arguments) throws Exception {
     var table = ModelJson.read(OverlayTable.class, System.in.readAllBytes());
     try (var engine = DockerEngine.ofEnvironment("driven");
-        var overlay = new LinuxOverlay(engine, arguments[0], Path.of("/tmp/overlay.json"))) {
+        var overlay =
+            new LinuxOverlay(engine, arguments[0], Path.of("/tmp/overlay.json"), () -> {})) {
       for (int count = 1; count <= table.networks().size(); count++) {
         var part = new OverlayTable(count, table.nodes(), table.networks().subList(0, count));
         long begun = System.nanoTime();

@@ -38,11 +38,12 @@ final class HostScripts {
       done
       """;
 
-  /// Stops the proxies, which outlive a daemon. Without their directory none is restarted.
+  /// Stops the proxies, which outlive a daemon. Without their directory none is restarted, and the
+  /// standby resolver exits.
   private static final String STOP_PROXIES =
       """
       if [ -d /run/systemd/system ]; then systemctl stop 'skep-proxy-*'; fi
-      rm -rf /run/skep-proxy
+      rm -rf /run/skep-proxy /run/skep-resolver
       for f in $(grep -l '_[_]proxy' /proc/[0-9]*/cmdline 2>/dev/null); do
         tr '\\0' ' ' <"$f" | grep -q 'skep[.]Main __proxy /run/skep-proxy ' || continue
         p=${f%/cmdline}; p=${p#/proc/}
