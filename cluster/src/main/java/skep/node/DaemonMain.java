@@ -27,7 +27,7 @@ import skep.loop.ThreadLoop;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.ModelJson;
 import skep.model.Task;
-import skep.node.ProxySupervisor.Program;
+import skep.node.ProxySupervisor.Supervised;
 import skep.outgoing.OutgoingHttp;
 import skep.overlay.Overlay;
 import skep.overlay.linux.LinuxOverlay;
@@ -65,7 +65,8 @@ public final class DaemonMain {
     var state = state(environment);
     var table = state.resolve(LinuxOverlay.FILE);
     var directory = ResolverProcess.directory(socket(environment));
-    var supervisor = new ProxySupervisor(Program.RESOLVER, directory, state, environment, launcher);
+    var supervisor =
+        new ProxySupervisor(Supervised.RESOLVER, directory, state, environment, launcher);
     var standby = new ResolverProcess(directory, supervisor, nodeId, table);
     return new LinuxOverlay(engine, nodeId, table, standby::ensure);
   }
@@ -77,7 +78,7 @@ public final class DaemonMain {
     }
     var directory = ProxyProcess.directory(socket(environment));
     var supervisor =
-        new ProxySupervisor(Program.PROXY, directory, state(environment), environment, launcher);
+        new ProxySupervisor(Supervised.PROXY, directory, state(environment), environment, launcher);
     return Optional.of(new ProxyProcess(directory, supervisor, environment));
   }
 

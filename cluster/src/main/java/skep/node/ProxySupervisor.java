@@ -32,10 +32,10 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
   /// @param name in the entry point and the unit's name
   /// @param unit properties besides the common ones
   /// @param readsState whether it may see the node's state directory
-  record Program(String name, List<String> unit, boolean readsState) {
+  record Supervised(String name, List<String> unit, boolean readsState) {
     /// It drops all capabilities but the last two before it accepts a client.
-    static final Program PROXY =
-        new Program(
+    static final Supervised PROXY =
+        new Supervised(
             "proxy",
             List.of(
                 "Description=skep proxy for published ports and routes",
@@ -45,8 +45,8 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
             false);
 
     /// CAP_SYS_ADMIN opens sockets in the network namespace of the overlay networks.
-    static final Program RESOLVER =
-        new Program(
+    static final Supervised RESOLVER =
+        new Supervised(
             "resolver",
             List.of(
                 "Description=skep resolver of service names while the daemon is away",
@@ -80,7 +80,7 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
               + " @swap",
           "SystemCallErrorNumber=EPERM");
 
-  private final Program program;
+  private final Supervised program;
   private final Path directory;
   private final Path state;
   private final Path cache;
@@ -95,7 +95,7 @@ final class ProxySupervisor implements ProxyProcess.Supervisor {
   /// @param state of the node, which the proxy must not see
   /// @param launcher the text of `launch.sh`
   ProxySupervisor(
-      Program program,
+      Supervised program,
       Path directory,
       Path state,
       Map<String, String> daemon,

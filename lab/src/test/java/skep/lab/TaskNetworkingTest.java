@@ -114,6 +114,32 @@ final class TaskNetworkingTest {
   }
 
   @Test
+  void service_why_shows_the_output_of_a_failing_health_check() {
+    deploy(
+        "ill",
+        """
+        services:
+          starting:
+            <<: *two
+            healthcheck: {test: 'echo no quorum; exit 1', interval: 1s, start_period: 1h}
+          killed:
+            <<: *two
+            healthcheck: {test: 'echo no quorum; exit 1', interval: 1s, retries: 1}
+        """);
+
+    for (var service : List.of("ill_starting", "ill_killed")) {
+      Await.within(
+          CONVERGED,
+          "the output of " + service,
+          () ->
+              skep()
+                  .ok(1, "service", "why", service)
+                  .contains("health check exited with 1: no quorum"));
+    }
+    skep().ok(1, "stack", "rm", "ill");
+  }
+
+  @Test
   void dns_options_mean_what_they_mean_in_a_plain_container() {
     skep().shell(1, "echo nameserver 127.0.0.153 >/etc/resolv.conf").ok();
     serveDns("", "127.0.0.153", "192.0.2.1");

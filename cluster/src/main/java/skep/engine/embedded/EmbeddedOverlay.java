@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import skep.engine.TaskNetworks;
 import skep.model.NodeDescription;
 import skep.model.Task;
@@ -89,19 +89,17 @@ final class EmbeddedOverlay implements Overlay {
         .toList();
   }
 
-  /// The addresses of a name; empty when there are none.
+  /// The addresses of a name, those of the task's own stack first; empty when there are none.
   private Optional<List<String>> lookup(Task task, String name) {
-    for (var network : networks(task)) {
-      var found = new OverlayNames(network, true).find(name.toLowerCase(Locale.ROOT));
-      if (found.filter(known -> !known.ipv4().isEmpty()).isPresent()) {
-        var ips = new ArrayList<String>();
-        for (var ip : found.get().ipv4()) {
-          ips.add(text(ip));
-        }
-        return Optional.of(ips);
-      }
-    }
-    return Optional.empty();
+    var visible = networks(task).stream().map(network -> new OverlayNames(network, true)).toList();
+    var lower = name.toLowerCase(Locale.ROOT);
+    return Stream.concat(
+            visible.stream().map(names -> names.find(lower, names.stackOf(task.serviceId()))),
+            visible.stream().map(names -> names.find(lower)))
+        .flatMap(Optional::stream)
+        .map(found -> found.ipv4().stream().map(EmbeddedOverlay::text).toList())
+        .filter(ips -> !ips.isEmpty())
+        .findFirst();
   }
 
   private static String text(byte[] ip) {

@@ -41,7 +41,7 @@ class NameServerTest {
     var web = task("store_web", 1);
     var dead =
         new NameClient(
-            new TreeMap<>(Map.of("balancer", List.of(ip(web)), "old", List.of("10.0.9.3"))),
+            new TreeMap<>(Map.of("balancer", List.of(ip(web)), "tools", List.of("10.0.9.3"))),
             List.of("192.0.2.53"),
             "dead",
             "gone",

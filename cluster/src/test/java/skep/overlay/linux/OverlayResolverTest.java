@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.model.ModelJson;
 import skep.overlay.linux.NameClients.NameClient;
 import skep.overlay.table.OverlayTable;
 import skep.overlay.table.OverlayTable.OverlayContainer;
@@ -252,6 +253,25 @@ class OverlayResolverTest {
       }
     } while (answer.equals("silence"));
     assertThat(answer).isEqualTo("refused");
+  }
+
+  @Test
+  void the_standby_follows_the_saved_table_until_there_is_none() throws IOException {
+    var file = directory.resolve(LinuxOverlay.FILE);
+    var standby = new StandbyResolver(file, resolver);
+    for (var service : List.of(API, WEB)) {
+      var network = network("net1", "app", APP, List.of(service), List.of());
+      Files.write(file, ModelJson.bytes(new OverlayTable(1, List.of(), List.of(network))));
+
+      assertThat(standby.follow()).isTrue();
+      assertThat(ask("web", DnsQuery.A)).isEqualTo(service.equals(WEB) ? APP + "2" : "code 3");
+    }
+
+    Files.writeString(file, "{damaged");
+    assertThat(standby.follow()).isTrue();
+    assertThat(ask("web", DnsQuery.A)).isEqualTo(APP + "2");
+    Files.delete(file);
+    assertThat(standby.follow()).isFalse();
   }
 
   private void serve(List<OverlayService> inApp, boolean isBalanced) {
