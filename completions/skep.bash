@@ -65,7 +65,7 @@ _skep() {
     command=${words[1]}
     next=2
     case $command in
-    bootstrap | certificate | config | context | ingress | network | node | route | secret | service | stack | swarm | volume)
+    bootstrap | certificate | config | context | ingress | middleware | network | node | route | secret | service | stack | swarm | volume)
       if ((count > 3)); then
         command+=" ${words[2]}"
         next=3
@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context ingress network node route secret service stack swarm volume completion daemon dash demo dial-stdio doctor down events exec info install logs ps restart run scale stop top up version'
+    choices='bootstrap certificate config context ingress middleware network node route secret service stack swarm volume completion daemon dash demo dial-stdio doctor down events exec info install logs ps restart run scale stop top up version'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -92,6 +92,9 @@ _skep() {
     ;;
   ingress)
     choices='inspect ls test'
+    ;;
+  middleware)
+    choices='import inspect ls rm'
     ;;
   network)
     choices='connect create disconnect inspect ls prune rm'
@@ -231,6 +234,20 @@ _skep() {
   'ingress test')
     flags='--format --timeout --help'
     takes=' --format --timeout '
+    ;;
+  'middleware import')
+    flags='--help'
+    ;;
+  'middleware inspect')
+    flags='--format -f --help'
+    takes=' --format -f '
+    ;;
+  'middleware ls')
+    flags='--format --quiet -q --help'
+    takes=' --format '
+    ;;
+  'middleware rm')
+    flags='--help'
     ;;
   'network connect')
     flags='--alias --ip --ip6 --help'
@@ -454,8 +471,8 @@ _skep() {
     flags='--dry-run --quiet -q --rotate --help'
     ;;
   'swarm update')
-    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --help'
-    takes=' --acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --socket-access --task-history-limit --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
+    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-host-check --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --help'
+    takes=' --acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
     ;;
   'swarm recover')
     flags='--confirm --dry-run --from --yes --help'

@@ -62,6 +62,7 @@ class FloorsTest {
     "skep.ingress",
     "skep.ingress.control..",
     "skep.log",
+    "skep.ingress.auth",
     "skep.ingress.password",
     "skep.ingress.tls..",
     "skep.api",
@@ -283,7 +284,12 @@ class FloorsTest {
     onlyIn("io.microraft..", "skep.raft..");
     onlyIn("org.bouncycastle..", "skep.ca..", "skep.backup..", "skep.ingress.password..");
     onlyIn("io.netty..", "skep.ingress.boring..");
-    onlyIn("org.eclipse.jetty..", "skep.transport..", "skep.api.http..", "skep.ingress.http2..");
+    onlyIn(
+        "org.eclipse.jetty..",
+        "skep.transport..",
+        "skep.api.http..",
+        "skep.ingress.http2..",
+        "skep.ingress.auth");
     for (var elsewhere :
         List.of("com.jcraft.jsch..", "com.googlecode.lanterna..", "org.jline..", "picocli..")) {
       check(noClasses().should().dependOnClassesThat().resideInAPackage(elsewhere));

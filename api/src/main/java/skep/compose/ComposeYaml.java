@@ -56,6 +56,12 @@ final class ComposeYaml {
   ///
   /// @param file its name, for messages
   static Optional<Mapping> read(String file, byte[] bytes, ComposeFaults faults) {
+    return read(file, bytes, faults, "the file has no keys: it must begin with services:");
+  }
+
+  /// @param withoutKeys the fault of a file that is not a mapping
+  static Optional<Mapping> read(
+      String file, byte[] bytes, ComposeFaults faults, String withoutKeys) {
     var start = new ComposeNode.Place(file, 1, 1);
     if (bytes.length > LENGTH_MAX) {
       faults.fault(start, "", "the file has more than %d bytes".formatted(LENGTH_MAX));
@@ -74,7 +80,7 @@ final class ComposeYaml {
       if (root.isPresent() && root.get() instanceof Mapping mapping) {
         return Optional.of(mapping);
       }
-      faults.fault(start, "", "the file has no keys: it must begin with services:");
+      faults.fault(start, "", withoutKeys);
     } catch (CharacterCodingException _) {
       faults.fault(start, "", "the file is not UTF-8");
     } catch (MarkedYamlEngineException e) {

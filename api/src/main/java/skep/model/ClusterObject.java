@@ -185,6 +185,7 @@ final class KnownKinds {
           AcmeAccount.KIND,
           AcmeBinding.KIND,
           WebAuthority.KIND,
+          Middleware.KIND,
           Webhook.KIND,
           Volume.KIND,
           NodeVolumes.KIND,

@@ -97,6 +97,13 @@ public record ClusterSpec(
 
   /// An older manager would ignore the limit and give workers full access.
   Feature feature() {
+    boolean isBehindProxy =
+        !ingress.orElse(IngressConfig.DEFAULTS).proxies().equals(TrustedProxies.NONE)
+            || acme.filter(AcmeConfig::skipsHostCheck).isPresent();
+    return (isBehindProxy ? Feature.ROUTE_GUARDS : Feature.NONE).and(featureOfOthers());
+  }
+
+  private Feature featureOfOthers() {
     if (acme.isPresent()) {
       return acme.get().externalAccount().isPresent() ? Feature.ACME_BINDING : Certificate.FEATURE;
     }
@@ -268,10 +275,14 @@ public record ClusterSpec(
   /// @param removalDeadline longest wait until all nodes confirm that they open no new connections
   ///   to the task; absent: 5 s
   /// @param drainGrace time from then to the stop signal, for open connections; absent: 500 ms
+  /// @param trustedProxies see {@link TrustedProxies#forwardedFrom}
+  /// @param proxyProtocolFrom see {@link TrustedProxies#proxyProtocolFrom}
   @Json
   public record IngressConfig(
       @Json.Property("RemovalDeadline") Optional<Duration> removalDeadline,
-      @Json.Property("DrainGrace") Optional<Duration> drainGrace) {
+      @Json.Property("DrainGrace") Optional<Duration> drainGrace,
+      @Json.Property("TrustedProxies") List<String> trustedProxies,
+      @Json.Property("ProxyProtocolFrom") List<String> proxyProtocolFrom) {
 
     public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(5);
     public static final Duration DEFAULT_GRACE = Duration.ofMillis(500);
@@ -282,9 +293,20 @@ public record ClusterSpec(
     public static final IngressConfig DEFAULTS =
         new IngressConfig(Optional.empty(), Optional.empty());
 
+    @Json.Creator
     public IngressConfig {
       removalDeadline = Fields.option(removalDeadline);
       drainGrace = Fields.option(drainGrace);
+      trustedProxies = Fields.list(trustedProxies);
+      proxyProtocolFrom = Fields.list(proxyProtocolFrom);
+    }
+
+    public IngressConfig(Optional<Duration> removalDeadline, Optional<Duration> drainGrace) {
+      this(removalDeadline, drainGrace, List.of(), List.of());
+    }
+
+    public TrustedProxies proxies() {
+      return new TrustedProxies(trustedProxies, proxyProtocolFrom);
     }
 
     public Duration deadline() {
@@ -307,12 +329,15 @@ public record ClusterSpec(
   /// @param caPem trusted for connections to the authority, for one that nobody trusts; empty: the
   ///   usual ones
   /// @param externalAccount for a CA that requires an external account binding
+  /// @param skipsHostCheck whether certificates are ordered without first checking that the name
+  ///   leads to the swarm; for split DNS
   @Json
   public record AcmeConfig(
       @Json.Property("Email") String email,
       @Json.Property("URL") String url,
       @Json.Property("CA") String caPem,
-      @Json.Property("ExternalAccount") Optional<ExternalAccount> externalAccount) {
+      @Json.Property("ExternalAccount") Optional<ExternalAccount> externalAccount,
+      @Json.Property("SkipHostCheck") boolean skipsHostCheck) {
     public static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 
     public static final AcmeConfig DEFAULTS = new AcmeConfig("", "", "");
@@ -331,8 +356,12 @@ public record ClusterSpec(
       this(email, url, caPem, Optional.empty());
     }
 
+    public AcmeConfig(String email, String url, String caPem, Optional<ExternalAccount> account) {
+      this(email, url, caPem, account, false);
+    }
+
     public AcmeConfig withExternalAccount(Optional<ExternalAccount> account) {
-      return new AcmeConfig(email, url, caPem, account);
+      return new AcmeConfig(email, url, caPem, account, skipsHostCheck);
     }
 
     public String directory() {

@@ -30,6 +30,19 @@ public record IpRange(List<Integer> octets, int prefixLength) {
         : Optional.of(new IpRange(address, bits));
   }
 
+  /// Returns `ranges`.
+  ///
+  /// @throws IllegalArgumentException naming one that is malformed
+  public static List<String> checked(List<String> ranges) {
+    for (var range : ranges) {
+      if (parse(range).isEmpty()) {
+        throw new IllegalArgumentException(
+            "'%s' is not an IP address or a range such as 10.0.0.0/8".formatted(range));
+      }
+    }
+    return ranges;
+  }
+
   /// `10.0.1.5` of `10.0.1.5/24`.
   public static String withoutLength(String address) {
     int slash = address.indexOf('/');

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import skep.model.RouteGuards.AuthAddress;
 import skep.model.RouteSpec.Match;
 import skep.text.ByteSize;
 import skep.text.KeyValue;
@@ -58,6 +59,34 @@ public final class RouteLabels {
   /// Whether labels of skep ask for routes, not only those of Traefik.
   public static boolean hasOwn(SortedMap<String, String> labels) {
     return !beginningWith(PREFIX, labels).isEmpty();
+  }
+
+  /// An older leader could not read a label with guards, and would leave its requests to another
+  /// route. Guards in Traefik's labels need no feature, since it closes their routes.
+  static Feature feature(SortedMap<String, String> labels) {
+    boolean hasGuards =
+        beginningWith(PREFIX, labels).values().stream()
+            .flatMap(value -> KeyValue.list(value).stream())
+            .anyMatch(field -> GuardOptions.NAMES.contains(field.key()));
+    return hasGuards ? Feature.ROUTE_GUARDS : Feature.NONE;
+  }
+
+  /// The auth servers that these labels name, without the cost of reading their routes.
+  public static List<AuthAddress> authServers(SortedMap<String, String> labels) {
+    var urls = new ArrayList<String>();
+    for (var value : beginningWith(PREFIX, labels).values()) {
+      urls.addAll(GuardOptions.values(KeyValue.list(value), GuardOptions.FORWARD_AUTH));
+    }
+    beginningWith(TraefikLabels.PREFIX, labels)
+        .forEach(
+            (name, value) -> {
+              var lower = name.toLowerCase(Locale.ROOT);
+              if (lower.endsWith(".forwardauth.address")
+                  || lower.endsWith(".auth.forward.address")) {
+                urls.add(value.strip());
+              }
+            });
+    return urls.stream().flatMap(url -> AuthAddress.of(url).stream()).toList();
   }
 
   /// What the labels of one service say that others may refer to: Traefik's middlewares.
@@ -123,8 +152,9 @@ public final class RouteLabels {
       fields = fields.subList(1, fields.size());
     }
     for (var field : fields) {
-      route = withOption(route, field);
+      route = GuardOptions.NAMES.contains(field.key()) ? route : withOption(route, field);
     }
+    route = route.withGuards(GuardOptions.read(fields));
     if (route.targetPort() == 0 && route.redirect().isEmpty()) {
       throw new IllegalArgumentException("write PORT[/http][,OPTION...] or redirect=HOST");
     }
@@ -172,8 +202,8 @@ public final class RouteLabels {
       case "auth" -> route.withUsers(with(route.users(), user(option.needed())));
       default ->
           throw new IllegalArgumentException(
-              "'%s' is not an option; there are tls, cert, redirect, strip, sticky, max-body, to, auth"
-                  .formatted(option.key()));
+              "'%s' is not an option; there are tls, cert, redirect, strip, sticky, max-body, to, auth, %s"
+                  .formatted(option.key(), String.join(", ", GuardOptions.NAMES)));
     };
   }
 

@@ -27,6 +27,7 @@ import java.util.SortedMap;
 /// @param requestHeaders set for tasks; an empty value removes the header
 /// @param responseHeaders the same for clients
 /// @param closed why clients are refused: a label that protects and is not supported; empty: open
+/// @param guards allow lists, rate limits and forward auth
 @Json
 @RecordBuilder
 public record RouteSpec(
@@ -44,7 +45,8 @@ public record RouteSpec(
     @Json.Property("BodyMax") long bodyMax,
     @Json.Property("RequestHeaders") SortedMap<String, String> requestHeaders,
     @Json.Property("ResponseHeaders") SortedMap<String, String> responseHeaders,
-    @Json.Property("Closed") String closed)
+    @Json.Property("Closed") String closed,
+    @Json.Property("Guards") RouteGuards guards)
     implements RouteSpecBuilder.With {
 
   /// {@link #tls}: a stored certificate for the name, or one that is ordered from the ACME CA.
@@ -53,6 +55,7 @@ public record RouteSpec(
   /// {@link #tls}: a certificate of the swarm's own CA for web servers.
   public static final String LOCAL = "local";
 
+  @Json.Creator
   public RouteSpec {
     match = Fields.need(match, "Match");
     tls = Fields.text(tls);
@@ -64,6 +67,43 @@ public record RouteSpec(
     requestHeaders = Fields.map(requestHeaders);
     responseHeaders = Fields.map(responseHeaders);
     closed = Fields.text(closed);
+    guards = Fields.or(guards, RouteGuards.NONE);
+  }
+
+  /// A route without guards.
+  public RouteSpec(
+      Match match,
+      int priority,
+      int targetPort,
+      boolean isTaskHttp2,
+      String tls,
+      boolean isPlainToo,
+      String redirect,
+      List<String> strip,
+      List<String> users,
+      String cookie,
+      List<String> cookieAttributes,
+      long bodyMax,
+      SortedMap<String, String> requestHeaders,
+      SortedMap<String, String> responseHeaders,
+      String closed) {
+    this(
+        match,
+        priority,
+        targetPort,
+        isTaskHttp2,
+        tls,
+        isPlainToo,
+        redirect,
+        strip,
+        users,
+        cookie,
+        cookieAttributes,
+        bodyMax,
+        requestHeaders,
+        responseHeaders,
+        closed,
+        RouteGuards.NONE);
   }
 
   /// A plain HTTP route without options.
@@ -93,7 +133,28 @@ public record RouteSpec(
 
   /// Whether some clients are refused.
   public boolean protects() {
-    return !users.isEmpty() || !closed.isEmpty();
+    return !users.isEmpty()
+        || !closed.isEmpty()
+        || !guards.allowLists().isEmpty()
+        || !guards.forwardAuths().isEmpty();
+  }
+
+  /// Whether it refuses at least the clients that `other` refuses.
+  public boolean protectsLike(RouteSpec other) {
+    return !closed.isEmpty()
+        || (other.closed.isEmpty()
+            && (other.users.isEmpty() || users.equals(other.users))
+            && guards.allowLists().containsAll(other.guards.allowLists())
+            && guards.rateLimits().containsAll(other.guards.rateLimits())
+            && guards.forwardAuths().containsAll(other.guards.forwardAuths()));
+  }
+
+  /// The route for a node with this {@link Feature} level. A node that would ignore the guards gets
+  /// it closed; without the route, another one could take its requests.
+  public RouteSpec forLevel(int level) {
+    return guards.isEmpty() || level >= Feature.ROUTE_GUARDS.level()
+        ? this
+        : withGuards(RouteGuards.NONE).withClosed("it needs a newer version of skep on this node");
   }
 
   /// The value of `Set-Cookie` that keeps a client on a task.

@@ -201,6 +201,7 @@ public record Service(
     return (spec.mode().isJob() ? Feature.JOBS : Feature.NONE)
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
+        .and(RouteLabels.feature(spec.labels()))
         .and(spec.taskTemplate().feature());
   }
 

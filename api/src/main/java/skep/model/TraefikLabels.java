@@ -1,14 +1,12 @@
 package skep.model;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import skep.model.RouteLabels.Read;
 import skep.model.RouteSpec.Match;
@@ -23,17 +21,7 @@ final class TraefikLabels {
 
   private static final String ROUTERS = "traefik.http.routers.";
   private static final String SERVICES = "traefik.http.services.";
-  private static final String MIDDLEWARES = "traefik.http.middlewares.";
   private static final String FRONTEND = "traefik.frontend.";
-  private static final String HTTPS = "https";
-  private static final int PREFIXES_MAX = 100;
-
-  /// Names of middlewares that are defined elsewhere, but can only be the redirect to HTTPS, which
-  /// is the default here.
-  private static final Pattern REDIRECT =
-      Pattern.compile(
-          "(?=.*redirect)(?=.*(http|secure|scheme))"
-              + "((redirect|https?|secure|scheme|to|2|web|force|default|global|middlewares?)[-_]?){2,6}");
 
   /// Options of a router that are honoured, or that change nothing for its clients.
   private static final Pattern ROUTER_OPTION =
@@ -57,45 +45,29 @@ final class TraefikLabels {
   /// A rule that is for the hosts that it names only.
   private static final Pattern NAMED_HOSTS = Pattern.compile("host[(:][^|]*");
 
-  /// Of two routers for the same requests, the greater one is served.
-  private static final Comparator<RouteSpec> STRICTNESS =
-      Comparator.<RouteSpec, Boolean>comparing(route -> !route.closed().isEmpty())
-          .thenComparing(route -> !route.users().isEmpty())
-          .thenComparingInt(RouteSpec::priority);
-
   /// The rule of all hosts, as in ``HostRegexp(`{any:.+}`)``.
   private static final Pattern ALL_HOSTS =
       Pattern.compile("(?i)HostRegexp\\([`\"](\\{[a-z]+:\\.[+*]}|\\^?\\.[+*]\\$?)[`\"]\\)");
 
-  /// Kinds of middlewares that protect nothing. Those that add to a path or replace it keep clients
-  /// within a part of the task.
-  private static final List<String> HARMLESS =
-      List.of(
-          "buffering",
-          "compress",
-          "contenttype",
-          "errors",
-          "redirectregex",
-          "retry",
-          "stripprefixregex");
-
   private final SortedMap<String, String> labels;
   private final SortedMap<String, String> shared;
-  private final TreeMap<Match, RouteSpec> routes = new TreeMap<>();
   private final TreeSet<String> notes = new TreeSet<>();
-
-  /// Routes of plain routers that redirect to HTTPS. They count where no other router has HTTPS.
-  private final List<RouteSpec> redirects = new ArrayList<>();
-
-  /// Rules of routers that protect and are not served.
-  private final List<String> unservedRules = new ArrayList<>();
+  private final TraefikRoutes routes = new TraefikRoutes(notes);
+  private final List<Unserved> unserved = new ArrayList<>();
+  private final TraefikMiddlewares middlewares;
 
   /// Rules of HTTPS routers for parts of Traefik. A redirect to them does not lead to the task.
   private final List<String> internalRules = new ArrayList<>();
 
+  /// A router that protects, and whose rule is not served, or only in part.
+  ///
+  /// @param draft what its middlewares do; empty if they cannot be read
+  private record Unserved(String rule, Optional<RouteSpec> draft) {}
+
   private TraefikLabels(SortedMap<String, String> given, SortedMap<String, String> shared) {
     this.labels = inLowerCase(given);
     this.shared = shared;
+    this.middlewares = new TraefikMiddlewares(labels, shared, notes);
   }
 
   /// @param shared middlewares of all services, by the names of their labels
@@ -109,47 +81,35 @@ final class TraefikLabels {
       reader.router(router);
     }
     reader.frontends();
-    reader.finish();
-    return new Read(List.copyOf(reader.routes.values()), List.of(), List.copyOf(reader.notes));
+    var routes = reader.finish();
+    return new Read(routes, List.of(), List.copyOf(reader.notes));
   }
 
-  private void finish() {
-    var secure = routes.values().stream().filter(RouteSpec::wantsTls).toList();
-    redirects.forEach(redirect -> addRedirect(redirect, secure));
-    for (var rule : unservedRules) {
-      routes.replaceAll(
-          (match, route) -> mayOverlap(rule, match) ? closed(route, "the rule " + rule) : route);
-    }
+  private List<RouteSpec> finish() {
+    var all =
+        new ArrayList<>(
+            routes.join(match -> internalRules.stream().anyMatch(rule -> mayOverlap(rule, match))));
+    unserved.forEach(router -> all.replaceAll(route -> closedFor(router, route)));
     for (var protocol : List.of("tcp", "udp")) {
       for (var router : names(labels, PREFIX + protocol + ".routers.")) {
         notes.add("%s router %s is not served: publish its port".formatted(protocol, router));
       }
     }
+    return all;
   }
 
-  /// @param secure the routes of routers with TLS
-  private void addRedirect(RouteSpec redirect, List<RouteSpec> secure) {
-    var match = redirect.match();
-    boolean isInternal =
-        !routes.containsKey(match)
-            && internalRules.stream().anyMatch(rule -> mayOverlap(rule, match));
-    if (isInternal || secure.stream().anyMatch(route -> route.match().equals(match))) {
-      return;
-    }
-    var target = secure.stream().filter(route -> includes(route.match(), match)).max(STRICTNESS);
-    if (redirect.protects()) {
-      add(redirect);
-    } else if (target.isEmpty()) {
-      // Its priority is for plain HTTP. It must take no request from a more exact route.
-      add(redirect.withPriority(Math.min(redirect.priority(), ("Host(``)" + match).length())));
-    } else if (target.get().isPlainToo()) {
-      add(target.get().withMatch(match).withIsPlainToo(false));
-    }
+  /// Closes a route that would get requests of `router` without its protections.
+  private RouteSpec closedFor(Unserved router, RouteSpec route) {
+    boolean isAsSafe = router.draft().filter(route::protectsLike).isPresent();
+    return !isAsSafe && mayOverlap(router.rule(), route.match())
+        ? middlewares.closed(route, "the rule " + router.rule())
+        : route;
   }
 
-  /// Whether `outer` has the host and the path with which `inner` begins, and those below it.
-  private static boolean includes(Match outer, Match inner) {
-    return !outer.path().endsWith("$") && outer.has(inner.host(), inner.pathPrefix());
+  private void notServed(String rule, Optional<RouteSpec> draft) {
+    if (draft.map(known -> known.protects() || !known.guards().isEmpty()).orElse(true)) {
+      unserved.add(new Unserved(rule, draft));
+    }
   }
 
   /// Whether a route could get requests of a rule that is not served.
@@ -161,17 +121,17 @@ final class TraefikLabels {
   }
 
   /// The words that Go takes for true.
-  private static boolean isOn(String value) {
+  static boolean isOn(String value) {
     return value.matches("(?i)true|t|1");
   }
 
-  private static boolean isOff(String value) {
+  static boolean isOff(String value) {
     return value.matches("(?i)false|f|0");
   }
 
   /// The labels that define middlewares, which other services may use.
   static SortedMap<String, String> middlewares(SortedMap<String, String> labels) {
-    return inLowerCase(RouteLabels.beginningWith(MIDDLEWARES, labels));
+    return inLowerCase(RouteLabels.beginningWith(TraefikMiddlewares.PREFIX, labels));
   }
 
   private static SortedMap<String, String> inLowerCase(SortedMap<String, String> given) {
@@ -181,7 +141,7 @@ final class TraefikLabels {
   }
 
   /// The next part of the names that begin with `prefix`.
-  private static List<String> names(SortedMap<String, String> labels, String prefix) {
+  static List<String> names(SortedMap<String, String> labels, String prefix) {
     return RouteLabels.beginningWith(prefix, labels).keySet().stream()
         .map(name -> name.substring(prefix.length()).replaceFirst("\\..*", ""))
         .distinct()
@@ -210,28 +170,40 @@ final class TraefikLabels {
       return;
     }
     noteUnusual(label(prefix + "entrypoints"), isTls);
-    // Until its middlewares are read, a router may protect.
-    boolean mayProtect = true;
+    var known = Optional.<RouteSpec>empty();
     try {
       var draft = withRouterOptions(RouteSpec.of(new Match("*", "/"), 0), prefix);
-      mayProtect = draft.protects();
+      known = Optional.of(draft);
       boolean isRedirect = !isTls && draft.wantsTls();
       draft = withService(draft, target.isEmpty() ? onlyService(name) : nameOf(target));
       draft = isTls ? draft.withTls(RouteSpec.AUTOMATIC) : draft;
       var rule = needed(prefix + "rule");
-      for (var match : TraefikRule.matches(rule)) {
+      var read = TraefikRule.read(rule);
+      if (!read.unsupported().isEmpty()) {
+        notes.add("a part of router %s is not served: %s".formatted(name, read.unsupported()));
+        notServed(rule, known);
+      }
+      boolean isMaybeSecure =
+          !isTls && (label(prefix + "entrypoints") + label(prefix + "tls")).isEmpty();
+      if (isMaybeSecure && !isRedirect) {
+        notes.add(
+            "router %s has plain HTTP only: if Traefik's entry point adds TLS, set %stls=true"
+                .formatted(name, prefix));
+      }
+      for (var match : read.matches()) {
         var route = withPriorityOf(rule, draft).withMatch(match);
         if (isRedirect) {
-          redirects.add(route);
+          routes.addRedirect(route);
         } else {
-          add(route);
+          routes.add(route);
+        }
+        if (isMaybeSecure) {
+          routes.noteMaybeSecure(route);
         }
       }
     } catch (IllegalArgumentException e) {
       notes.add("router " + name + " is not served: " + e.getMessage());
-      if (mayProtect) {
-        unservedRules.add(labels.getOrDefault(prefix + "rule", "of router " + name));
-      }
+      notServed(labels.getOrDefault(prefix + "rule", "of router " + name), known);
     }
   }
 
@@ -243,11 +215,11 @@ final class TraefikLabels {
       boolean isUsualTls =
           option.equals("tls.options") && nameOf(label.getValue()).equals("default");
       if (!isUsualTls && !ROUTER_OPTION.matcher(option).matches()) {
-        changed = closed(changed, label.getKey());
+        changed = middlewares.closed(changed, label.getKey());
       }
     }
     for (var middleware : words(label(prefix + "middlewares"))) {
-      changed = withMiddleware(changed, middleware, 0);
+      changed = middlewares.apply(changed, middleware);
     }
     return changed;
   }
@@ -260,7 +232,7 @@ final class TraefikLabels {
               if (!SERVICE_OPTION
                   .matcher(label.substring(prefix.length()) + "=" + value)
                   .matches()) {
-                leftOut(label);
+                middlewares.leftOut(label);
               }
             });
     var scheme = label(prefix + "server.scheme");
@@ -281,31 +253,22 @@ final class TraefikLabels {
     }
   }
 
-  private void leftOut(String label) {
-    notes.add(label + " is not supported and left out");
-  }
-
   /// A router without a priority has the length of its rule as one.
   private static RouteSpec withPriorityOf(String rule, RouteSpec route) {
     return route.priority() == 0 ? route.withPriority(rule.length()) : route;
   }
 
   /// `auth` for `Auth@docker`.
-  private static String nameOf(String given) {
+  static String nameOf(String given) {
     return given.replaceFirst("@.*", "").toLowerCase(Locale.ROOT);
   }
 
   /// Whether a router only redirects every host to HTTPS. Routes do that by themselves.
   private boolean redirectsAll(String prefix) {
-    var middlewares = words(label(prefix + "middlewares"));
+    var used = words(label(prefix + "middlewares"));
     return ALL_HOSTS.matcher(label(prefix + "rule").strip()).matches()
-        && !middlewares.isEmpty()
-        && middlewares.stream()
-            .map(TraefikLabels::nameOf)
-            .allMatch(
-                name ->
-                    REDIRECT.matcher(name).matches()
-                        || label(MIDDLEWARES + name + ".redirectscheme.scheme").equals(HTTPS));
+        && !used.isEmpty()
+        && used.stream().allMatch(middlewares::isRedirect);
   }
 
   private String needed(String label) {
@@ -316,7 +279,7 @@ final class TraefikLabels {
     return value;
   }
 
-  private static List<String> words(String list) {
+  static List<String> words(String list) {
     return Pattern.compile(",")
         .splitAsStream(list)
         .map(String::strip)
@@ -346,7 +309,7 @@ final class TraefikLabels {
   private int priority(String prefix) {
     var text = label(prefix + "priority");
     if (!text.matches("(-?\\d+)?")) {
-      leftOut(prefix + "priority=" + text);
+      middlewares.leftOut(prefix + "priority=" + text);
     }
     return text.matches("-?0*[1-9]\\d*")
         ? (int) Math.clamp(Double.parseDouble(text), 1, Integer.MAX_VALUE)
@@ -382,192 +345,6 @@ final class TraefikLabels {
     return attributes;
   }
 
-  /// Joins what two routers say of the same requests: often one is for HTTP, the other for HTTPS.
-  private void add(RouteSpec route) {
-    var other = routes.get(route.match());
-    if (other == null || other.withPriority(route.priority()).equals(route)) {
-      routes.merge(route.match(), route, BinaryOperator.maxBy(STRICTNESS));
-      return;
-    }
-    if (other.wantsTls() == route.wantsTls()) {
-      notes.add("two routers are for " + route.match() + "; the stricter one is served");
-      routes.put(route.match(), STRICTNESS.compare(route, other) > 0 ? route : other);
-      return;
-    }
-    var secure = route.wantsTls() ? route : other;
-    var plain = route.wantsTls() ? other : route;
-    // What one of them protects, the other must not open.
-    boolean isSame = plain.withTls(secure.tls()).withPriority(secure.priority()).equals(secure);
-    routes.put(route.match(), secure.withIsPlainToo(isSame));
-  }
-
-  private RouteSpec withMiddleware(RouteSpec route, String reference, int depth) {
-    var name = nameOf(reference);
-    var prefix = MIDDLEWARES + name + ".";
-    var settings = new TreeMap<>(RouteLabels.beginningWith(prefix, shared));
-    settings.putAll(RouteLabels.beginningWith(prefix, labels));
-    if (settings.isEmpty() || depth > 5) {
-      return REDIRECT.matcher(name).matches() && depth <= 5
-          ? route.withTls(RouteSpec.AUTOMATIC)
-          : closed(route, "middleware " + reference + ", which no service defines,");
-    }
-    if (names(settings, prefix).contains("basicauth")
-        && !settings.containsKey(prefix + "basicauth.usersfile")) {
-      settings.putIfAbsent(prefix + "basicauth.users", "");
-    }
-    if (!settings.getOrDefault(prefix + "headers.customframeoptionsvalue", "").isEmpty()) {
-      settings.remove(prefix + "headers.framedeny");
-    }
-    var changed = route;
-    for (var setting : settings.entrySet()) {
-      var option = setting.getKey().substring(prefix.length());
-      changed = withOption(changed, option, setting.getKey(), setting.getValue(), depth);
-    }
-    return changed;
-  }
-
-  private RouteSpec withOption(
-      RouteSpec route, String option, String label, String value, int depth) {
-    return switch (option) {
-      case "basicauth.users" -> withUsers(route, label, value);
-      case "basicauth.removeheader" -> withoutCredentials(route, value);
-      case "headers.sslredirect" -> withRedirectToTls(route, value);
-      case "headers.allowedhosts" -> closed(route, label);
-      case "basicauth.realm",
-          "redirectscheme.permanent",
-          "redirectscheme.port",
-          "stripprefix.forceslash" ->
-          route;
-      case "redirectscheme.scheme" ->
-          value.equals(HTTPS) ? route.withTls(RouteSpec.AUTOMATIC) : route;
-      case "stripprefix.prefixes" -> withStripped(route, words(value));
-      case "buffering.maxrequestbodybytes" ->
-          value.matches("\\d{1,18}")
-              ? route.withBodyMax(Long.parseLong(value))
-              : closed(route, label + "=" + value);
-      case "chain.middlewares" -> {
-        var changed = route;
-        for (var part : words(value)) {
-          changed = withMiddleware(changed, part, depth + 1);
-        }
-        yield changed;
-      }
-      default -> withOther(route, option, label, value);
-    };
-  }
-
-  /// A second middleware strips from what the first one has left.
-  private static RouteSpec withStripped(RouteSpec route, List<String> prefixes) {
-    var all = new ArrayList<String>();
-    for (var first : route.strip()) {
-      prefixes.forEach(second -> all.add(first.replaceFirst("/$", "") + second));
-      all.add(first);
-    }
-    all.addAll(prefixes);
-    if (all.size() > PREFIXES_MAX) {
-      throw new IllegalArgumentException("it strips more than " + PREFIXES_MAX + " prefixes");
-    }
-    return route.withStrip(all);
-  }
-
-  private RouteSpec withUsers(RouteSpec route, String label, String value) {
-    var users = words(value.replace("$$", "$"));
-    if (users.isEmpty()) {
-      return closed(route, "an empty " + label);
-    }
-    return route.users().isEmpty() || route.users().equals(users)
-        ? route.withUsers(users)
-        : closed(route, label + " as a second list of users");
-  }
-
-  private static RouteSpec withoutCredentials(RouteSpec route, String value) {
-    return isOn(value)
-        ? route.withRequestHeaders(with(route.requestHeaders(), "authorization", ""))
-        : route;
-  }
-
-  private static RouteSpec withRedirectToTls(RouteSpec route, String value) {
-    return isOn(value) ? route.withTls(RouteSpec.AUTOMATIC).withIsPlainToo(false) : route;
-  }
-
-  /// The value of `Strict-Transport-Security`, which three labels make.
-  private String hsts(String secondsLabel, String seconds) {
-    var text = new StringBuilder("max-age=" + seconds);
-    for (var word : List.of("includeSubDomains", "preload")) {
-      var label = secondsLabel.replaceFirst("seconds$", word.toLowerCase(Locale.ROOT));
-      if (isOn(labels.getOrDefault(label, shared.getOrDefault(label, "")))) {
-        text.append("; ").append(word);
-      }
-    }
-    return text.toString();
-  }
-
-  private RouteSpec withOther(RouteSpec route, String option, String label, String value) {
-    var kind = option.replaceFirst("\\..*", "");
-    if (kind.equals("headers")) {
-      return withHeader(route, option.substring(kind.length()), label, value);
-    }
-    if (HARMLESS.contains(kind)) {
-      leftOut(label);
-      return route;
-    }
-    return closed(route, label);
-  }
-
-  private RouteSpec closed(RouteSpec route, String what) {
-    notes.add(what + " may protect and is not supported: its routes are closed");
-    return route.withClosed(what + " is not supported");
-  }
-
-  private RouteSpec withHeader(RouteSpec route, String option, String label, String value) {
-    for (var kind : List.of(".customrequestheaders.", ".customresponseheaders.")) {
-      if (option.startsWith(kind)) {
-        var name = option.substring(kind.length());
-        return kind.contains("request")
-            ? route.withRequestHeaders(with(route.requestHeaders(), name, value))
-            : route.withResponseHeaders(with(route.responseHeaders(), name, value));
-      }
-    }
-    boolean isOn = isOn(value);
-    var header =
-        switch (option) {
-          case ".stsseconds" -> Optional.of("strict-transport-security=" + hsts(label, value));
-          case ".framedeny" -> Optional.of("x-frame-options=" + (isOn ? "DENY" : ""));
-          case ".customframeoptionsvalue" -> Optional.of("x-frame-options=" + value);
-          case ".contenttypenosniff" ->
-              Optional.of("x-content-type-options=" + (isOn ? "nosniff" : ""));
-          case ".browserxssfilter" ->
-              Optional.of("x-xss-protection=" + (isOn ? "1; mode=block" : ""));
-          case ".referrerpolicy" -> Optional.of("referrer-policy=" + value);
-          case ".contentsecuritypolicy" -> Optional.of("content-security-policy=" + value);
-          case ".permissionspolicy" -> Optional.of("permissions-policy=" + value);
-          case ".forcestsheader", ".stsincludesubdomains", ".stspreload" -> Optional.of("");
-          default -> Optional.<String>empty();
-        };
-    if (header.isEmpty()) {
-      leftOut(label);
-      return route;
-    }
-    int equals = header.get().indexOf('=');
-    return equals < 0 || header.get().endsWith("=")
-        ? route
-        : route.withResponseHeaders(
-            with(
-                route.responseHeaders(),
-                header.get().substring(0, equals),
-                header.get().substring(equals + 1)));
-  }
-
-  private static SortedMap<String, String> with(
-      SortedMap<String, String> headers, String name, String value) {
-    if (!name.matches("[a-z0-9_-]+") || value.matches(".*\\p{Cntrl}.*")) {
-      throw new IllegalArgumentException("'%s: %s' is no header".formatted(name, value));
-    }
-    var more = new TreeMap<>(headers);
-    more.put(name, value);
-    return more;
-  }
-
   /// Version 1 has one frontend, or one for each segment: `traefik.admin.frontend.rule`. Labels
   /// without a segment are the defaults of all.
   private void frontends() {
@@ -585,9 +362,9 @@ final class TraefikLabels {
           .forEach((name, value) -> merged.put(PREFIX + name.substring(prefix.length()), value));
       var segment = new TraefikLabels(merged, shared);
       segment.frontend();
-      segment.routes.values().forEach(this::add);
+      segment.routes.join(_ -> false).forEach(routes::add);
       notes.addAll(segment.notes);
-      unservedRules.addAll(segment.unservedRules);
+      unserved.addAll(segment.unserved);
     }
   }
 
@@ -597,7 +374,7 @@ final class TraefikLabels {
     if (rule.isEmpty()) {
       return;
     }
-    boolean mayProtect = true;
+    var known = Optional.<RouteSpec>empty();
     try {
       var entryPoints = label(FRONTEND + "entrypoints");
       boolean isPlainOnly = !entryPoints.isEmpty() && !isSecure(entryPoints);
@@ -610,27 +387,37 @@ final class TraefikLabels {
               .withCookie(cookie("traefik.backend.loadbalancer.stickiness"));
       noteUnusual(entryPoints, draft.wantsTls());
       var protocol = label("traefik.protocol");
-      draft = draft.withIsTaskHttp2(!protocol.isEmpty() && RouteLabels.isHttp2(protocol));
-      for (var label : RouteLabels.beginningWith(FRONTEND, labels).entrySet()) {
+      draft = draft.withIsTaskHttp2(!protocol.matches("(ws)?") && RouteLabels.isHttp2(protocol));
+      var options = new TreeMap<>(RouteLabels.beginningWith(FRONTEND, labels));
+      draft = withFrontendGuard(draft, "ipwhitelist", FRONTEND + "whitelist", options);
+      draft = withFrontendGuard(draft, "forwardauth", FRONTEND + "auth.forward", options);
+      for (var label : options.entrySet()) {
         draft = withFrontend(draft, label.getKey(), label.getValue());
       }
-      mayProtect = draft.protects();
+      known = Optional.of(draft);
       frontendRule(draft.withTargetPort(portOf("traefik.port")), rule);
     } catch (IllegalArgumentException e) {
       notes.add(FRONTEND + "rule is not served: " + e.getMessage());
-      if (mayProtect) {
-        unservedRules.add(rule);
-      }
+      notServed(rule, known);
     }
+  }
+
+  /// Takes the labels that begin with `label` out of `options`.
+  private RouteSpec withFrontendGuard(
+      RouteSpec route, String type, String label, SortedMap<String, String> options) {
+    var own = RouteLabels.beginningWith(label + ".", options);
+    var guarded = own.isEmpty() ? route : middlewares.withGuard(route, type, label, own);
+    own.clear();
+    return guarded;
   }
 
   private RouteSpec withFrontend(RouteSpec route, String label, String value) {
     var option = label.substring(FRONTEND.length());
     return switch (option) {
-      case "auth.basic", "auth.basic.users" -> withUsers(route, label, value);
-      case "auth.basic.removeheader" -> withoutCredentials(route, value);
-      case "headers.sslredirect" -> withRedirectToTls(route, value);
-      case "headers.allowedhosts" -> closed(route, label);
+      case "auth.basic", "auth.basic.users" -> middlewares.withUsers(route, label, value);
+      case "auth.basic.removeheader" -> TraefikMiddlewares.withoutCredentials(route, value);
+      case "headers.sslredirect" -> TraefikMiddlewares.withRedirectToTls(route, value);
+      case "headers.allowedhosts" -> middlewares.closed(route, label);
       case "rule",
           "entrypoints",
           "priority",
@@ -641,9 +428,9 @@ final class TraefikLabels {
       default -> {
         boolean isHarmless = option.startsWith("headers.") || option.startsWith("redirect.");
         if (!isHarmless) {
-          yield closed(route, label);
+          yield middlewares.closed(route, label);
         }
-        leftOut(label);
+        middlewares.leftOut(label);
         yield route;
       }
     };
@@ -669,7 +456,7 @@ final class TraefikLabels {
     }
     for (var host : hosts) {
       for (var path : paths) {
-        add(route.withMatch(RouteLabels.match(host + path)));
+        routes.add(route.withMatch(RouteLabels.match(host + path)));
       }
     }
   }

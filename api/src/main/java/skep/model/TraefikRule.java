@@ -7,12 +7,19 @@ import java.util.Optional;
 import skep.model.RouteSpec.Match;
 
 /// The rule of a Traefik router, ``Host(`a.example.com`) && PathPrefix(`/api`)``, as the requests
-/// of routes. Only host names and paths can be expressed; other conditions are refused by name.
+/// of routes. Only host names and paths can be expressed. An alternative with another condition is
+/// left out, and the condition is named.
 final class TraefikRule {
   private static final int TERMS_MAX = 100;
+  private static final int DEPTH_MAX = 50;
 
   private final String text;
   private int at;
+  private int depth;
+  private String unsupported = "";
+
+  /// @param unsupported why some alternatives are missing in `matches`; empty: none is
+  record Read(List<Match> matches, String unsupported) {}
 
   /// Conditions that hold together.
   private record Term(Optional<String> host, Optional<String> path) {
@@ -34,17 +41,22 @@ final class TraefikRule {
     this.text = text;
   }
 
-  /// @throws IllegalArgumentException naming what is not supported
-  static List<Match> matches(String rule) {
+  /// @throws IllegalArgumentException if it is malformed, or no part of it is supported
+  static Read read(String rule) {
     var parser = new TraefikRule(rule);
     var terms = parser.or();
     if (parser.at < rule.length()) {
       throw new IllegalArgumentException("cannot be read from '%s' on".formatted(parser.rest()));
     }
-    return terms.stream()
-        .map(term -> RouteLabels.match(term.host().orElse("*") + term.path().orElse("")))
-        .distinct()
-        .toList();
+    if (terms.isEmpty() && !parser.unsupported.isEmpty()) {
+      throw new IllegalArgumentException(parser.unsupported);
+    }
+    var matches =
+        terms.stream()
+            .map(term -> RouteLabels.match(term.host().orElse("*") + term.path().orElse("")))
+            .distinct()
+            .toList();
+    return new Read(matches, parser.unsupported);
   }
 
   private List<Term> or() {
@@ -72,38 +84,53 @@ final class TraefikRule {
   }
 
   private List<Term> one() {
+    if (++depth > DEPTH_MAX) {
+      throw new IllegalArgumentException("is nested too deeply");
+    }
+    var terms = operand();
+    depth--;
+    return terms;
+  }
+
+  private List<Term> operand() {
     if (take("(")) {
       var terms = or();
       need(")");
       return terms;
     }
     if (take("!")) {
-      throw new IllegalArgumentException("'!' is not supported");
+      var _ = one();
+      return none("'!'");
     }
     var name = name();
     need("(");
     var terms = new ArrayList<Term>();
     do {
-      terms.add(term(name, quoted()));
+      terms.addAll(term(name, quoted()));
     } while (take(","));
     need(")");
     return terms;
   }
 
-  private static Term term(String name, String value) {
+  private List<Term> term(String name, String value) {
     return switch (name.toLowerCase(Locale.ROOT)) {
-      case "host", "hostheader" -> new Term(Optional.of(value), Optional.empty());
-      case "pathprefix" -> value.equals("/") ? Term.ANY : ofPath(value, "*");
+      case "host", "hostheader" -> List.of(new Term(Optional.of(value), Optional.empty()));
+      case "pathprefix" -> value.equals("/") ? List.of(Term.ANY) : ofPath(value, "*");
       case "path" -> ofPath(value, "$");
-      default -> throw new IllegalArgumentException("'%s' is not supported".formatted(name));
+      default -> none("'" + name + "'");
     };
   }
 
-  private static Term ofPath(String value, String ending) {
-    if (value.contains("{")) {
-      throw new IllegalArgumentException("a path with a pattern is not supported");
-    }
-    return new Term(Optional.empty(), Optional.of(value + ending));
+  private List<Term> ofPath(String value, String ending) {
+    return value.contains("{")
+        ? none("a path with a pattern")
+        : List.of(new Term(Optional.empty(), Optional.of(value + ending)));
+  }
+
+  /// A condition that is not supported matches no request.
+  private List<Term> none(String condition) {
+    unsupported = unsupported.isEmpty() ? condition + " is not supported" : unsupported;
+    return List.of();
   }
 
   private String name() {

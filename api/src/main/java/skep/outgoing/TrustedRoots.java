@@ -23,7 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /// The root certificates of outgoing TLS. Independent of `javax.net.ssl.trustStore`.
-final class TrustedRoots {
+public final class TrustedRoots {
   /// The first readable one is the host's CA bundle.
   private static final List<String> BUNDLES =
       List.of(
@@ -44,7 +44,7 @@ final class TrustedRoots {
   private TrustedRoots() {}
 
   /// Trusts the host's CA bundle as it is now (or `SSL_CERT_FILE`), and the Java runtime's roots.
-  static synchronized SSLContext ofHost(Map<String, String> environment) throws IOException {
+  public static synchronized SSLContext ofHost(Map<String, String> environment) throws IOException {
     var bundle = bundle(environment.getOrDefault("SSL_CERT_FILE", ""));
     var loaded = cache.get();
     if (loaded == null || !loaded.bundle().equals(bundle)) {

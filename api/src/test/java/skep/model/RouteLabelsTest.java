@@ -3,13 +3,16 @@ package skep.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.ClusterObject.Version;
 import skep.spec.RouteFlag;
 
 /// Which routes the labels of a service ask for. In the tables `&` stands between labels.
@@ -41,6 +44,20 @@ class RouteLabelsTest {
     add(text, "max", route.bodyMax() == 0 ? "" : String.valueOf(route.bodyMax()));
     add(text, "to", route.requestHeaders().isEmpty() ? "" : route.requestHeaders().toString());
     add(text, "from", route.responseHeaders().isEmpty() ? "" : route.responseHeaders().toString());
+    route
+        .guards()
+        .allowLists()
+        .forEach(list -> add(text, "allow", String.join(",", list.ranges())));
+    route
+        .guards()
+        .rateLimits()
+        .forEach(
+            limit ->
+                add(text, "rate", limit.average() + "/" + limit.period() + "/" + limit.burst()));
+    route
+        .guards()
+        .forwardAuths()
+        .forEach(auth -> add(text, "ask", auth.address() + auth.responseHeaders() + auth.strip()));
     add(text, "closed", route.closed().isEmpty() ? "" : "yes");
     return text.toString();
   }
@@ -78,6 +95,8 @@ class RouteLabelsTest {
           skep.route.app.test=80/http ~ app.test -> 80 plain
           skep.route.app.test/api/=80,strip ~ app.test/api -> 80 auto strip=/api
           skep.route.wiki.lan=80,tls=local,sticky,max-body=1k ~ wiki.lan -> 80 local cookie=skep-task max=1024
+          skep.route.a.test=80,allow=10.0.0.0/8,allow=::1,rate-limit=5/10m ~ a.test -> 80 auto allow=10.0.0.0/8,::1 rate=5/PT10M/5
+          skep.route.a.test=80,auth-header=Remote-User,forward-auth=http://x/v?a=b ~ a.test -> 80 auto ask=http://x/v?a=b[remote-user][]
           skep.route.a.test=80,tls=off ~ a.test -> 80 plain
           skep.route.a.test=80,cert=A.test ~ a.test -> 80 a.test
           skep.route.a.test=50051,to=h2c ~ a.test -> 50051 auto h2c
@@ -96,6 +115,11 @@ class RouteLabelsTest {
           """
           skep.route.a_b!=80 ~ 'a_b!' is not a host name
           skep.route.a.test/x?y=80 ~ '/x?y' is not a path
+          skep.route.a.test=80,allow=10.0.0.0/33 ~ '10.0.0.0/33' is not an IP address
+          skep.route.a.test=80,allow ~ '' is not an IP address
+          skep.route.a.test=80,forward-auth=authelia ~ is a URL such as
+          skep.route.a.test=80,auth-header=Remote-User ~ auth-header needs forward-auth
+          skep.route.a.test=80,rate-limit=0/s ~ '0/s' is not a rate
           skep.route.a.test=0 ~ '0' is not a port
           skep.route.a.test=80,gzip ~ 'gzip' is not an option
           skep.route.a.test=tls=local ~ write PORT
@@ -162,8 +186,20 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.middlewares=m & m.stripprefix.prefixes=/x ~ a.test -> 80 plain strip=/x
           r.rule=Host(`a.test`) & r.middlewares=m & m.compress=true ~ a.test -> 80 plain
           r.rule=Host(`a.test`) & r.middlewares=m & m.headers.stsSeconds=5 & m.headers.customRequestHeaders.X-A=b ~ a.test -> 80 plain to={x-a=b} from={strict-transport-security=max-age=5}
-          r.rule=Host(`a.test`) & r.middlewares=m & m.ipallowlist.sourcerange=10.0.0.0/8 ~ a.test -> 80 plain closed=yes
-          r.rule=Host(`a.test`) & r.middlewares=m & m.forwardauth.address=http://x ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.ipallowlist.sourcerange=10.0.0.0/8 ~ a.test -> 80 plain allow=10.0.0.0/8
+          r.rule=Host(`a.test`) & r.middlewares=m,n & m.ipWhiteList.sourceRange=10.0.0.0/8, ::1 & n.ipallowlist.sourcerange=10.0.0.1 ~ a.test -> 80 plain allow=10.0.0.0/8,::1 allow=10.0.0.1
+          r.rule=Host(`a.test`) & r.middlewares=m & m.ipallowlist.sourcerange= ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.ipallowlist=true ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.ipallowlist.sourcerange=::1 & m.ipallowlist.new=1 ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.ratelimit.average=6 & m.ratelimit.period=1m ~ a.test -> 80 plain rate=6/PT1M/1
+          r.rule=Host(`a.test`) & r.middlewares=m & m.ratelimit.burst=6 ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & r.middlewares=m & m.forwardauth.address=http://x & m.forwardauth.forwardBody=true ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.forwardauth.address=http://x & m.forwardauth.authResponseHeadersRegex=( ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.forwardauth.address=https://x.test & m.forwardauth.tls.ca=/ca ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=n,m & m.forwardauth.address=http://x & m.forwardauth.authResponseHeaders=A, B & n.stripprefix.prefixes=/x ~ a.test -> 80 plain strip=/x ask=http://x[a, b][/x]
+          r.rule=Host(`a.test`) || HostRegexp(`x`) ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) || HostRegexp(`x`) & r.middlewares=m & m.basicauth.users=a:b & s.rule=Host(`b.test`) ~ a.test -> 80 plain users=a:b; b.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.forwardauth.address=http://x ~ a.test -> 80 plain ask=http://x[][]
           r.rule=Host(`a.test`) & r.middlewares=m & m.new.thing=1 ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=sso ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.chain.middlewares=n & n.basicauth.users=a:b ~ a.test -> 80 plain users=a:b
@@ -191,6 +227,10 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.middlewares=m & m.headers.stsSeconds=5 & m.headers.stsPreload=true & m.headers.stsIncludeSubdomains=true ~ a.test -> 80 plain from={strict-transport-security=max-age=5; includeSubDomains; preload}
           r.rule=Host(`a.test`) & r.middlewares=m & m.addprefix.prefix=/public ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.buffering.maxRequestBodyBytes=1MB ~ a.test -> 80 plain closed=yes
+          r.rule=Host(`a.test`) & r.middlewares=m,n & m.headers.customRequestHeaders.Authorization= & n.basicauth.users=a:b ~ a.test -> 80 plain users=a:b to={authorization=} closed=yes
+          r.rule=Host(`a.test`) & r.entrypoints=web & r.middlewares=m & m.basicauth.users=a:b & s.rule=Host(`a.test`) & s.tls=true & t.rule=Host(`a.test`) & t.priority=1 ~ a.test -> 80 auto
+          r.rule=Host(`a.test`) & r.priority=99 & r.middlewares=m & m.basicauth.users=a:b & s.rule=Host(`a.test`) & s.tls=true ~ a.test -> 80 auto closed=yes
+          r.rule=Host(`a.test`) && Path(`/x`) & r.entrypoints=web & r.middlewares=n,https-redirect & n.ipallowlist.sourcerange=::1 & s.rule=Host(`a.test`) & s.tls=true & s.middlewares=m & m.basicauth.users=a:b ~ a.test -> 80 auto users=a:b
           r.rule=HostRegexp(`.+`) ~ ^^
           r.rule=Host(`a.test`) && !Path(`/x`) ~ ^^
           r.rule=Host(`a.test`) && ClientIP(`10.0.0.1`) ~ ^^
@@ -247,10 +287,11 @@ class RouteLabelsTest {
           """
           r.entrypoints=web,web-secured & lb.passHostHeader=true & lb.sticky.cookie.httpOnly=true ~ ''
           r.entrypoints=vpn ~ entry point vpn is port 80 of every node: if it is private, remove its router or add a password
-          traefik.frontend.rule=Host:b.test & traefik.port=80 & traefik.frontend.entryPoints=vpn ~ entry point vpn is port 80 of every node: if it is private, remove its router or add a password
-          r.priority=high ~ traefik.http.routers.r.priority=high is not supported and left out
-          lb.passHostHeader=false ~ passhostheader is not supported and left out
-          lb.healthcheck.path=/up ~ healthcheck.path is not supported and left out
+          r.tls=true & traefik.frontend.rule=Host:b.test & traefik.port=80 & traefik.frontend.entryPoints=vpn ~ entry point vpn is port 80 of every node: if it is private, remove its router or add a password
+          r.rule=Host(`a.test`) ~ router r has plain HTTP only: if Traefik's entry point adds TLS, set traefik.http.routers.r.tls=true
+          r.tls=true & r.priority=high ~ traefik.http.routers.r.priority=high is not supported and left out
+          r.tls=true & lb.passHostHeader=false ~ passhostheader is not supported and left out
+          r.tls=true & lb.healthcheck.path=/up ~ healthcheck.path is not supported and left out
           """)
   void what_differs_from_traefik_is_named(String text, String expected) {
     var read =
@@ -271,7 +312,9 @@ class RouteLabelsTest {
           f.rule=Host:a.test & f.entryPoints=http ~ a.test -> 80 plain
           f.rule=Host:a.test & traefik.protocol=h2c ~ a.test -> 80 both h2c
           f.rule=Host:a.test & f.auth.basic=ann:x ~ a.test -> 80 both users=ann:x
-          f.rule=Host:a.test & f.whiteList.sourceRange=10.0.0.0/8 ~ a.test -> 80 both closed=yes
+          f.rule=Host:a.test & f.whiteList.sourceRange=10.0.0.0/8 ~ a.test -> 80 both allow=10.0.0.0/8
+          f.rule=Host:a.test & f.auth.forward.address=http://x ~ a.test -> 80 both ask=http://x[][]
+          f.rule=Host:a.test & traefik.protocol=ws ~ a.test -> 80 both
           f.rule=Host:a.test & f.auth.basic= ~ a.test -> 80 both closed=yes
           f.rule=Host:a.test & f.headers.SSLRedirect=true ~ a.test -> 80 auto
           traefik.web.frontend.rule=Host:a.test & traefik.admin.frontend.rule=Host:b.test & traefik.admin.port=81 & traefik.admin.frontend.auth.basic=ann:x ~ a.test -> 80 both; b.test -> 81 both users=ann:x
@@ -293,5 +336,41 @@ class RouteLabelsTest {
         .asString()
         .contains("tls is auto, local or off, not 'true'");
     assertThat(read.routes()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"m@file, file:x", "m, label:x", "m@swarm, label:x", "both@file, file:x"})
+  void a_reference_prefers_its_provider(String reference, String user) {
+    var shared = imported("m", "basicauth.users", "file:x");
+    shared.putAll(imported("both", "chain.middlewares", "m"));
+    var labels =
+        labels(
+            ofTraefik(
+                "r.rule=Host(`a.test`) & m.basicauth.users=label:x & r.middlewares=" + reference));
+
+    assertThat(RouteLabels.read(labels, shared).routes().getFirst().users()).containsExactly(user);
+  }
+
+  @Test
+  void chains_that_multiply_close_their_route_at_once() {
+    var shared = imported("m", "chain.middlewares", "m,".repeat(200));
+
+    var read =
+        RouteLabels.read(labels(ofTraefik("r.rule=Host(`a.test`) & r.middlewares=m@file")), shared);
+
+    assertThat(read.routes().getFirst().closed()).contains("chain");
+  }
+
+  @Test
+  void only_own_labels_with_guards_need_newer_managers() {
+    assertThat(RouteLabels.feature(labels("skep.route.a.test=80,allow=::1")))
+        .isEqualTo(Feature.ROUTE_GUARDS);
+    assertThat(RouteLabels.feature(labels("skep.route.a.test=80,auth=a:b")))
+        .isEqualTo(Feature.NONE);
+  }
+
+  private static SortedMap<String, String> imported(String name, String option, String value) {
+    return new Middleware(name, Version.NONE, Instant.EPOCH, new TreeMap<>(Map.of(option, value)))
+        .asLabels();
   }
 }

@@ -211,10 +211,21 @@ public final class AcmeWorker implements CertificateWorker {
         throws IOException, InterruptedException, CaException {
       var swarmId = state.cluster().map(Cluster::id).orElse("");
       boolean isSilent = false;
-      switch (check.find(host, swarmId)) {
+      switch (config.skipsHostCheck() ? new NameResult.Ours() : check.find(host, swarmId)) {
         case NameResult.Ours _ -> {}
         case NameResult.Elsewhere(var text) -> {
-          return failed(certificate, text + "; nothing is ordered until it leads here");
+          // Behind split DNS or a CDN's bot filter the CA may see something else than a manager,
+          // and a certificate in use must not expire over that.
+          if (certificate.notAfter().filter(clock.instant()::isBefore).isEmpty()) {
+            return failed(
+                certificate,
+                text
+                    + "; nothing is ordered until it leads here (for split DNS: skep swarm update"
+                    + " --acme-host-check=false)");
+          }
+          if (certificate.failures() < SILENT_CHECKS) {
+            return failed(certificate, text + "; nothing is ordered yet");
+          }
         }
         case NameResult.Silent(var text) -> {
           if (certificate.failures() < SILENT_CHECKS) {

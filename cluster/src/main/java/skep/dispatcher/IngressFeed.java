@@ -13,6 +13,7 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Cluster;
+import skep.model.Middleware;
 import skep.model.Node;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
@@ -27,6 +28,7 @@ final class IngressFeed {
   private final TreeSet<String> touched = new TreeSet<>();
   private final TreeMap<PublishedPort, PortRoute> routes = new TreeMap<>();
   private TreeMap<Match, HttpRoute> httpRoutes = new TreeMap<>();
+  private HttpPorts httpPorts = HttpPorts.DEFAULT;
   private long version;
 
   /// Difference between two versions of the table.
@@ -65,6 +67,7 @@ final class IngressFeed {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> touched.add(task.serviceId());
         case Service service -> touched.add(service.id());
+        case Middleware _ -> touched.addAll(after.services().keySet());
         case Cluster _ when before.encryptsPorts() != after.encryptsPorts() ->
             touched.addAll(after.services().keySet());
         case Node node when !isSame(before.node(node.id()), after.node(node.id())) ->
@@ -99,12 +102,13 @@ final class IngressFeed {
       }
       now.forEach(route -> changed.put(route.published(), route));
     }
+    var unchanged = new HttpChange(httpPorts, List.of(), List.of());
     var http = updateHttp(state);
     touched.clear();
     // One commit may move a port from one service to another.
     removed.removeAll(changed.keySet());
     changed.values().removeIf(route -> route.equals(routes.get(route.published())));
-    if (changed.isEmpty() && removed.isEmpty() && http.equals(HttpChange.NONE)) {
+    if (changed.isEmpty() && removed.isEmpty() && http.equals(unchanged)) {
       return Optional.empty();
     }
     removed.forEach(routes::remove);
@@ -116,13 +120,14 @@ final class IngressFeed {
 
   private HttpChange updateHttp(ClusterState state) {
     var before = httpRoutes;
+    httpPorts = IngressRouter.httpPorts(state);
     if (touched.isEmpty()) {
-      return HttpChange.NONE;
+      return new HttpChange(httpPorts, List.of(), List.of());
     }
     httpRoutes = new TreeMap<>();
     IngressRouter.httpRoutes(state).forEach(route -> httpRoutes.put(route.match(), route));
     return new HttpChange(
-        HttpPorts.DEFAULT,
+        httpPorts,
         httpRoutes.values().stream()
             .filter(route -> !route.equals(before.get(route.match())))
             .toList(),
@@ -136,9 +141,6 @@ final class IngressFeed {
 
   IngressTable table() {
     return new IngressTable(
-        version,
-        new ArrayList<>(routes.values()),
-        HttpPorts.DEFAULT,
-        new ArrayList<>(httpRoutes.values()));
+        version, new ArrayList<>(routes.values()), httpPorts, new ArrayList<>(httpRoutes.values()));
   }
 }

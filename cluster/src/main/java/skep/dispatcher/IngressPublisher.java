@@ -94,7 +94,7 @@ final class IngressPublisher {
     }
     overlay.opened(link, level);
     certificates.opened(link, level, store.state());
-    node.tell(TableParts.whole(feed.table()));
+    node.tellRoutes(TableParts.whole(feed.table()));
   }
 
   /// A node's session has ended. Tasks no longer wait for it, unless the log says that it is ready.
@@ -139,7 +139,7 @@ final class IngressPublisher {
     certificates.flush(store.state());
     feed.update(store.state())
         .map(TableParts::change)
-        .ifPresent(parts -> nodes.values().forEach(node -> node.tell(parts)));
+        .ifPresent(parts -> nodes.values().forEach(node -> node.tellRoutes(parts)));
   }
 
   /// `task` as its node should see it now.
@@ -362,6 +362,21 @@ final class IngressPublisher {
       }
       return new IngressRoutes(
           part.version(), part.base(), part.part(), part.parts(), known, removed, part.http());
+    }
+
+    /// A node that would ignore the guards of a route gets the route closed.
+    void tellRoutes(List<IngressRoutes> parts) {
+      for (var part : parts) {
+        tell(List.of(
+            new IngressRoutes(
+                part.version(),
+                part.base(),
+                part.part(),
+                part.parts(),
+                part.routes(),
+                part.removed(),
+                part.http().forLevel(level))));
+      }
     }
 
     /// Version of the table that the node serves; 0 until it has reported.

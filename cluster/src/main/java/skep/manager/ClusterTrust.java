@@ -9,6 +9,8 @@ import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ClusterSpec.CaConfig;
+import skep.model.ClusterSpec.IngressConfig;
+import skep.model.IpRange;
 import skep.model.RootKey;
 import skep.store.Draft;
 
@@ -91,6 +93,13 @@ record ClusterTrust(Draft draft, Instant now) {
     if (!acme.matches("https://[^\\s/]+\\S*")) {
       throw ControlException.rpc(
           Kind.INVALID, "the URL of an ACME server begins with https://, not '%s'".formatted(acme));
+    }
+    try {
+      var proxies = given.ingress().orElse(IngressConfig.DEFAULTS).proxies();
+      IpRange.checked(proxies.forwardedFrom());
+      IpRange.checked(proxies.proxyProtocolFrom());
+    } catch (IllegalArgumentException e) {
+      refuse("trusted proxies: " + e.getMessage());
     }
     if (!given.dispatcher().heartbeat().isPositive()) {
       throw ControlException.rpc(Kind.INVALID, "heartbeat time period must be longer than 0");

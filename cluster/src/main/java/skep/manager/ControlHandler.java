@@ -86,6 +86,8 @@ final class ControlHandler {
       case ControlRequest.CreateFile(var kind, var spec) -> createFile(kind, spec);
       case ControlRequest.UpdateFile update -> updateFile(update);
       case ControlRequest.PutCertificate(var certificate) -> putCertificate(certificate);
+      case ControlRequest.PutMiddlewares(var all) -> middlewares().put(all);
+      case ControlRequest.RemoveMiddleware(var name) -> middlewares().remove(name);
       case ControlRequest.StoreResult(var objects) -> storeResult(objects);
       case ControlRequest.DeployStack stack -> deploy(stack);
       case ControlRequest.CreateVolume create -> volumes().create(create);
@@ -598,6 +600,12 @@ final class ControlHandler {
                       feature.name(), without.stream().map(Node::name).collect(joining(", "))))
           .withHint("upgrade these managers first; demote one that will not come back");
     }
+  }
+
+  private MiddlewareRequests middlewares() {
+    cluster();
+    allManagersKnow(Feature.ROUTE_GUARDS);
+    return new MiddlewareRequests(draft, now);
   }
 
   private VolumeRequests volumes() {

@@ -10,6 +10,7 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterSpec;
+import skep.model.Middleware;
 import skep.model.Network.NetworkSpec;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
@@ -66,6 +67,11 @@ public sealed interface ControlRequest {
       FileSpec spec,
       boolean isRolled)
       implements ControlRequest {}
+
+  /// Adds imported middlewares, or replaces those with the same names.
+  record PutMiddlewares(List<Middleware> middlewares) implements ControlRequest {}
+
+  record RemoveMiddleware(String name) implements ControlRequest {}
 
   /// Stores a web certificate that a user gives, in place of an earlier one for the same name.
   ///

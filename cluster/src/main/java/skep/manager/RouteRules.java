@@ -2,7 +2,6 @@ package skep.manager;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.ingress.table.IngressRouter;
 import skep.manager.ControlException.Kind;
@@ -54,15 +53,14 @@ public final class RouteRules {
         || IngressRouter.httpPort(spec.endpointSpec().ports()).isPresent()) {
       return List.of();
     }
-    var shared = new TreeMap<String, String>();
-    for (var other : state.services().values()) {
-      if (!other.name().equals(spec.name())) {
-        if (IngressRouter.httpPort(other.ports()).isPresent()) {
-          return List.of();
-        }
-        shared.putAll(RouteLabels.shared(other.labels()));
-      }
+    if (state.services().values().stream()
+        .anyMatch(
+            other ->
+                !other.name().equals(spec.name())
+                    && IngressRouter.httpPort(other.ports()).isPresent())) {
+      return List.of();
     }
+    var shared = IngressRouter.sharedLabelsWithout(state, spec.name());
     var read = RouteLabels.read(spec.labels(), shared);
     var notes = new ArrayList<>(read.notes());
     if (read.routes().isEmpty() && !RouteLabels.read(ofContainers, shared).routes().isEmpty()) {

@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
+import skep.ingress.table.AuthServices;
 import skep.model.ClusterObject.Version;
 import skep.model.Service;
+import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -27,6 +29,7 @@ final class SlotKeeper {
   private final Service service;
   private final PlanBuilder plan;
   private OptionalInt eligibleNodes = OptionalInt.empty();
+  private Optional<EndpointSpec> endpoint = Optional.empty();
 
   SlotKeeper(Inputs inputs, Service service, PlanBuilder plan) {
     this.inputs = inputs;
@@ -200,6 +203,14 @@ final class SlotKeeper {
   /// @param failures number of consecutive failures before this task
   private record Start(Optional<Instant> notBefore, int failures) {}
 
+  /// Computed once, because it reads the labels of all services.
+  private EndpointSpec endpoint() {
+    if (endpoint.isEmpty()) {
+      endpoint = Optional.of(AuthServices.taskEndpoint(inputs.state(), service));
+    }
+    return endpoint.get();
+  }
+
   private Task create(Slot slot, Start start, String cause) {
     var now = inputs.now();
     var task =
@@ -213,7 +224,7 @@ final class SlotKeeper {
             slot.number(),
             slot.nodeId(),
             service.taskSpec(),
-            service.taskEndpoint(),
+            endpoint(),
             service.specVersion(),
             TaskStatus.of(now, TaskState.NEW, "created"),
             TaskState.READY,

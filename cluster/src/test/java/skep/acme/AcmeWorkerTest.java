@@ -191,9 +191,29 @@ class AcmeWorkerTest {
     var failed = step(new CertificateStep.PlaceOrder(HOST, Optional.empty()));
 
     assertThat(failed.problem())
-        .isEqualTo("DNS does not know app.example.com; nothing is ordered until it leads here");
+        .startsWith("DNS does not know app.example.com; nothing is ordered until it leads here")
+        .contains("--acme-host-check=false");
     assertThat(failed.nextTry()).isPresent();
     assertThat(pebble.orders()).isEqualTo(before);
+  }
+
+  @Test
+  void behind_split_dns_the_check_can_be_skipped_and_never_stops_a_renewal() throws Exception {
+    finding = new NameResult.Elsewhere("DNS does not know " + HOST);
+    var config = pebble.config();
+    configure(new AcmeConfig(config.email(), config.url(), config.caPem(), Optional.empty(), true));
+    var valid =
+        step(new CertificateStep.Ask(step(new CertificateStep.PlaceOrder(HOST, Optional.empty()))));
+    assertThat(valid.hosts()).containsExactly(HOST);
+
+    configure(config);
+    var renewal = valid;
+    for (int check = 0; check < 4; check++) {
+      assertThat(renewal.order()).isEmpty();
+      renewal = step(new CertificateStep.PlaceOrder(HOST, Optional.of(renewal)));
+    }
+
+    assertThat(step(new CertificateStep.Ask(renewal)).chainPem()).isNotEqualTo(valid.chainPem());
   }
 
   @Test

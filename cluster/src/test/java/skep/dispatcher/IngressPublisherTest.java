@@ -10,12 +10,16 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.ingress.table.IngressTable.Backend;
+import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.manager.FakeStore;
 import skep.manager.LeaderLoop;
 import skep.model.ClusterObject;
+import skep.model.ClusterObject.Version;
+import skep.model.ClusterSpec.IngressConfig;
 import skep.model.Feature;
+import skep.model.Middleware;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
@@ -158,6 +162,51 @@ class IngressPublisherTest {
     assertThat(change.routes()).isEmpty();
     assertThat(change.removed()).hasToString("[8080/tcp]");
     assertThat(joined("n2").tables().getLast().routes()).isEmpty();
+  }
+
+  @Test
+  void a_node_that_would_ignore_a_guard_gets_the_route_closed() {
+    var current = new FakeLink("n1", loop, dispatcher);
+    current.say(new Hello(described()));
+    var old = joined("n2");
+    var labels =
+        Map.of(
+            "traefik.http.routers.r.rule", "Host(`a.test`)",
+            "traefik.http.routers.r.middlewares", "lan@file",
+            "traefik.http.services.r.loadbalancer.server.port", "80");
+    put(web(2).withSpec(web(2).spec().withLabels(new TreeMap<>(labels))));
+    assertThat(lastHttp(current).routes().getFirst().spec().closed()).contains("lan@file");
+
+    put(
+        new Middleware(
+            "lan",
+            Version.NONE,
+            StoredObjects.T,
+            new TreeMap<>(Map.of("ipallowlist.sourcerange", "10.0.0.0/8"))));
+
+    var guarded = lastHttp(current).routes().getFirst().spec();
+    assertThat(guarded.closed()).isEmpty();
+    assertThat(guarded.guards().allowLists()).hasSize(1);
+    assertThat(lastHttp(old).routes().getFirst().spec().closed()).contains("newer version");
+    assertThat(lastHttp(joined("n2")).routes().getFirst().spec().closed())
+        .contains("newer version");
+  }
+
+  @Test
+  void nodes_hear_of_trusted_proxies_with_every_change() {
+    var link = joined("n1");
+    var cluster = StoredObjects.cluster();
+    var config =
+        new IngressConfig(Optional.empty(), Optional.empty(), List.of("10.0.0.0/8"), List.of());
+
+    put(cluster.withSpec(cluster.spec().withIngress(Optional.of(config))));
+    assertThat(lastHttp(link).ports().proxies()).isEqualTo(config.proxies());
+    stop("t1");
+    assertThat(lastHttp(link).ports().proxies()).isEqualTo(config.proxies());
+  }
+
+  private static HttpChange lastHttp(FakeLink link) {
+    return link.tables().getLast().http();
   }
 
   private static NodeDescription described(String... addresses) {

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.table.IngressFacts.RouteCounters;
+import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -35,7 +36,9 @@ public final class ServedRoute {
 
   /// Gives it no new requests.
   void leave() {
-    update(new HttpRoute(route.spec(), route.serviceId(), route.serviceName(), List.of()));
+    update(
+        new HttpRoute(
+            route.spec(), route.serviceId(), route.serviceName(), List.of(), route.authServices()));
   }
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.
@@ -88,6 +91,16 @@ public final class ServedRoute {
 
   public RouteSpec spec() {
     return route.spec();
+  }
+
+  /// The auth servers of `spec` that are services; empty if the route has changed since `spec`, so
+  /// that they are not known any more.
+  public Optional<List<AuthService>> authServices(RouteSpec spec) {
+    var current = route;
+    boolean isSame =
+        current.spec().closed().isEmpty()
+            && current.spec().guards().forwardAuths().equals(spec.guards().forwardAuths());
+    return isSame ? Optional.of(current.authServices()) : Optional.empty();
   }
 
   public String serviceName() {

@@ -2,10 +2,13 @@ package skep.ingress;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.DataPath.DataPathSettings;
+import skep.ingress.auth.AuthClient;
+import skep.ingress.http.ClientAddresses;
 import skep.ingress.http.RouteTable;
 import skep.ingress.http.Routing;
 import skep.ingress.password.Passwords;
@@ -24,7 +27,9 @@ public final class ServedRoutes {
   /// Removed, but with requests that are not answered yet.
   private final List<ServedRoute> leaving = new ArrayList<>();
 
+  private final RateLimiter rateLimiter = new RateLimiter();
   private @Nullable Passwords passwords;
+  private volatile @Nullable AuthClient authClient;
   private volatile Routing<ServedRoute> routing;
 
   public ServedRoutes(DataPathSettings settings) {
@@ -33,6 +38,11 @@ public final class ServedRoutes {
   }
 
   public synchronized void apply(IngressTable table) {
+    if (authClient == null
+        && table.httpRoutes().stream()
+            .anyMatch(route -> !route.spec().guards().forwardAuths().isEmpty())) {
+      authClient = new AuthClient(settings.nodeId());
+    }
     var before = new TreeMap<>(byMatch);
     byMatch.clear();
     for (var route : table.httpRoutes()) {
@@ -56,6 +66,22 @@ public final class ServedRoutes {
       passwords = known;
     }
     return known;
+  }
+
+  public RateLimiter rateLimiter() {
+    return rateLimiter;
+  }
+
+  /// Exists from the first route with forward auth on.
+  public AuthClient authClient() {
+    return Objects.requireNonNull(authClient);
+  }
+
+  /// Ends the connections to auth servers.
+  public synchronized void close() {
+    if (authClient != null) {
+      authClient.close();
+    }
   }
 
   /// The decisions of the current table.
@@ -99,6 +125,11 @@ public final class ServedRoutes {
   private static Routing<ServedRoute> routing(
       List<ServedRoute> routes, HttpPorts ports, DataPathSettings settings) {
     var table = new RouteTable<>(routes, ServedRoute::spec);
-    return new Routing<>(table, ServedRoute::spec, ports, settings.certificates()::answer);
+    return new Routing<>(
+        table,
+        ServedRoute::spec,
+        ports,
+        new ClientAddresses(ports.proxies(), routes.stream().map(ServedRoute::spec).toList()),
+        settings.certificates()::answer);
   }
 }

@@ -8,6 +8,7 @@ import skep.shell.bootstrap.BootstrapCommands;
 import skep.shell.context.ContextCommands;
 import skep.shell.ingress.CertificateCommands;
 import skep.shell.ingress.IngressCommands;
+import skep.shell.ingress.MiddlewareCommands;
 import skep.shell.ingress.RouteCommands;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandTable;
@@ -71,6 +72,7 @@ public final class Commands {
     nouns.put("config", "Manage configs: files for services");
     nouns.put("context", "Manage contexts: swarms by name");
     nouns.put("ingress", "Show the ports that every node answers");
+    nouns.put("middleware", "Manage middlewares from Traefik's files");
     nouns.put("network", "Manage networks of services");
     nouns.put("node", "Manage Swarm nodes");
     nouns.put("route", "Show the host names that every node answers over HTTP");
@@ -89,6 +91,7 @@ public final class Commands {
       case "config", "secret" -> new FileCommands(noun).all();
       case "context" -> ContextCommands.all();
       case "ingress" -> IngressCommands.all();
+      case "middleware" -> MiddlewareCommands.all();
       case "route" -> RouteCommands.all();
       case "network" -> NetworkCommands.all();
       case "node" -> both(NodeCommands.all(), NodeTools.all());

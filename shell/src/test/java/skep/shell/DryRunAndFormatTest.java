@@ -31,6 +31,7 @@ final class DryRunAndFormatTest {
       config inspect, secret inspect | settings
       config update, secret update | settings DIR/stack.yml
       ingress inspect, ingress test | 18471
+      middleware inspect | gzip
       down | -p shop
       up | -f DIR/stack.yml -p other
       install | --prefix DIR/prefix
@@ -75,12 +76,14 @@ final class DryRunAndFormatTest {
   static void start() throws IOException {
     demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
     Files.writeString(directory.resolve("stack.yml"), "services: {db: {image: registry.test/db}}");
+    Files.writeString(directory.resolve("traefik.toml"), "[http.middlewares.gzip.compress]");
     Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
     """
     node wait node1 node2 node3 node4 node5
     node pause node2
     swarm update --autolock
     service create -d --name site -p web.test:80/https registry.test/web:1
+    middleware import DIR/traefik.toml
     network create spare
     config create settings DIR/key
     secret create settings DIR/key

@@ -69,6 +69,7 @@ class ShellTest {
               config        Manage configs: files for services
               context       Manage contexts: swarms by name
               ingress       Show the ports that every node answers
+              middleware    Manage middlewares from Traefik's files
               network       Manage networks of services
               node          Manage Swarm nodes
               route         Show the host names that every node answers over HTTP

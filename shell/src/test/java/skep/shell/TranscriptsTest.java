@@ -111,6 +111,8 @@ class TranscriptsTest {
           "events",
           "ingress test",
           "logs",
+          "middleware inspect",
+          "middleware ls",
           "route inspect",
           "route ls",
           "secret inspect",

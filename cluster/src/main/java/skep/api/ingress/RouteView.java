@@ -19,13 +19,16 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressRouter;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
+import skep.model.Feature;
 import skep.model.Node;
+import skep.model.RouteGuards.RateLimit;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.Task;
 import skep.store.ClusterState;
+import skep.text.GoDuration;
 
 /// State of the HTTP routes for people: what services ask for, with the nodes' reports.
 record RouteView(ClusterState state, IngressFacts facts) {
@@ -70,6 +73,9 @@ record RouteView(ClusterState state, IngressFacts facts) {
     } else if (taken.isPresent()) {
       state = RouteInfo.SLEEPING;
       notes.add("service " + taken.get().name() + " publishes port 80 or 443");
+      if (spec.closed().isEmpty()) {
+        authProblem(owner).ifPresent(notes::add);
+      }
       if (needsMiddlewaresOf(taken.get(), service, spec)) {
         notes.add(
             "it closes without the middlewares of service %s: copy their labels to service %s"
@@ -77,6 +83,9 @@ record RouteView(ClusterState state, IngressFacts facts) {
       }
     } else if (!spec.closed().isEmpty()) {
       state = RouteInfo.CLOSED;
+    } else if (authProblem(owner).isPresent()) {
+      state = RouteInfo.CLOSED;
+      notes.add(authProblem(owner).get());
     } else if (owner.backends().isEmpty() && spec.targetPort() != 0) {
       notes.add(whyNoTask(service));
     }
@@ -116,13 +125,23 @@ record RouteView(ClusterState state, IngressFacts facts) {
 
   /// Whether an open route closes when the proxy's service is removed.
   private boolean needsMiddlewaresOf(Service proxy, Service service, RouteSpec spec) {
-    var left = new TreeMap<String, String>();
-    state.services().values().stream()
-        .filter(other -> !other.id().equals(proxy.id()))
-        .forEach(other -> left.putAll(RouteLabels.shared(other.labels())));
+    var left = IngressRouter.sharedLabelsWithout(state, proxy.name());
     return spec.closed().isEmpty()
         && RouteLabels.read(service.labels(), left).routes().stream()
             .anyMatch(route -> route.match().equals(spec.match()) && !route.closed().isEmpty());
+  }
+
+  /// Why an auth server cannot be asked, so that all clients are refused.
+  private Optional<String> authProblem(HttpRoute route) {
+    return Optional.of(route.spec().closed())
+        .filter(reason -> !reason.isEmpty())
+        .or(
+            () ->
+                route.authServices().stream()
+                    .filter(auth -> auth.backends().isEmpty())
+                    .flatMap(auth -> state.service(auth.serviceId()).stream())
+                    .map(auth -> "auth server %s: %s".formatted(auth.name(), whyNoTask(auth)))
+                    .findFirst());
   }
 
   /// Tasks that were created before the labels have no port for the route.
@@ -146,6 +165,14 @@ record RouteView(ClusterState state, IngressFacts facts) {
     if (!spec.users().isEmpty()) {
       options.add("auth");
     }
+    spec.guards()
+        .allowLists()
+        .forEach(list -> list.ranges().forEach(range -> options.add("allow=" + range)));
+    spec.guards().rateLimits().forEach(limit -> options.add("rate-limit=" + rate(limit)));
+    // The query of the address may hold a secret.
+    spec.guards()
+        .forwardAuths()
+        .forEach(auth -> options.add("forward-auth=" + auth.server().authority()));
     if (!spec.cookie().isEmpty()) {
       options.add("sticky");
     }
@@ -153,6 +180,13 @@ record RouteView(ClusterState state, IngressFacts facts) {
       options.add("max-body=" + spec.bodyMax());
     }
     return options;
+  }
+
+  private static String rate(RateLimit limit) {
+    var period = GoDuration.format(limit.period());
+    return limit.average()
+        + "/"
+        + period.replaceFirst("(?<=[hm])(0m)?0s$", "").replaceFirst("^1(?=[hms]$)", "");
   }
 
   private List<RouteTask> tasks(HttpRoute route) {
@@ -181,7 +215,9 @@ record RouteView(ClusterState state, IngressFacts facts) {
               return new RequestsOfNode(
                   node.id(),
                   node.name(),
-                  said.map(heard -> fault(heard, spec)).orElse("the node has no session"),
+                  tooOld(node, spec)
+                      .or(() -> said.map(heard -> fault(heard, spec)))
+                      .orElse("the node has no session"),
                   counters.map(RouteCounters::answers).orElse(List.of()),
                   counters.map(RouteCounters::unanswered).orElse(0L),
                   counters.map(RouteCounters::active).orElse(0L),
@@ -189,6 +225,18 @@ record RouteView(ClusterState state, IngressFacts facts) {
                   counters.map(RouteCounters::bytesOut).orElse(0L));
             })
         .toList();
+  }
+
+  private Optional<String> tooOld(Node node, RouteSpec spec) {
+    if (node.description().level() >= Feature.ROUTE_GUARDS.level()) {
+      return Optional.empty();
+    }
+    if (!spec.guards().isEmpty()) {
+      return Optional.of("closed until skep is upgraded there");
+    }
+    return IngressRouter.httpPorts(state).equals(HttpPorts.DEFAULT)
+        ? Optional.empty()
+        : Optional.of("trusts no proxy until skep is upgraded there");
   }
 
   private static String fault(NodeFacts node, RouteSpec spec) {

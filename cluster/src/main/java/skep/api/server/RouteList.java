@@ -9,6 +9,7 @@ import skep.api.PeerCalls;
 import skep.api.Route;
 import skep.api.ingress.CertificateEndpoints;
 import skep.api.ingress.IngressEndpoints;
+import skep.api.ingress.MiddlewareEndpoints;
 import skep.api.logs.LogEndpoints;
 import skep.api.networks.NetworkEndpoints;
 import skep.api.nodes.MembershipEndpoints;
@@ -41,6 +42,7 @@ final class RouteList {
       StatusEndpoints status) {
     var routes = new ArrayList<Route>();
     routes.addAll(CertificateEndpoints.routes());
+    routes.addAll(MiddlewareEndpoints.routes());
     routes.addAll(new EventEndpoints(clock).routes());
     routes.addAll(ExecEndpoints.routes());
     routes.addAll(new IngressEndpoints(clock).routes());

@@ -8,12 +8,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.model.ClusterSpec.IngressConfig;
+import skep.model.Middleware;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
@@ -65,7 +68,13 @@ public final class IngressRouter {
   public static IngressTable table(ClusterState state, long version) {
     var routes = new ArrayList<PortRoute>();
     state.services().keySet().forEach(id -> routes.addAll(routes(state, id)));
-    return new IngressTable(version, routes, HttpPorts.DEFAULT, httpRoutes(state));
+    return new IngressTable(version, routes, httpPorts(state), httpRoutes(state));
+  }
+
+  /// The ports of HTTP routes, with the proxies that are trusted there.
+  public static HttpPorts httpPorts(ClusterState state) {
+    var config = state.cluster().flatMap(cluster -> cluster.spec().ingress());
+    return HttpPorts.DEFAULT.behind(config.orElse(IngressConfig.DEFAULTS).proxies());
   }
 
   /// All HTTP routes of the swarm. None while a service publishes one of their ports: a proxy of
@@ -81,12 +90,20 @@ public final class IngressRouter {
         .findFirst();
   }
 
-  /// What services say that the labels of others may refer to.
+  /// What the labels of a service may refer to: the middlewares of all services and of files.
   public static SortedMap<String, String> sharedLabels(ClusterState state) {
+    return sharedLabelsWithout(state, "");
+  }
+
+  /// The same as if the service with this name were removed.
+  public static SortedMap<String, String> sharedLabelsWithout(ClusterState state, String name) {
     var shared = new TreeMap<String, String>();
     for (var service : state.services().values()) {
-      shared.putAll(RouteLabels.shared(service.labels()));
+      if (!service.name().equals(name)) {
+        shared.putAll(RouteLabels.shared(service.labels()));
+      }
     }
+    state.all(Middleware.KIND).values().forEach(each -> shared.putAll(each.asLabels()));
     return shared;
   }
 
@@ -129,16 +146,32 @@ public final class IngressRouter {
         .findFirst();
   }
 
-  private static HttpRoute httpRoute(ClusterState state, Service service, RouteSpec spec) {
+  /// A route whose auth server cannot be identified is closed.
+  private static HttpRoute httpRoute(ClusterState state, Service service, RouteSpec asked) {
+    var spec = asked;
+    var authServices = new ArrayList<AuthService>();
+    for (var auth : asked.guards().forwardAuths()) {
+      try {
+        var port = AuthServices.port(auth.server());
+        AuthServices.of(state, auth.server())
+            .map(
+                server ->
+                    new AuthService(auth.address(), server.id(), backends(state, server, port)))
+            .ifPresent(authServices::add);
+      } catch (IllegalArgumentException e) {
+        spec = spec.withClosed(String.valueOf(e.getMessage()));
+      }
+    }
     var port = PortConfig.of("tcp", spec.targetPort(), 0, "ingress");
     return new HttpRoute(
-        spec,
-        service.id(),
-        service.spec().name(),
-        state.tasksOfService(service.id()).values().stream()
-            .filter(task -> isServing(state, task))
-            .flatMap(task -> backend(state, task, port).stream())
-            .toList());
+        spec, service.id(), service.name(), backends(state, service, port), authServices);
+  }
+
+  private static List<Backend> backends(ClusterState state, Service service, PortConfig port) {
+    return state.tasksOfService(service.id()).values().stream()
+        .filter(task -> isServing(state, task))
+        .flatMap(task -> backend(state, task, port).stream())
+        .toList();
   }
 
   /// Routes of one service, sorted by port; none if the service does not exist.

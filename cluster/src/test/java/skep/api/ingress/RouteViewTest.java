@@ -105,6 +105,26 @@ class RouteViewTest {
   }
 
   @Test
+  void a_route_is_closed_while_its_auth_server_cannot_be_asked() {
+    service(
+        "web",
+        Map.of(
+            "skep.route.a.test",
+            "80/http,allow=::1,rate-limit=9/m,forward-auth=http://sso:1/?key=x"));
+    assertThat(routes().getFirst().notes())
+        .containsExactly("the auth server sso is not a service of this swarm");
+    service("sso", Map.of());
+
+    var route = routes().getFirst();
+
+    assertThat(route.state()).isEqualTo(RouteInfo.CLOSED);
+    assertThat(route.notes()).containsExactly("auth server sso: no task runs");
+    assertThat(route.options())
+        .containsExactly("allow=::1", "rate-limit=9/m", "forward-auth=sso:1");
+    assertThat(route.nodes().getFirst().text()).isEqualTo("closed until skep is upgraded there");
+  }
+
+  @Test
   void labels_of_traefik_sleep_while_it_runs_and_say_what_is_not_done() {
     service("traefik", Map.of(), PortConfig.of("tcp", 80, 80, "ingress"));
     service(
@@ -124,7 +144,7 @@ class RouteViewTest {
     assertThat(route.state()).isEqualTo(RouteInfo.SLEEPING);
     assertThat(String.join("; ", route.notes()))
         .contains("service traefik publishes port 80")
-        .contains("traefik.http.middlewares.m.forwardauth.address may protect");
+        .contains("the auth server sso is not a service");
   }
 
   @Test

@@ -1,10 +1,14 @@
 package skep.ingress.http;
 
+import java.util.regex.Pattern;
+
 /// A response that the proxy gives without a task: a refusal, a redirect or a line of text.
 ///
 /// @param headerLines more header lines, each with its CRLF
-/// @param text the body, in ASCII
+/// @param text the body, one character for each byte
 public record OwnResponse(int status, String headerLines, String text) {
+  private static final Pattern CONTENT_TYPE = Pattern.compile("(?im)^content-type:");
+
   /// An error whose body is the status and `reason`.
   public static OwnResponse refusal(int status, String reason) {
     return new OwnResponse(
@@ -19,7 +23,9 @@ public record OwnResponse(int status, String headerLines, String text) {
   /// @param isClosing whether the connection ends with this response
   public void write(HeadWriter to, boolean isToHead, boolean isClosing) {
     to.text("HTTP/1.1 ").number(status).text(" ").text(reason()).endLine().text(headerLines);
-    to.line("Content-Type", "text/plain; charset=utf-8");
+    if (!CONTENT_TYPE.matcher(headerLines).find()) {
+      to.line("Content-Type", "text/plain; charset=utf-8");
+    }
     to.text("Content-Length: ").number(text.length()).endLine();
     if (isClosing) {
       to.line("Connection", "close");
@@ -30,12 +36,17 @@ public record OwnResponse(int status, String headerLines, String text) {
   private String reason() {
     return switch (status) {
       case 200 -> "OK";
+      case 302 -> "Found";
+      case 303 -> "See Other";
+      case 307 -> "Temporary Redirect";
       case 308 -> "Permanent Redirect";
       case 400 -> "Bad Request";
       case 401 -> "Unauthorized";
+      case 403 -> "Forbidden";
       case 404 -> "Not Found";
       case 408 -> "Request Timeout";
       case 413 -> "Content Too Large";
+      case 429 -> "Too Many Requests";
       case 431 -> "Request Header Fields Too Large";
       case 502 -> "Bad Gateway";
       case 503 -> "Service Unavailable";

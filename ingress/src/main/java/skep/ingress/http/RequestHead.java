@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import skep.model.RouteSpec;
 
@@ -90,6 +91,34 @@ public final class RequestHead {
     lines.each(reader);
   }
 
+  /// The host as routing sees it, with the client's port.
+  String canonicalAuthority() {
+    int colon = authority.lastIndexOf(':');
+    return colon > authority.lastIndexOf(']') ? host + ":" + port(false) : host;
+  }
+
+  /// Gives the names and values of the header lines that a task may see.
+  void eachPassedOn(BiConsumer<String, String> reader) {
+    for (int i = 0; i < lines.count(); i++) {
+      if (isPassedOn(i)) {
+        reader.accept(lines.name(i), lines.value(i));
+      }
+    }
+  }
+
+  /// The comma-separated values of all lines with this name.
+  public List<String> listOf(String name) {
+    var values = new ArrayList<String>();
+    for (int i = 0; i < lines.count(); i++) {
+      if (lines.nameLength(i) == name.length() && lines.name(i).equalsIgnoreCase(name)) {
+        for (var value : lines.value(i).split(",", -1)) {
+          values.add(value.strip());
+        }
+      }
+    }
+    return values;
+  }
+
   /// Length of the body, or {@link MessageBody#CHUNKED}.
   public long length() {
     return length;
@@ -146,7 +175,7 @@ public final class RequestHead {
   /// @param client address, for `X-Forwarded-For`
   /// @param isTls whether the client speaks TLS
   public void write(HeadWriter to, RouteSpec route, String client, boolean isTls) {
-    var prefix = route.strip().isEmpty() ? "" : prefixOf(route);
+    var prefix = route.strip().isEmpty() ? "" : prefixOf(route.strip());
     to.text(method).text(" ").text(prefix.isEmpty() ? target : targetWithout(prefix));
     to.text(isVersion11 ? " HTTP/1.1" : " HTTP/1.0").endLine();
     var set = route.requestHeaders();
@@ -200,7 +229,7 @@ public final class RequestHead {
   }
 
   /// The port in the client's URL.
-  private String port(boolean isTls) {
+  String port(boolean isTls) {
     int from = authority.length();
     while (from > 0 && authority.charAt(from - 1) >= '0' && authority.charAt(from - 1) <= '9') {
       from--;
@@ -210,13 +239,19 @@ public final class RequestHead {
   }
 
   /// What the route strips from the path; empty: nothing.
-  private String prefixOf(RouteSpec route) {
-    for (var prefix : route.strip()) {
+  private String prefixOf(List<String> strip) {
+    for (var prefix : strip) {
       if (!prefix.equals("/") && path.startsWith(prefix)) {
         return prefix;
       }
     }
     return "";
+  }
+
+  /// The target without the first of these prefixes that the path begins with.
+  String targetWithout(List<String> strip) {
+    var prefix = prefixOf(strip);
+    return prefix.isEmpty() ? target : targetWithout(prefix);
   }
 
   private String targetWithout(String prefix) {

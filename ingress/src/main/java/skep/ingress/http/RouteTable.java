@@ -107,7 +107,15 @@ public final class RouteTable<R> {
             path,
             spec -> spec.wantsTls() && (spec.protects() || !spec.match().host().equals(ALL_HOSTS)));
     var stricter = best(routes, path, spec -> spec.wantsTls() || spec.protects());
-    return secure != null && stricter != null ? stricter : plain;
+    if (secure == null || stricter == null) {
+      return plain;
+    }
+    // Traefik gives the request to its router with TLS, whose protections must hold.
+    boolean isBypass =
+        secure.spec().priority() > 0
+            && secure.spec().protects()
+            && !stricter.spec().protectsLike(secure.spec());
+    return isBypass ? secure : stricter;
   }
 
   /// An open route never hides a route of its host, or a router of Traefik, that protects a longer

@@ -9,12 +9,14 @@ import skep.model.RouteSpec;
 ///
 /// @param specOf the current options of a route
 /// @param ports to which redirects lead
+/// @param clients decides who a client is
 /// @param challenges the response to an ACME challenge by its path; empty for other paths
 /// @param <R> a route
 public record Routing<R>(
     RouteTable<R> table,
     Function<R, RouteSpec> specOf,
     HttpPorts ports,
+    ClientAddresses clients,
     Function<String, Optional<String>> challenges) {
 
   /// What the proxy does with a request.
@@ -30,7 +32,8 @@ public record Routing<R>(
 
   /// @throws BadMessage if the path is ambiguous
   public Decision<R> decide(RequestHead request, RequestOrigin origin) throws BadMessage {
-    var challenge = origin.isTls() ? Optional.<String>empty() : challenges.apply(request.path());
+    // Also over TLS: a CA follows the redirect of a CDN to HTTPS.
+    var challenge = challenges.apply(request.path());
     if (challenge.isPresent()) {
       return new Respond<>(new OwnResponse(200, "", challenge.get()));
     }
@@ -41,6 +44,9 @@ public record Routing<R>(
     var spec = specOf.apply(found.get());
     if (!spec.closed().isEmpty()) {
       return refuse(503, "this route is closed; skep route ls says why");
+    }
+    if (!clients.admits(spec, origin)) {
+      return refuse(403, "this address is not allowed");
     }
     if (!spec.redirect().isEmpty()) {
       return redirect(request, spec.redirect(), spec.wantsTls());

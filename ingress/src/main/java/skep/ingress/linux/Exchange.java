@@ -68,7 +68,7 @@ final class Exchange {
     request.write(http.writer.clear(), spec, origin.address(), origin.isTls());
     head = http.writer.toBytes();
     if (AccessChecks.areNeeded(spec)) {
-      AccessChecks.run(http, spec, request, head, this::checked);
+      AccessChecks.run(http, route, spec, request, origin, head, this::checked);
     } else {
       connector.connect();
     }

@@ -87,6 +87,7 @@ final class HttpListeners {
     while (isNeeded(System.nanoTime() - begun) && !Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos(LOOK_NANOS);
     }
+    routes.close();
   }
 
   private boolean isNeeded(long nanos) {

@@ -34,6 +34,7 @@ final class Libc {
   static final int IPV6_PKTINFO = 50;
   static final int IPV6_TRANSPARENT = 75;
 
+  static final int MSG_PEEK = 0x2;
   static final int MSG_DONTWAIT = 0x40;
   static final int MSG_NOSIGNAL = 0x4000;
   static final int SHUT_WR = 1;

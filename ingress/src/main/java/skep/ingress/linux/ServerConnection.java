@@ -7,6 +7,7 @@ import skep.ingress.http.BadMessage;
 import skep.ingress.http.HeadWriter;
 import skep.ingress.http.MessageBody;
 import skep.ingress.http.OwnResponse;
+import skep.ingress.http.ProxyProtocol;
 import skep.ingress.http.RequestOrigin;
 import skep.ingress.http.Routing;
 import skep.ingress.http2.Http2Session;
@@ -28,6 +29,8 @@ final class ServerConnection extends HttpEnd {
   private static final int TURN_BYTES = 1024 * 1024;
 
   private enum State {
+    /// The peer is a load balancer, which may first send a PROXY protocol header.
+    PROXY_HEADER,
     /// Waits for a request, or for the rest of its head.
     HEAD,
     /// A request is with a task, or on its way.
@@ -43,8 +46,8 @@ final class ServerConnection extends HttpEnd {
 
   final MessageBody requestBody = new MessageBody();
 
-  /// The other end of the socket.
-  private final RequestOrigin peer;
+  /// The other end of the socket, or the client that a PROXY protocol header has named.
+  private RequestOrigin peer;
 
   private State state = State.HEAD;
   private @Nullable Exchange exchange;
@@ -59,7 +62,6 @@ final class ServerConnection extends HttpEnd {
     this.peer = peer;
     this.logged = http.routes().requests().open();
     logged.from(peer.address());
-    counted = stream.isSocket() ? peer.address() : "";
   }
 
   /// Serves a socket that was just accepted.
@@ -69,14 +71,14 @@ final class ServerConnection extends HttpEnd {
     var loop = http.loop();
     var scratch = loop.dialer().scratchAddress();
     var address = loop.sys().peerAddress(stream.fd(), scratch) < 0 ? "" : scratch.host();
-    if (!address.isEmpty() && !http.limit().admits(address)) {
-      loop.sys().resetOnClose(stream.fd());
-      stream.free();
-      loop.sys().close(stream.fd());
-      loop.budget().give(1);
+    var connection = new ServerConnection(http, stream, new RequestOrigin(address, isTls));
+    if (http.routes().routing().clients().maySendProxyProtocol(address)) {
+      connection.state = State.PROXY_HEADER;
+    } else if (!connection.count()) {
+      connection.release(true);
       return;
     }
-    var connection = begin(http, stream, new RequestOrigin(address, isTls));
+    connection.start();
     if (!connection.isClosed() && !connection.watch()) {
       connection.abort();
     }
@@ -85,12 +87,27 @@ final class ServerConnection extends HttpEnd {
   /// For a stream whose owner reports its events.
   static ServerConnection begin(HttpLoop http, ClientStream stream, RequestOrigin peer) {
     var connection = new ServerConnection(http, stream, peer);
-    connection.deadlineNanos = http.loop().nowNanos() + HEAD_NANOS;
-    http.add(connection);
-    // Usually the client sends first. Epoll reports whatever arrived in between.
-    connection.expectMore();
-    connection.goOn();
+    connection.start();
     return connection;
+  }
+
+  private void start() {
+    deadlineNanos = loop.nowNanos() + HEAD_NANOS;
+    http.add(this);
+    // Usually the client sends first. Epoll reports whatever arrived in between.
+    expectMore();
+    goOn();
+  }
+
+  /// Counts the connection for its address; false if that has too many. A trusted proxy brings
+  /// those of all clients.
+  private boolean count() {
+    var address = peer.address();
+    if (address.isEmpty() || http.routes().routing().clients().isTrusted(address)) {
+      return true;
+    }
+    counted = http.limit().admits(address) ? address : "";
+    return !counted.isEmpty();
   }
 
   @Override
@@ -179,6 +196,7 @@ final class ServerConnection extends HttpEnd {
         // Each step returns how much it has done; 0: it has to wait.
         int step =
             switch (state) {
+              case PROXY_HEADER -> readProxyHeader();
               case HEAD -> readHead();
               case EXCHANGE -> exchange == null ? 0 : exchange.step();
               case LAST -> finish();
@@ -259,6 +277,34 @@ final class ServerConnection extends HttpEnd {
     }
   }
 
+  /// Takes exactly the header from the socket, since TLS may follow it.
+  private int readProxyHeader() {
+    long buffer = loop.buffer().address();
+    int bytes = (int) loop.sys().peek(stream.fd(), buffer, ProxyProtocol.BYTES_MAX);
+    if (bytes <= 0) {
+      if (bytes != Syscalls.Errno.EAGAIN) {
+        end(bytes < 0);
+      }
+      return 0;
+    }
+    loop.bytes().get(0, http.scratch, 0, bytes);
+    var start = ProxyProtocol.read(http.scratch, bytes);
+    if (start instanceof ProxyProtocol.Incomplete) {
+      return 0;
+    }
+    if (start instanceof ProxyProtocol.Header(int length, String client)
+        && (length == 0 || loop.sys().receive(stream.fd(), buffer, length) == length)) {
+      peer = client.isEmpty() ? peer : new RequestOrigin(client, peer.isTls());
+      logged.from(peer.address());
+      if (count()) {
+        state = State.HEAD;
+        return 1;
+      }
+    }
+    abort();
+    return 0;
+  }
+
   private int readHead() throws BadMessage {
     if (!isDrained()) {
       return 0;
@@ -297,7 +343,7 @@ final class ServerConnection extends HttpEnd {
       return 1;
     }
     seen = 0;
-    dispatch(peer);
+    dispatch(http.routes().routing().clients().origin(http.request, peer));
     used(length);
     return length;
   }

@@ -108,6 +108,11 @@ final class Syscalls implements AutoCloseable {
     return libc.call(Libc.RECV, fd, buffer, bytes, 0);
   }
 
+  /// Like {@link #receive}, but the bytes stay in the socket.
+  long peek(int fd, long buffer, long bytes) {
+    return libc.call(Libc.RECV, fd, buffer, bytes, Libc.MSG_PEEK);
+  }
+
   long send(int fd, long buffer, long bytes) {
     return libc.call(Libc.SEND, fd, buffer, bytes, Libc.MSG_NOSIGNAL);
   }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import skep.model.Fields;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
+import skep.model.TrustedProxies;
 
 /// All published ports and HTTP routes of the swarm with the tasks behind them. Every node serves
 /// the same table.
@@ -86,14 +87,18 @@ public record IngressTable(
   /// An HTTP route with the tasks behind it. Every node answers it on the swarm's HTTP ports.
   ///
   /// @param backends tasks that are running, healthy and should stay, in order of task id
+  /// @param authServices those of its auth servers that are services of the swarm
   @Json
   public record HttpRoute(
       @Json.Property("Spec") RouteSpec spec,
       @Json.Property("ServiceID") String serviceId,
       @Json.Property("ServiceName") String serviceName,
-      @Json.Property("Backends") List<Backend> backends) {
+      @Json.Property("Backends") List<Backend> backends,
+      @Json.Property("AuthServices") List<AuthService> authServices) {
 
+    @Json.Creator
     public HttpRoute {
+      authServices = Fields.list(authServices);
       spec = Fields.need(spec, "Spec");
       serviceId = Fields.text(serviceId);
       serviceName = Fields.text(serviceName);
@@ -101,8 +106,32 @@ public record IngressTable(
           Fields.list(backends).stream().sorted(Comparator.comparing(Backend::taskId)).toList();
     }
 
+    public HttpRoute(RouteSpec spec, String serviceId, String serviceName, List<Backend> backends) {
+      this(spec, serviceId, serviceName, backends, List.of());
+    }
+
     public Match match() {
       return spec.match();
+    }
+
+    /// See {@link RouteSpec#forLevel}.
+    public HttpRoute forLevel(int level) {
+      return new HttpRoute(spec.forLevel(level), serviceId, serviceName, backends, authServices);
+    }
+  }
+
+  /// The tasks behind an address of forward auth.
+  ///
+  /// @param address as the route has it
+  @Json
+  public record AuthService(
+      @Json.Property("Address") String address,
+      @Json.Property("ServiceID") String serviceId,
+      @Json.Property("Backends") List<Backend> backends) {
+    public AuthService {
+      address = Fields.text(address);
+      serviceId = Fields.text(serviceId);
+      backends = Fields.list(backends);
     }
   }
 
@@ -110,9 +139,26 @@ public record IngressTable(
   ///
   /// @param plain for HTTP
   /// @param tls for HTTPS
+  /// @param proxies that are trusted on them
   @Json
-  public record HttpPorts(@Json.Property("Plain") int plain, @Json.Property("Tls") int tls) {
+  public record HttpPorts(
+      @Json.Property("Plain") int plain,
+      @Json.Property("Tls") int tls,
+      @Json.Property("Proxies") TrustedProxies proxies) {
     public static final HttpPorts DEFAULT = new HttpPorts(80, 443);
+
+    @Json.Creator
+    public HttpPorts {
+      proxies = Fields.or(proxies, TrustedProxies.NONE);
+    }
+
+    public HttpPorts(int plain, int tls) {
+      this(plain, tls, TrustedProxies.NONE);
+    }
+
+    public HttpPorts behind(TrustedProxies others) {
+      return new HttpPorts(plain, tls, others);
+    }
 
     /// The ports that a route needs; the last is the one for its requests.
     public List<PublishedPort> of(RouteSpec route) {
@@ -141,6 +187,12 @@ public record IngressTable(
       ports = Fields.or(ports, HttpPorts.DEFAULT);
       routes = Fields.list(routes);
       removed = Fields.list(removed);
+    }
+
+    /// The change for a node with this feature level; see {@link RouteSpec#forLevel}.
+    public HttpChange forLevel(int level) {
+      return new HttpChange(
+          ports, routes.stream().map(route -> route.forLevel(level)).toList(), removed);
     }
   }
 

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
+import skep.model.TrustedProxies;
 
 class RoutingTest {
   private static final List<RouteSpec> ROUTES =
@@ -25,6 +27,7 @@ class RoutingTest {
           new RouteTable<>(ROUTES, spec -> spec),
           spec -> spec,
           HttpPorts.DEFAULT,
+          new ClientAddresses(TrustedProxies.NONE, ROUTES),
           path -> Optional.of("proof").filter(_ -> path.equals("/challenge")));
 
   @ParameterizedTest
@@ -37,7 +40,7 @@ class RoutingTest {
     "old,     /a,         false, 308 Location: http://plain/a",
     "closed,  /,          false, 503 Retry-After: 1",
     "secure,  /challenge, false, 200",
-    "secure,  /challenge, true,  forward to secure"
+    "secure,  /challenge, true,  200"
   })
   void decides_from_head_and_origin(String host, String target, boolean isTls, String expected)
       throws BadMessage {
@@ -53,6 +56,17 @@ class RoutingTest {
         };
 
     assertEquals(expected, decided.strip());
+  }
+
+  @Test
+  void a_plain_router_with_another_password_gets_no_request_of_a_secure_one() throws BadMessage {
+    var secure =
+        route("a").withTls(RouteSpec.AUTOMATIC).withUsers(List.of("ann:x")).withPriority(9);
+    var plain = RouteSpec.of(new Match("a", "/x"), 80).withUsers(List.of("bob:x")).withPriority(20);
+    var table = new RouteTable<>(List.of(secure, plain), spec -> spec);
+
+    assertEquals(Optional.of(secure), table.find("a", "/x", true));
+    assertEquals(Optional.of(plain), table.find("a", "/x", false));
   }
 
   private static RouteSpec route(String host) {

@@ -22,6 +22,7 @@ import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.SocketAccess;
 import skep.shell.ingress.IngressCommands.IngressSettings;
+import skep.shell.ingress.ProxyFlags;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -103,6 +104,7 @@ public final class SwarmTrustCommands {
                 ExternalAccountFlags.KEY,
                 ExternalAccountFlags.KID,
                 value("--acme-email", "string", "Address that the ACME server gets ('' for none)"),
+                ProxyFlags.HOST_CHECK,
                 value(
                     "--acme-url",
                     "string",
@@ -128,11 +130,13 @@ public final class SwarmTrustCommands {
                     METRICS,
                     "string",
                     "IP address and port on which every node answers /metrics ('' for none)"),
+                ProxyFlags.PROXY_PROTOCOL,
                 value(
                     SOCKET_ACCESS,
                     "string",
                     "What services may do at the docker.sock they mount (read, full, engine)"),
                 value("--task-history-limit", "int", "Task history retention limit (default 5)"),
+                ProxyFlags.TRUSTED,
                 value(
                     WEBHOOK,
                     "url",
@@ -344,6 +348,7 @@ public final class SwarmTrustCommands {
       spec = spec.with("Dispatcher.HeartbeatPeriod", heartbeat.get().toNanos());
     }
     spec = IngressSettings.edit(spec, arguments);
+    spec = ProxyFlags.edit(spec, arguments);
     var access = arguments.parsed(WORKER_ACCESS, SwarmTrustCommands::access);
     if (access.isPresent()) {
       spec = spec.with("SkepWorkerAccess", access.get().wire());

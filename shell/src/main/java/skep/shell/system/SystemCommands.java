@@ -208,6 +208,11 @@ public final class SystemCommands {
       lines.add("  Socket Access: " + (sockets.isEmpty() ? "read" : sockets));
       lines.add("  Encrypted Ports: " + spec.get("SkepEncryptPorts").isTrue());
       lines.given("  Metrics Address: ", spec.get("SkepMetricsAddress").text());
+      lines.given(
+          "  Trusted Proxies: ", String.join(", ", spec.at("SkepIngress.TrustedProxies").texts()));
+      lines.given(
+          "  PROXY Protocol From: ",
+          String.join(", ", spec.at("SkepIngress.ProxyProtocolFrom").texts()));
       lines.given("  Webhook: ", spec.get("SkepWebhook").text());
     }
 
