@@ -26,7 +26,7 @@ final class ProxyProcess {
   /// How long {@link #connect} waits for a proxy that it has started.
   private static final Duration START_WAIT = Duration.ofSeconds(15);
 
-  /// A proxy that does not listen by then is replaced. Slow hosts take a minute to start a JVM.
+  /// A proxy that has served no table by then is replaced. Slow hosts take a minute to start a JVM.
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration DRAIN_REQUEST_TIMEOUT = Duration.ofSeconds(10);
@@ -41,7 +41,7 @@ final class ProxyProcess {
   private final ListeningSockets fromSystemd = new ListeningSockets();
   private Optional<ListenerOffer> offer = Optional.empty();
 
-  /// When a proxy was started that has not been reached since.
+  /// When a proxy was started that has served no table since.
   private Optional<Long> startedNanos = Optional.empty();
 
   /// Starts and kills instances.
@@ -83,12 +83,14 @@ final class ProxyProcess {
     boolean isStarting =
         startedNanos.filter(time -> System.nanoTime() - time < START_TIMEOUT.toNanos()).isPresent();
     if (connection.isEmpty() && !isStarting) {
+      if (startedNanos.isPresent()) {
+        killCurrent(); // it may hold the lock
+      }
       connection = start(prefix + "%04x".formatted(ThreadLocalRandom.current().nextInt(1 << 16)));
     }
     if (connection.isEmpty()) {
       throw new IOException("it has not started");
     }
-    startedNanos = Optional.empty();
     return connection.get();
   }
 
@@ -147,6 +149,7 @@ final class ProxyProcess {
 
   /// Drains all proxies but the current one, which has taken their ports.
   synchronized void drainOthers() {
+    startedNanos = Optional.empty();
     if (fromSystemd.hasInherited()) {
       offer.ifPresent(ListenerOffer::close);
       delete(files.listeners(DAEMON));
@@ -163,7 +166,6 @@ final class ProxyProcess {
   /// Closes all ports. The proxies exit when their connections have ended.
   synchronized void drainAll() {
     List.of(files.current(), files.table(), files.certificates()).forEach(this::delete);
-    startedNanos = Optional.empty();
     drainOthers();
   }
 
@@ -183,6 +185,7 @@ final class ProxyProcess {
 
   /// For a proxy that hangs.
   synchronized void killCurrent() {
+    startedNanos = Optional.empty();
     try {
       var instance = files.currentInstance();
       delete(files.current());

@@ -11,13 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.NoSuchAlgorithmException;
 import java.security.Security;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
+import java.util.TimeZone;
+import javax.crypto.Cipher;
 import skep.ingress.boring.BoringTls;
 import skep.ingress.control.ProxyFiles;
 import skep.ingress.control.ProxyRequest;
@@ -75,8 +77,8 @@ public final class ProxyMain {
     } catch (IOException e) {
       LOG.log(Level.ERROR, "the proxy cannot start: " + e);
       return 1;
-    } catch (CompletionException bug) {
-      LOG.log(Level.ERROR, "the proxy ends after a bug", bug.getCause());
+    } catch (RuntimeException | Error bug) {
+      LOG.log(Level.ERROR, "the proxy ends after a bug", bug);
       return 1;
     }
   }
@@ -136,6 +138,10 @@ public final class ProxyMain {
       var _ = Security.getProviders();
       var _ = InetAddress.getLoopbackAddress();
       var _ = ZoneId.getAvailableZoneIds();
+      var _ = TimeZone.getTimeZone("UTC");
+      var _ = Cipher.getMaxAllowedKeyLength("AES"); // reads the crypto policy
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has AES", e);
     }
   }
 }

@@ -16,6 +16,16 @@ import org.junit.jupiter.api.Test;
 final class ProxyProcessTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /// Prepares a launcher whose Java and jar only root can read, as in root's home.
+  private static final String WITH_PRIVATE_JAVA =
+      """
+      mkdir -p /root/private/java; chmod 700 /root/private
+      mountpoint -q /root/private/java || mount --bind %s /root/private/java
+      cp -u /usr/local/lib/skep.jar /root/private/
+      sed '2c JAVA_HOME=/root/private/java SKEP_JAR=/root/private/skep.jar SKEP_AOT=0' /usr/local/bin/skep >/root/private/skep
+      """
+          .formatted(System.getProperty("java.home"));
+
   /// Stops and starts a host's daemon.
   interface DaemonControl {
     /// With SIGKILL. It stays down.
@@ -45,12 +55,20 @@ final class ProxyProcessTest {
 
           @Override
           public void start(String variable) {
-            skep.shell(1, variable + " setsid skep daemon >>/var/log/skep.log 2>&1 </dev/null &")
+            var start =
+                variable.endsWith("=")
+                    ? "setsid skep"
+                    : WITH_PRIVATE_JAVA + " setsid sh /root/private/skep";
+            skep.shell(
+                    1,
+                    "export %s; %s daemon >>/var/log/skep.log 2>&1 </dev/null &"
+                        .formatted(variable, start))
                 .ok();
             Await.within(TIMEOUT, "the daemon responds", () -> skep.isAnswering(1));
           }
         });
 
+    assertThat(skep.shell(1, "cat /var/log/skep.log").ok()).doesNotContain("SLF4J", "denied");
     skep.ok(1, "swarm", "leave", "--force");
     Await.within(TIMEOUT, "the proxy has exited", () -> proxies(host).isEmpty());
     assertThat(skep.shell(1, "ls /run/skep-proxy; nft list tables").ok())

@@ -60,7 +60,7 @@ public final class ProxyConnection implements AutoCloseable {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof TimeoutException
           ? new SocketTimeoutException("no response within " + timeout.toSeconds() + " s")
-          : new IOException(String.valueOf(e.getCause()), e);
+          : new IOException("the connection to it broke", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
