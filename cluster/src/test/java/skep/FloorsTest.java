@@ -78,6 +78,8 @@ class FloorsTest {
     "skep.engine",
     "skep.session..",
     "skep.containers..",
+    "skep.files",
+    "skep.tree",
     "skep.transfer",
     "skep.api.transfers",
     "skep.command",
@@ -203,6 +205,7 @@ class FloorsTest {
           "skep.heap",
           "skep.outgoing",
           "skep.backup..",
+          "skep.tree",
           "skep.compose..",
           "skep.spec..",
           "skep.template.."

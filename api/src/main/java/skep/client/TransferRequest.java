@@ -19,6 +19,9 @@ public record TransferRequest(
   /// `POST` on a node's socket. After the response's head, the connection carries the stream.
   public static final String PATH = "/skep/transfers/open";
 
+  /// In place of a node: the manager that leads.
+  public static final String LEADER = "@leader";
+
   @Json.Creator
   public TransferRequest {
     node = JsonDefaults.text(node);

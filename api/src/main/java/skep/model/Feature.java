@@ -36,9 +36,10 @@ public record Feature(String name, int level) {
   public static final Feature TMPFS_OPTIONS = new Feature("an option of a tmpfs", 7);
   public static final Feature TASK_IMAGES = new Feature("the image that a task runs", 8);
   public static final Feature ROUTE_GUARDS = new Feature("access control for routes", 9);
+  public static final Feature PROJECT_FILES = new Feature("a mount of project files", 10);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 9;
+  public static final int LEVEL = 10;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

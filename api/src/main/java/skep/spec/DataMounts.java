@@ -10,6 +10,7 @@ import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
 import skep.model.NodeDescription;
+import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
@@ -50,7 +51,8 @@ public final class DataMounts {
 
   /// Which tasks expect the same data in a volume.
   public enum Scope {
-    /// All tasks of the service: it has one replica, or is a replicated job.
+    /// All tasks of the service: it has one replica, is a replicated job, or the volume stands for
+    /// a directory that all replicas share.
     SERVICE,
     /// The tasks of one slot: the name contains `{{.Task.Slot}}`.
     SLOT,
@@ -119,7 +121,8 @@ public final class DataMounts {
   public static VolumeUse use(Mount mount, Task task, Optional<Service> service) {
     var mode = service.map(known -> known.spec().mode()).orElse(ServiceMode.replicated(1));
     var name = mount.source();
-    var scope = mode.isJob() || mode.replicas() <= 1 ? Scope.SERVICE : Scope.NODE;
+    boolean isOneCopy = mode.isJob() || mode.replicas() <= 1 || ProjectMount.isOne(mount);
+    var scope = isOneCopy ? Scope.SERVICE : Scope.NODE;
     var bySlot = name.replace(SLOT, String.valueOf(task.slot()));
     if (name.contains(SLOT) && !bySlot.contains("{{") && task.slot() > 0) {
       // The usual template needs no interpreter; each pass classifies the mounts of its tasks.
@@ -187,12 +190,16 @@ public final class DataMounts {
     return container.mounts().stream()
         .filter(mount -> mount.type().equalsIgnoreCase("bind") && !mount.readOnly())
         .map(Mount::source)
-        .filter(path -> !path.endsWith(".sock") && !path.equals("/"))
-        .filter(
-            path ->
-                SYSTEM_PATHS.stream().noneMatch(system -> (path + "/").startsWith(system + "/")))
+        .filter(path -> !isSystemPath(path))
         .distinct()
         .toList();
+  }
+
+  /// Whether a host path is a socket, or something else that every node has for itself.
+  public static boolean isSystemPath(String path) {
+    return path.endsWith(".sock")
+        || path.equals("/")
+        || SYSTEM_PATHS.stream().anyMatch(system -> (path + "/").startsWith(system + "/"));
   }
 
   /// Whether a task must stop before its replacement starts, whatever the update order, because

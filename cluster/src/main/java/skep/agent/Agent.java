@@ -89,7 +89,19 @@ public final class Agent {
       SessionConnector connector,
       Ingress ingress,
       Overlay overlay,
-      BiConsumer<String, AgentMessage.Call> calls) {}
+      BiConsumer<String, AgentMessage.Call> calls,
+      MountPreparer files) {
+
+    /// Without project files.
+    public Ports(
+        Engine engine,
+        SessionConnector connector,
+        Ingress ingress,
+        Overlay overlay,
+        BiConsumer<String, AgentMessage.Call> calls) {
+      this(engine, connector, ingress, overlay, calls, MountPreparer.NONE);
+    }
+  }
 
   /// @param random for back-off delays and the choice of the first manager
   public Agent(
@@ -115,7 +127,9 @@ public final class Agent {
     this.ingress = new IngressSubscriber(loop, ports.ingress(), session::send);
     this.overlay = new OverlaySubscriber(loop, ports.overlay(), session::send);
     this.volumes = new VolumeTracker(loop, engine.volumes(), session::send);
-    this.runner = new TaskRunner(loop, engine, ports.overlay(), volumes, random, new FromRunner());
+    this.runner =
+        new TaskRunner(
+            loop, engine, ports.overlay(), volumes, ports.files(), random, new FromRunner());
     this.description = withoutEngine(config);
     this.tlsInfo = config.tlsInfo();
     this.reportedNanos = loop.nanoTime() - REPORT_PERIOD.toNanos();

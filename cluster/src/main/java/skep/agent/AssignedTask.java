@@ -56,6 +56,10 @@ final class AssignedTask {
     return task.isPresent();
   }
 
+  Optional<Task> assigned() {
+    return task;
+  }
+
   Observation seen() {
     return seen;
   }

@@ -44,6 +44,7 @@ final class TaskRunner {
   private final EngineCalls calls;
   private final Engine engine;
   private final VolumeTracker volumes;
+  private final MountPreparer files;
   private final RandomGenerator random;
   private final Outcome outcome;
   private final TreeMap<String, AssignedTask> tasks = new TreeMap<>();
@@ -79,11 +80,13 @@ final class TaskRunner {
       Engine engine,
       Overlay overlay,
       VolumeTracker volumes,
+      MountPreparer files,
       RandomGenerator random,
       Outcome outcome) {
     this.loop = loop;
     this.engine = engine;
-    this.calls = new EngineCalls(engine, overlay);
+    this.calls = new EngineCalls(engine, overlay, files);
+    this.files = files;
     this.volumes = volumes;
     this.random = random;
     this.outcome = outcome;
@@ -376,6 +379,11 @@ final class TaskRunner {
     return volumes
         .check(task.mounts().volumes().keySet())
         .thenCompose(
+            problem ->
+                problem.isEmpty()
+                    ? prepareFiles(task, operation)
+                    : CompletableFuture.completedFuture(problem))
+        .thenCompose(
             problem -> {
               task.see(task.seen().withVolumeProblem(problem.orElse("")));
               return problem.isEmpty() && !task.isLeaving()
@@ -383,6 +391,17 @@ final class TaskRunner {
                   : CompletableFuture.completedFuture(
                       known -> known.retryLater(loop, () -> advance(known)));
             });
+  }
+
+  /// Completes on the loop.
+  private CompletableFuture<Optional<String>> prepareFiles(
+      AssignedTask task, EngineOperation operation) {
+    var prepared =
+        task.assigned()
+            .filter(_ -> !task.isLeaving())
+            .map(assigned -> files.prepare(assigned, operation instanceof EngineOperation.Start))
+            .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    return prepared.isDone() ? prepared : prepared.thenApplyAsync(problem -> problem, loop);
   }
 
   /// Checks again the tasks that wait for one of these volumes.
@@ -460,8 +479,10 @@ final class TaskRunner {
   static final class EngineCalls {
     private final Engine engine;
     private final Overlay overlay;
+    private final MountPreparer files;
 
-    EngineCalls(Engine engine, Overlay overlay) {
+    EngineCalls(Engine engine, Overlay overlay, MountPreparer files) {
+      this.files = files;
       this.engine = engine;
       this.overlay = overlay;
     }
@@ -493,11 +514,12 @@ final class TaskRunner {
         case EngineOperation.Pull(var task) ->
             engine
                 .pull(task, progress)
+                .thenCompose(_ -> files.prefetch(task, progress))
                 .thenApply(_ -> known -> known.see(known.seen().withIsImagePresent(true)));
         case EngineOperation.Create(var task) ->
             overlay
                 .join(task)
-                .thenCompose(networks -> engine.create(task, networks, fileData))
+                .thenCompose(networks -> engine.create(files.localized(task), networks, fileData))
                 .thenApply(made -> known -> known.see(known.seen().withContainer(made)));
         case EngineOperation.Start(var id) ->
             engine.start(id).thenApply(_ -> AssignedTask::markStale);

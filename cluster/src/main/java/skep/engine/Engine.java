@@ -3,6 +3,7 @@ package skep.engine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -115,6 +116,11 @@ public interface Engine {
   AutoCloseable watch(EngineListener listener);
 
   EngineVolumes volumes();
+
+  /// Empty for an engine whose containers have no files.
+  default Optional<EngineMounts> mounts() {
+    return Optional.empty();
+  }
 
   /// Logs, commands and usage of the containers.
   default TaskStreams streams() {

@@ -21,10 +21,13 @@ import skep.api.http.ReverseCallClient;
 import skep.api.nodes.ProbeStream;
 import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;
+import skep.client.MountSources;
 import skep.client.TransferGrant;
 import skep.containers.ContainerCalls;
+import skep.containers.MountCalls;
 import skep.containers.VolumeCalls;
 import skep.engine.Engine;
+import skep.files.NodeFiles;
 import skep.loop.ThreadLoop;
 import skep.model.Epoch;
 import skep.model.Node.NodeRole;
@@ -48,6 +51,7 @@ final class AgentRuntime implements AutoCloseable {
   private final ContainerCalls desk;
   private final ReverseCallClient answers;
   private final Transfers transfers;
+  private final NodeFiles files;
 
   /// Tools of the agent on its node; closed with it, if it can be.
   record Means(Engine engine, Ingress ingress, Overlay overlay) implements AutoCloseable {
@@ -77,6 +81,7 @@ final class AgentRuntime implements AutoCloseable {
       SwarmTls tls,
       SwarmApi api,
       Means means,
+      NodeFiles.Settings fileSettings,
       String hostname,
       SavedNode saved,
       UnaryOperator<String> dialled,
@@ -96,6 +101,8 @@ final class AgentRuntime implements AutoCloseable {
             Addresses.raftPort(swarmPort),
             () -> tls.identity().role() == NodeRole.MANAGER);
     this.transfers = NodeTransfers.create(tls, api, dialled);
+    this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
+    transfers.register(MountSources.PULL, new MountCalls(means.engine())::pull);
     this.desk =
         new ContainerCalls(
             means.engine().streams(),
@@ -117,7 +124,8 @@ final class AgentRuntime implements AutoCloseable {
                 (address, handler) -> dialer.connect(dialled.apply(address), handler),
                 means.ingress(),
                 means.overlay(),
-                this::answer),
+                this::answer,
+                files),
             new AgentConfig(
                 identity.nodeId(),
                 hostname,
@@ -132,10 +140,17 @@ final class AgentRuntime implements AutoCloseable {
 
   void start() {
     agent.start();
+    files.start();
   }
 
   private void leave(Runnable onLeft) {
-    agent.leave(onLeft);
+    agent.leave(
+        () ->
+            Thread.startVirtualThread(
+                () -> {
+                  files.clear();
+                  onLeft.run();
+                }));
   }
 
   private CompletableFuture<?> reportVolumes() {
@@ -152,6 +167,7 @@ final class AgentRuntime implements AutoCloseable {
     return switch (call.path()) {
       case ProbeStream.PATH -> NodeProbes.run(call.body(), means);
       case TransferGrant.ANNOUNCE_PATH -> NodeTransfers.announced(transfers, call);
+      case MountCalls.PATH -> new MountCalls(means.engine()).respond(call.body());
       default -> desk.answer(call);
     };
   }
@@ -202,6 +218,7 @@ final class AgentRuntime implements AutoCloseable {
   public void close() {
     agent.stop();
     transfers.close();
+    files.close();
     desk.close();
     answers.close();
     loop.close();

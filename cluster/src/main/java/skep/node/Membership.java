@@ -21,6 +21,7 @@ import skep.api.server.SwarmApi;
 import skep.ca.CaException;
 import skep.ca.NodeIdentity;
 import skep.ca.SwarmTls;
+import skep.files.NodeFiles;
 import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
 import skep.model.Epoch;
@@ -372,6 +373,12 @@ final class Membership {
             tls,
             api(),
             means,
+            new NodeFiles.Settings(
+                directory.path().resolve("files"),
+                keys().dataKey(),
+                tls.identity().nodeId(),
+                () -> tls.identity().role() == NodeRole.MANAGER,
+                () -> manager().map(ManagerRuntime::state)),
             settings.hostname(),
             saved,
             this::dialled,

@@ -7,6 +7,8 @@ import skep.client.TransferRequest;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.store.ClusterState;
+import skep.tree.TreeExchange;
+import skep.volumes.UsedTrees;
 
 /// The leader's decisions about a transfer. Pure.
 public final class TransferRules {
@@ -16,6 +18,8 @@ public final class TransferRules {
   /// the data.
   public static boolean isOwnNeed(ClusterState state, String nodeId, TransferRequest request) {
     return switch (request.kind()) {
+      case TreeExchange.GET ->
+          UsedTrees.isNeededOn(state, nodeId, request.param(TreeExchange.TREE));
       default -> false;
     };
   }

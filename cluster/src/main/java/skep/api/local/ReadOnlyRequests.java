@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import skep.model.ProjectMount;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -70,6 +71,9 @@ final class ReadOnlyRequests {
                         : withoutValues(value)));
         yield new Value.Fields(shown);
       }
+      case Value.Text(var text) when text.contains("tree-") ->
+          // A hash of project files would let a guessed password be verified.
+          Value.of(ProjectMount.TREE_ID.matcher(text).replaceAll("tree"));
       default -> document;
     };
   }

@@ -61,7 +61,12 @@ public final class TransferEndpoints {
       throw WorkerRules.refused(access, state);
     }
     var source = Lookup.node(state, sourceId);
-    var target = request.node().isEmpty() ? source : Lookup.node(state, request.node());
+    var target =
+        switch (request.node()) {
+          case "" -> source;
+          case TransferRequest.LEADER -> leader;
+          default -> Lookup.node(state, request.node());
+        };
     var id = UUID.randomUUID().toString();
     var via =
         TransferRules.via(

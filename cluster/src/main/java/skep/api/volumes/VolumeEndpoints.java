@@ -61,6 +61,7 @@ public final class VolumeEndpoints {
             "/skep/services/{id}/data-warnings",
             WorkerAccess.READ,
             new Answerer.Leader(DataWarnings::ofService)),
+        MountSourceEndpoint.route(),
         Route.read("/skep/services/{id}/last-nodes", VolumeEndpoints::lastNodes),
         Route.write("POST", "/skep/volumes/create", VolumeEndpoints::create),
         Route.write("POST", "/skep/volumes/{id}/update", VolumeEndpoints::update),

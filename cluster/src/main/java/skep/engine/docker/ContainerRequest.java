@@ -55,7 +55,7 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
   private static final String SECURITY = "SecurityOpt";
 
   /// Host directories that the daemon does not see under systemd.
-  private static final List<String> HIDDEN_BY_UNIT =
+  static final List<String> HIDDEN_BY_UNIT =
       List.of("/home", "/root", "/run/user", "/tmp", "/var/tmp");
 
   /// `web.1.<task id>`, as in Swarm.

@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import skep.engine.Engine;
 import skep.engine.EngineDialer;
+import skep.engine.EngineMounts;
 import skep.engine.EngineVolumes;
 import skep.engine.TaskContainer;
 import skep.engine.TaskNetworks;
@@ -61,6 +62,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private final DockerStreams streams;
   private final DockerNetworks networks;
   private final DockerVolumes volumes;
+  private final DockerMounts mounts;
 
   private final TaskFiles files;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -85,6 +87,12 @@ public final class DockerEngine implements Engine, AutoCloseable {
     this.exits = new DockerExits(client);
     this.networks = new DockerNetworks(client, clusterId);
     this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"), isShared);
+    this.mounts =
+        new DockerMounts(
+            client,
+            new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)),
+            clusterId,
+            () -> firstUserId);
     this.streams = new DockerStreams(client, patient, config, clusterId, threads);
   }
 
@@ -212,7 +220,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
           boolean isPublished = !task.endpoint().ports().isEmpty();
           var made =
               files.create(
-                  task,
+                  mounts.translated(task, node.engine().engineVersion()),
                   new TaskTemplate(task, node).files(fileData),
                   firstUserId,
                   mounted -> create(mounted, given, isPublished));
@@ -335,6 +343,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public EngineVolumes volumes() {
     return volumes;
+  }
+
+  @Override
+  public Optional<EngineMounts> mounts() {
+    return Optional.of(mounts);
   }
 
   @Override

@@ -1,0 +1,70 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import java.util.Optional;
+
+/// Body of `POST /skep/mount-sources`, which asks every node what it has at these host paths, and
+/// which `VOLUME`s these images declare. The response is a list of {@link NodeSources}.
+@Json
+public record MountSources(
+    @Json.Property("Paths") List<String> paths, @Json.Property("Images") List<String> images) {
+
+  /// Transfer kind: the node reads a `TaskSpec`, pulls its image and returns {@link
+  /// DeclaredVolumes}.
+  public static final String PULL = "files.image-volumes";
+
+  public MountSources {
+    paths = JsonDefaults.list(paths);
+    images = JsonDefaults.list(images);
+  }
+
+  /// One node's response.
+  ///
+  /// @param error why the node did not respond; empty if it did
+  /// @param paths empty on a node whose containers have no files, as in the demo
+  /// @param images only those that the node has
+  @Json
+  public record NodeSources(
+      @Json.Property("NodeID") String nodeId,
+      @Json.Property("Error") String error,
+      @Json.Property("Paths") List<HostPath> paths,
+      @Json.Property("Images") List<DeclaredVolumes> images) {
+    public NodeSources {
+      nodeId = JsonDefaults.text(nodeId);
+      error = JsonDefaults.text(error);
+      paths = JsonDefaults.list(paths);
+      images = JsonDefaults.list(images);
+    }
+
+    public Optional<HostPath> at(String path) {
+      return paths.stream().filter(each -> each.path().equals(path)).findFirst();
+    }
+  }
+
+  /// What a node has at a path.
+  ///
+  /// @param isEmpty whether it is a directory that is known to be empty
+  /// @param isShared whether the path is, or would be, on a network file system
+  @Json
+  public record HostPath(
+      @Json.Property("Path") String path,
+      @Json.Property("Exists") boolean exists,
+      @Json.Property("Directory") boolean isDirectory,
+      @Json.Property("Empty") boolean isEmpty,
+      @Json.Property("Shared") boolean isShared) {
+    public HostPath {
+      path = JsonDefaults.text(path);
+    }
+  }
+
+  /// The paths that an image declares as `VOLUME`.
+  @Json
+  public record DeclaredVolumes(
+      @Json.Property("Image") String image, @Json.Property("Paths") List<String> paths) {
+    public DeclaredVolumes {
+      image = JsonDefaults.text(image);
+      paths = JsonDefaults.list(paths);
+    }
+  }
+}

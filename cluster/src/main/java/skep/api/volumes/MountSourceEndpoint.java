@@ -1,0 +1,78 @@
+package skep.api.volumes;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import skep.api.ApiResponse;
+import skep.api.Call;
+import skep.api.ManagerAccess;
+import skep.api.NodeRequests;
+import skep.api.Route;
+import skep.api.Route.Answerer;
+import skep.client.ApiException.ErrorBody;
+import skep.client.MountSources;
+import skep.client.MountSources.NodeSources;
+import skep.manager.ControlException;
+import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.volumes.VolumeFacts;
+
+/// `POST /skep/mount-sources`. It reveals the hosts' files, so it needs full access.
+final class MountSourceEndpoint {
+  private static final String NODE_PATH = "/local/mount-sources";
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  /// The question is one message in each session.
+  private static final int CHARS_MAX = 16_000;
+
+  private MountSourceEndpoint() {}
+
+  static Route route() {
+    return Route.of(
+        "POST",
+        "/skep/mount-sources",
+        WorkerAccess.FULL,
+        new Answerer.Leader(MountSourceEndpoint::ask));
+  }
+
+  private static CompletableFuture<ApiResponse> ask(ManagerAccess manager, Call call) {
+    var asked = call.body(MountSources.class);
+    var body = ModelJson.write(asked);
+    if (body.length() > CHARS_MAX || !asked.paths().stream().allMatch(p -> p.startsWith("/"))) {
+      throw new ControlException(
+          ControlException.Kind.INVALID,
+          "paths must be absolute, and the request at most %d characters".formatted(CHARS_MAX));
+    }
+    var calls = manager.state().nodes().values().stream().map(n -> ask(manager, n, body)).toList();
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
+        .thenApply(
+            _ -> ApiResponse.json(200, calls.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private static CompletableFuture<NodeSources> ask(ManagerAccess manager, Node node, String body) {
+    if (!VolumeFacts.isReady(node)) {
+      return CompletableFuture.completedFuture(failed(node, "it is not ready"));
+    }
+    return manager
+        .nodeCalls()
+        .call(node.id(), NodeRequests.post(NODE_PATH, new TreeMap<>(), body), TIMEOUT)
+        .thenApply(
+            response ->
+                switch (response.status()) {
+                  case 200 -> {
+                    var found = ModelJson.read(NodeSources.class, response.text());
+                    yield new NodeSources(node.id(), "", found.paths(), found.images());
+                  }
+                  case 404 -> failed(node, "it needs a newer version of skep");
+                  default ->
+                      failed(node, ErrorBody.parse(response.status(), response.text()).message());
+                })
+        .exceptionally(failure -> failed(node, NodeRequests.reason(failure)));
+  }
+
+  private static NodeSources failed(Node node, String error) {
+    return new NodeSources(node.id(), error, List.of(), List.of());
+  }
+}

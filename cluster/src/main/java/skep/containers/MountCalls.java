@@ -1,0 +1,85 @@
+package skep.containers;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import skep.api.ApiResponse;
+import skep.client.MountSources;
+import skep.client.MountSources.DeclaredVolumes;
+import skep.client.MountSources.NodeSources;
+import skep.client.TransferGrant;
+import skep.client.TransferStream;
+import skep.engine.Engine;
+import skep.engine.Engine.EngineException;
+import skep.model.ClusterObject.Version;
+import skep.model.ModelJson;
+import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec;
+
+/// Handler of questions about this node's host paths and images, see {@link MountSources}. Blocks.
+public record MountCalls(Engine engine) {
+  public static final String PATH = "/local/mount-sources";
+
+  public ApiResponse respond(String body) {
+    try {
+      var asked = ModelJson.read(MountSources.class, body);
+      var paths =
+          engine.mounts().stream()
+              .flatMap(mounts -> asked.paths().stream().map(mounts::inspect))
+              .toList();
+      var images = asked.images().stream().flatMap(image -> declared(image).stream()).toList();
+      return ApiResponse.json(200, new NodeSources("", "", paths, images));
+    } catch (EngineException | IllegalArgumentException e) {
+      return ApiResponse.error(503, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Optional<DeclaredVolumes> declared(String image) {
+    return engine
+        .mounts()
+        .map(mounts -> mounts.declaredVolumes(image))
+        .orElse(Optional.of(List.of()))
+        .map(paths -> new DeclaredVolumes(image, paths));
+  }
+
+  /// Serves {@link MountSources#PULL}.
+  public void pull(TransferGrant unused, TransferStream stream) throws IOException {
+    var spec = ModelJson.read(TaskSpec.class, stream.readText());
+    var image = spec.containerSpec().image();
+    var task =
+        new Task(
+            "pull",
+            Version.NONE,
+            Instant.EPOCH,
+            Instant.EPOCH,
+            "pull",
+            "pull",
+            1,
+            Optional.empty(),
+            spec,
+            EndpointSpec.NONE,
+            Version.NONE,
+            TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""),
+            TaskState.RUNNING,
+            Optional.empty(),
+            0);
+    try {
+      engine.pull(task, _ -> {}).get();
+      var found = declared(image).orElseThrow(() -> new IOException("no such image: " + image));
+      stream.writeText(ModelJson.write(found));
+    } catch (ExecutionException e) {
+      throw new IOException(Optional.ofNullable(e.getCause()).orElse(e).getMessage(), e);
+    } catch (EngineException e) {
+      throw new IOException(e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("this node's daemon is stopping");
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package skep.engine;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import skep.client.MountSources.HostPath;
+import skep.model.ContainerSpec.Mount;
+import skep.model.Task;
+
+/// The files behind an engine's mounts. Every method blocks, and fails with {@link
+/// Engine.EngineException}.
+public interface EngineMounts {
+
+  /// The directory with a volume's data; empty if there is no such volume.
+  Optional<Path> directory(String volume);
+
+  /// Creates the volume of one of the task's mounts unless it exists, and returns its directory.
+  /// The task's image is present.
+  Path createVolume(Task task, Mount mount);
+
+  /// Host id of a container's root.
+  int firstUserId();
+
+  /// The sources of the bind mounts of this swarm's containers, in any state.
+  Set<String> bindSources();
+
+  HostPath inspect(String hostPath);
+
+  /// The paths that an image declares as `VOLUME`; empty if the image is absent.
+  Optional<List<String>> declaredVolumes(String image);
+}

@@ -1,0 +1,209 @@
+package skep.engine.docker;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Bind;
+import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.Volume;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import skep.client.MountSources.HostPath;
+import skep.engine.EngineMounts;
+import skep.model.ContainerSpec.Mount;
+import skep.model.Fields;
+import skep.model.ProjectMount;
+import skep.model.Task;
+import skep.spec.DataMounts;
+import skep.spec.ProjectVolume;
+import skep.spec.SelinuxRelabel;
+import skep.text.Value;
+
+/// The mounts of project files on a Docker Engine.
+final class DockerMounts implements EngineMounts {
+  /// The first Engine that mounts a part of a volume.
+  private static final int SUBPATH_SINCE = 26;
+
+  /// Where a container holds a volume of which it mounts the only file.
+  private static final String HELD = "/dev/.skep/";
+
+  private final DockerClient client;
+  private final EngineHttp http;
+  private final String clusterId;
+  private final IntSupplier firstUserId;
+
+  DockerMounts(DockerClient client, EngineHttp http, String clusterId, IntSupplier firstUserId) {
+    this.client = client;
+    this.http = http;
+    this.clusterId = clusterId;
+    this.firstUserId = firstUserId;
+  }
+
+  private <T> T typed(Supplier<T> call) {
+    return DockerErrors.typed(client, call).get();
+  }
+
+  @Override
+  public Optional<Path> directory(String volume) {
+    return typed(
+        () ->
+            http.get("/volumes", DockerVolume.Listing.class).volumes().stream()
+                .filter(each -> each.name().equals(volume))
+                .findAny()
+                .map(each -> Path.of(each.mountpoint())));
+  }
+
+  @Override
+  public Path createVolume(Task task, Mount mount) {
+    return directory(mount.source()).orElseGet(() -> typed(() -> create(task, mount)));
+  }
+
+  private Path create(Task task, Mount mount) {
+    ProjectMount.of(mount)
+        .filter(ProjectMount::isHostDirectory)
+        .ifPresent(host -> createHostDirectory(task, host.path()));
+    var spec = DataMounts.spec(mount);
+    var labels = new TreeMap<>(spec.labels());
+    labels.keySet().removeIf(ProjectMount::isOfMountOnly);
+    labels.put(Labels.CREATED_BY, task.id());
+    return Path.of(
+        client
+            .createVolumeCmd()
+            .withName(mount.source())
+            .withLabels(labels)
+            .withDriverOpts(spec.options())
+            .exec()
+            .getMountpoint());
+  }
+
+  /// The daemon's unit cannot write in `/home` or `/etc`. The Engine creates the source of a bind
+  /// mount when it sets up a container's files, which it does for a copy too.
+  private void createHostDirectory(Task task, String path) {
+    var target = "/skep-directory";
+    var id =
+        client
+            .createContainerCmd(task.spec().containerSpec().image())
+            .withEntrypoint("never-started")
+            .withNetworkDisabled(true)
+            .withHostConfig(new HostConfig().withBinds(new Bind(path, new Volume(target))))
+            .exec()
+            .getId();
+    try {
+      client.copyArchiveFromContainerCmd(id, target + "/.skep-absent").exec().close();
+    } catch (NotFoundException expected) {
+      // The mounts were set up before the file was looked for.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
+    }
+  }
+
+  @Override
+  public int firstUserId() {
+    return firstUserId.getAsInt();
+  }
+
+  @Override
+  public Set<String> bindSources() {
+    return typed(
+        () ->
+            client
+                .listContainersCmd()
+                .withShowAll(true)
+                .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId))
+                .exec()
+                .stream()
+                .flatMap(container -> Fields.list(container.getMounts()).stream())
+                .map(mount -> Fields.text(mount.getSource()))
+                .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  @Override
+  public HostPath inspect(String hostPath) {
+    return typed(() -> new HostPaths(client).inspect(hostPath));
+  }
+
+  @Override
+  public Optional<List<String>> declaredVolumes(String image) {
+    return typed(
+        () -> {
+          try {
+            return Optional.of(
+                Optional.ofNullable(client.inspectImageCmd(image).exec().getConfig())
+                    .<Map<String, ?>>map(config -> config.getVolumes())
+                    .map(volumes -> volumes.keySet().stream().sorted().toList())
+                    .orElse(List.of()));
+          } catch (NotFoundException absent) {
+            return Optional.empty();
+          }
+        });
+  }
+
+  /// The task with its project mounts in a form that this Engine understands.
+  Task translated(Task task, String engineVersion) {
+    var container = task.spec().containerSpec();
+    if (container.mounts().stream().noneMatch(ProjectMount::isOne)) {
+      return task;
+    }
+    var major = engineVersion.replaceFirst("\\D.*", "");
+    boolean hasSubpaths = !major.isEmpty() && Integer.parseInt(major) >= SUBPATH_SINCE;
+    var mounts = new ArrayList<Mount>();
+    var labels = new TreeMap<>(container.labels());
+    for (var mount : container.mounts()) {
+      var project = ProjectMount.of(mount).filter(each -> !each.subpath().isEmpty());
+      if (project.isEmpty()) {
+        mounts.add(
+            ProjectMount.isOne(mount)
+                ? volume(mount, mount.target(), mount.readOnly(), "")
+                : mount);
+        continue;
+      }
+      var subpath = project.get().subpath();
+      if (project.get().isHostDirectory()) {
+        var creates = Value.noFields().with("CreateMountpoint", true);
+        mounts.add(bind(mount, project.get().path() + "/" + subpath, creates));
+      } else if (hasSubpaths) {
+        mounts.add(volume(mount, mount.target(), mount.readOnly(), subpath));
+      } else {
+        mounts.add(bind(mount, createVolume(task, mount) + "/" + subpath, Value.nothing()));
+        labels.putIfAbsent(SelinuxRelabel.label(mount.target()), "z");
+        // Otherwise `docker volume prune` takes the volume for unused.
+        var held = volume(mount, HELD + mount.source(), true, "");
+        if (ProjectVolume.isOfFile(mount.source()) && !mounts.contains(held)) {
+          mounts.add(held);
+        }
+      }
+    }
+    return task.withSpec(
+        task.spec().withContainerSpec(container.withMounts(mounts).withLabels(labels)));
+  }
+
+  /// Like a bind mount, it hides the image's files instead of copying them.
+  private static Mount volume(Mount mount, String target, boolean isReadOnly, String subpath) {
+    var labels = new TreeMap<>(mount.volumeOptions().get("Labels").fields());
+    labels.keySet().removeIf(ProjectMount::isOfMountOnly);
+    var options =
+        mount
+            .volumeOptions()
+            .with("Labels", new Value.Fields(labels))
+            .with("NoCopy", true)
+            .withFilled("Subpath", Value.of(subpath));
+    var none = Value.nothing();
+    return new Mount("volume", mount.source(), target, isReadOnly, options, none, none, none);
+  }
+
+  private static Mount bind(Mount mount, String source, Value options) {
+    var none = Value.nothing();
+    return new Mount("bind", source, mount.target(), mount.readOnly(), none, options, none, none);
+  }
+}
