@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// @param changed paths of the files and links that differ from what it has received
 /// @param dropped tracked paths that the tree no longer has
 /// @param conflicts paths at which the tree would replace or delete what a service wrote
-/// @param seeded {@link #fingerprint}s of the untracked files that the copy was filled with
+/// @param seeded {@link #fingerprints} of the untracked files that the copy has received
 public record SyncReport(
     boolean isFilled,
     long version,
@@ -36,9 +36,17 @@ public record SyncReport(
     seeded = Set.copyOf(seeded);
   }
 
-  /// Tells whether a local file changed, without reading it.
-  public static long fingerprint(String path, long size, long modifiedMillis) {
-    var text = size + " " + modifiedMillis + " " + path;
+  /// What tells whether a local file is the one that was sent: its size, its size and time, and its
+  /// content.
+  public static List<Long> fingerprints(String path, FileTree.Entry entry) {
+    return List.of(
+        fingerprint(path, String.valueOf(entry.size())),
+        fingerprint(path, entry.size() + " " + entry.modifiedMillis()),
+        fingerprint(path, entry.content()));
+  }
+
+  public static long fingerprint(String path, String property) {
+    var text = property + "\0" + path;
     return ByteBuffer.wrap(FileTree.sha256().digest(text.getBytes(UTF_8))).getLong();
   }
 
@@ -59,7 +67,7 @@ public record SyncReport(
 
   static SyncReport read(DataInputStream in) throws IOException {
     return new SyncReport(
-        in.readBoolean(), in.readLong(), paths(in), paths(in), paths(in), fingerprints(in));
+        in.readBoolean(), in.readLong(), paths(in), paths(in), paths(in), numbers(in));
   }
 
   private static List<String> paths(DataInputStream in) throws IOException {
@@ -70,7 +78,7 @@ public record SyncReport(
     return paths;
   }
 
-  private static Set<Long> fingerprints(DataInputStream in) throws IOException {
+  private static Set<Long> numbers(DataInputStream in) throws IOException {
     var fingerprints = new TreeSet<Long>();
     for (int left = in.readInt(); left > 0; left--) {
       fingerprints.add(in.readLong());

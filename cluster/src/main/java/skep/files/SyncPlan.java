@@ -84,9 +84,6 @@ final class SyncPlan {
     if (entry.kind() == Kind.UNTRACKED) {
       if (old != null && old.isTracked()) {
         nextBase.put(path, old.withTracked(false));
-        if (old.kind() != Kind.DIRECTORY) {
-          changed.add(path);
-        }
       }
     } else if (entry.kind() == Kind.DIRECTORY) {
       // A file of the base in its place is dealt with when a child is written.

@@ -99,13 +99,12 @@ final class VolumeSync {
     if (!isFilled()) {
       return SyncReport.UNFILLED;
     }
-    var base = base();
-    var plan = SyncPlan.of(base, wanted, data);
+    var plan = SyncPlan.of(base(), wanted, data);
     var seeded = new HashSet<Long>();
-    base.forEach(
+    plan.nextBase.forEach(
         (path, entry) -> {
-          if (!entry.isTracked()) {
-            seeded.add(SyncReport.fingerprint(path, entry.size(), entry.modifiedMillis()));
+          if (!entry.isTracked() && entry.kind() != Kind.DIRECTORY) {
+            seeded.addAll(SyncReport.fingerprints(path, entry));
           }
         });
     return new SyncReport(

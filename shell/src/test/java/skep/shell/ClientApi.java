@@ -3,6 +3,8 @@ package skep.shell;
 import java.util.UUID;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.shell.kit.Api;
 
 /// A real daemon for commands under test. A stream is read whole, so it has to end.
@@ -15,6 +17,11 @@ record ClientApi(ApiClient client) implements Api {
   @Override
   public String post(ApiPath path, String json) {
     return client.post(path.toString(), json, UUID.randomUUID().toString()).body();
+  }
+
+  @Override
+  public TransferStream transfer(TransferRequest request) {
+    return client.transfer(request);
   }
 
   @Override

@@ -14,6 +14,8 @@ import skep.client.ApiClient.LineHandler;
 import skep.client.ApiClient.LineStream;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus.Freshness;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.shell.kit.Api;
 import skep.shell.kit.Api.LineFeed;
 
@@ -95,6 +97,11 @@ public final class DaemonApi implements Api {
             || text.startsWith("/skep/images/");
     var patient = isLong ? client.withTimeout(MEMBERSHIP_TIMEOUT) : client;
     return patient.post(text, json, UUID.randomUUID().toString()).body();
+  }
+
+  @Override
+  public TransferStream transfer(TransferRequest request) {
+    return client.transfer(request);
   }
 
   @Override

@@ -2,7 +2,10 @@ package skep.shell.kit;
 
 import java.time.Duration;
 import java.util.Optional;
+import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
 
 /// Docker's Engine API as a command sees it: JSON in, JSON out. Each call throws
 /// [skep.client.ApiException] when refused and [skep.client.UnreachableException] when nobody
@@ -17,6 +20,11 @@ public interface Api {
 
   /// Lines that come as time goes by.
   LineFeed stream(ApiPath path);
+
+  /// Opens a stream of bulk data to a handler on a node.
+  default TransferStream transfer(TransferRequest request) {
+    throw new ApiException(501, "this connection carries no transfers", "", "");
+  }
 
   /// Whether the daemon is this machine's.
   default boolean isLocal() {

@@ -10,6 +10,8 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
 import skep.model.Service;
+import skep.shell.files.ProjectFiles;
+import skep.shell.files.ProjectFiles.FileOptions;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -73,7 +75,8 @@ public final class UpCommand {
                 "duration",
                 "Longest wait; then exit code 5, the work goes on (default 5m0s)"),
             flag("--wait", "", "Wait until the services run (the default)"),
-            StackDeploy.REGISTRY_AUTH)
+            StackDeploy.REGISTRY_AUTH,
+            flag("--yes", "-y", "Send more than 100MiB of project files without asking"))
         .lacks("--abort-on-container-exit! --no-deps! --renew-anon-volumes! --scale --watch!")
         .examples(
             "skep up", "skep up --dry-run", "skep up -f compose.yaml -f production.yaml -p shop")
@@ -93,14 +96,17 @@ public final class UpCommand {
     checkOrphans(deployed);
     var specs = built(app.specs());
     specs = StackDeploy.pinned(context, arguments, specs, resolve);
-    // PROJECT FILES: rewrite the mounts here, and add their lines to the plan.
+    var options = new FileOptions(isDry, arguments.isOn("--yes"));
+    var files = ProjectFiles.plan(context, app.directory(), specs, deployed, options);
+    specs = files.specs();
     var plan = StackDeploy.send(context, specs, prunes, true);
+    files.showPlan();
     showPlan(plan);
+    files.send(isDry);
     if (isDry) {
       StackDeploy.warn(context, plan);
       return Exit.OK;
     }
-    // PROJECT FILES: send them here.
     var changes = StackDeploy.send(context, specs, prunes, false);
     StackDeploy.warn(context, changes);
     var restarted = UpRestarts.run(context, specs, changes, arguments.isOn("--force-recreate"));
@@ -109,7 +115,11 @@ public final class UpCommand {
       return Exit.OK;
     }
     var exit = StackDeploy.await(context, arguments, specs, changes, restarted);
-    return exit == Exit.OK ? ProjectUrls.print(context, arguments, specs) : exit;
+    if (exit != Exit.OK) {
+      return exit;
+    }
+    files.verify();
+    return ProjectUrls.print(context, arguments, specs);
   }
 
   /// As in Compose, a tag that has moved does not change a running service unless that is asked

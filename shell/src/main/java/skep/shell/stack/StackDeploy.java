@@ -19,6 +19,7 @@ import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Service.ServiceStatus;
+import skep.shell.files.BindWarnings;
 import skep.shell.format.TextTable;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
@@ -137,6 +138,7 @@ public final class StackDeploy {
     var pinned = pinned(session, arguments, specs, resolve(arguments));
     var changes = send(session, pinned, arguments.isOn("--prune"), isDry);
     warn(session, changes);
+    BindWarnings.print(session, specs.services());
     return changes;
   }
 

@@ -1,0 +1,64 @@
+package skep.shell.files;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.text.ByteSize;
+import skep.tree.FileTree;
+import skep.tree.FileTree.Kind;
+
+/// What the file step has found and is going to do.
+final class FilePlan {
+  private static final int NAMES_SHOWN = 5;
+
+  /// The trees that the new specs name, by id.
+  final SortedMap<String, FileTree> trees = new TreeMap<>();
+
+  /// Source, what it becomes, and what changes.
+  final Set<List<String>> rows = new LinkedHashSet<>();
+
+  final Set<String> warnings = new LinkedHashSet<>();
+
+  /// Each is one line.
+  final List<String> conflicts = new ArrayList<>();
+
+  /// @return its id
+  String add(FileTree tree) {
+    var id = tree.id();
+    trees.put(id, tree);
+    return id;
+  }
+
+  void row(String source, String becomes, String detail) {
+    rows.add(List.of(source, becomes, detail));
+  }
+
+  /// `3 files, 1.2KiB`.
+  static String size(FileTree tree) {
+    var files =
+        tree.entries().values().stream()
+            .filter(entry -> entry.kind() == Kind.FILE || entry.kind() == Kind.LINK)
+            .toList();
+    return files.isEmpty()
+        ? "empty"
+        : files(files.size())
+            + ", "
+            + ByteSize.format(files.stream().mapToLong(FileTree.Entry::size).sum());
+  }
+
+  static String files(int count) {
+    return count + (count == 1 ? " file" : " files");
+  }
+
+  /// `a, b, c, d, e and 7 more`.
+  static String some(Collection<String> names) {
+    var shown = String.join(", ", names.stream().limit(NAMES_SHOWN).toList());
+    return names.size() > NAMES_SHOWN
+        ? "%s and %d more".formatted(shown, names.size() - NAMES_SHOWN)
+        : shown;
+  }
+}

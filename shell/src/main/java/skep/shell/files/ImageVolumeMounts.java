@@ -1,0 +1,141 @@
+package skep.shell.files;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import skep.client.ApiException;
+import skep.client.MountSources;
+import skep.client.MountSources.DeclaredVolumes;
+import skep.client.TransferRequest;
+import skep.compose.ComposeApp;
+import skep.model.ClusterObject;
+import skep.model.ContainerSpec.Mount;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.UserError;
+import skep.text.JsonText;
+import skep.text.Value;
+import skep.tree.Utf8Paths;
+
+/// Mounts a named volume at each `VOLUME` of an image that nothing else mounts. The scheduler must
+/// know of it before the first task, so an image that no node has is pulled on one.
+record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan) {
+  private static final int NODES_TRIED = 2;
+
+  /// @param mayPull false for a dry run
+  void add(List<ServiceMounts> services, boolean mayPull) {
+    var declared = new TreeMap<String, CompletableFuture<List<String>>>();
+    for (var service : services) {
+      var known = reported(service.image());
+      if (known.isPresent()) {
+        declared.put(service.image(), CompletableFuture.completedFuture(known.get()));
+      } else if (mayPull && !declared.containsKey(service.image())) {
+        declared.put(service.image(), pull(service, declared.size()));
+      }
+    }
+    for (var service : services) {
+      var paths =
+          Optional.ofNullable(declared.get(service.image())).flatMap(f -> await(service, f));
+      if (!mayPull && paths.isEmpty()) {
+        plan.row(service.name(), "image", "not pulled yet; each VOLUME in it will get a home");
+      }
+      paths.orElseGet(() -> deployed(service)).forEach(path -> add(service, path));
+    }
+  }
+
+  private Optional<List<String>> reported(String image) {
+    var found =
+        facts.sources().values().stream()
+            .flatMap(node -> node.images().stream())
+            .filter(each -> each.image().equals(image))
+            .toList();
+    var paths = new TreeSet<String>();
+    found.forEach(each -> paths.addAll(each.paths()));
+    return found.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(paths));
+  }
+
+  /// While the image is unknown, the service keeps the volumes that it has.
+  private List<String> deployed(ServiceMounts service) {
+    return facts.mountsOf(service.name()).stream()
+        .filter(mount -> mount.source().equals(name(service, mount.target())))
+        .map(Mount::target)
+        .toList();
+  }
+
+  private static String name(ServiceMounts service, String target) {
+    return ComposeApp.anonymousVolume(service.name(), target);
+  }
+
+  /// @param turn spreads the pulls over the nodes
+  private CompletableFuture<List<String>> pull(ServiceMounts service, int turn) {
+    var nodes =
+        new ArrayList<>(
+            facts.nodes().stream()
+                .filter(node -> facts.sourcesOn(node).error().isEmpty() && service.allows(node))
+                .filter(node -> node.spec().availability() == Availability.ACTIVE)
+                .toList());
+    Collections.rotate(nodes, turn);
+    if (!nodes.isEmpty()) {
+      context.warn("Pulling " + service.image().replaceFirst("@.*", ""));
+    }
+    return CompletableFuture.supplyAsync(
+        () -> pullOnAny(service, nodes), Thread::startVirtualThread);
+  }
+
+  private List<String> pullOnAny(ServiceMounts service, List<Node> nodes) {
+    Exception failure = new IOException("no node can run it now");
+    for (var node : nodes.stream().limit(NODES_TRIED).toList()) {
+      var request = new TransferRequest(node.id(), MountSources.PULL, Map.of());
+      try (var stream = context.api().transfer(request)) {
+        stream.writeText(JsonText.write(service.spec().get("TaskTemplate")));
+        return ModelJson.read(DeclaredVolumes.class, stream.readText()).paths();
+      } catch (IOException | ApiException e) {
+        failure = e;
+      }
+    }
+    throw new CompletionException(failure);
+  }
+
+  private Optional<List<String>> await(
+      ServiceMounts service, CompletableFuture<List<String>> paths) {
+    try {
+      return Optional.of(paths.get());
+    } catch (ExecutionException e) {
+      plan.warnings.add(
+          "cannot read the image of %s, so a new VOLUME in it gets no home: %s"
+              .formatted(service.name(), Optional.ofNullable(e.getCause()).orElse(e).getMessage()));
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      throw UserError.interrupted("interrupted", "nothing was changed");
+    }
+  }
+
+  private void add(ServiceMounts service, String path) {
+    var target = Path.of("/").resolve(Utf8Paths.of(path)).normalize();
+    if (service.targets().contains(target)) {
+      return;
+    }
+    var name = name(service, Utf8Paths.text(target));
+    var labels = Map.of(ClusterObject.STACK_LABEL, Value.of(facts.stack()));
+    service.put(
+        ServiceMounts.mount("volume", name, target, true)
+            .with("VolumeOptions.Labels", new Value.Fields(labels)));
+    if (facts.mountsOf(service.name()).stream().noneMatch(mount -> mount.source().equals(name))) {
+      plan.row(
+          "VOLUME " + path,
+          "volume " + name.replace("{{.Task.Slot}}", "SLOT"),
+          "declared by the image of " + service.name());
+    }
+  }
+}

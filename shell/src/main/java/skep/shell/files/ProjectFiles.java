@@ -1,0 +1,350 @@
+package skep.shell.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.MountSources.NodeSources;
+import skep.client.VolumeChanges.VolumeCreation;
+import skep.compose.StackSpecs;
+import skep.model.ClusterObject;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.ProjectMount;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.VolumeInfo;
+import skep.shell.files.MountLayout.VolumePart;
+import skep.shell.files.ServiceMounts.BindMount;
+import skep.shell.format.TextTable;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.spec.ProjectVolume;
+import skep.text.Value;
+import skep.tree.FileTree.Kind;
+import skep.tree.Utf8Paths;
+
+/// The file step of one `skep up`. Planning and sending change no file that a service sees: nodes
+/// do that when they start the tasks of the rewritten specs.
+public final class ProjectFiles {
+  private static final int CONFLICTS_SHOWN = 20;
+
+  private final CommandContext context;
+  private final StackSpecs given;
+  private final Path directory;
+  private final LocalFiles local;
+  private final List<ServiceMounts> services;
+  private final SwarmFacts facts;
+  private final SizeQuestion size;
+  private final FilePlan plan = new FilePlan();
+  private final List<WritableVolume> volumes = new ArrayList<>();
+  private final List<VolumeCreation> homes = new ArrayList<>();
+
+  /// The flags of `skep up` that matter here.
+  ///
+  /// @param allowsLarge whether much may be sent without a question
+  public record FileOptions(boolean isDry, boolean allowsLarge) {}
+
+  private ProjectFiles(
+      CommandContext context,
+      Path directory,
+      StackSpecs specs,
+      List<Service> deployed,
+      FileOptions options) {
+    this.context = context;
+    this.given = specs;
+    this.directory = directory;
+    this.local = new LocalFiles(directory);
+    this.services = ServiceMounts.of(specs.services());
+    this.size = new SizeQuestion(context, local, options.allowsLarge(), options.isDry());
+    this.facts = gather(deployed);
+  }
+
+  /// @param directory of the project
+  /// @param deployed the services that the stack has now
+  /// @throws UserError if a file cannot be sent, or would replace what a service wrote
+  public static ProjectFiles plan(
+      CommandContext context,
+      String directory,
+      StackSpecs specs,
+      List<Service> deployed,
+      FileOptions options) {
+    var files = new ProjectFiles(context, Path.of(directory), specs, deployed, options);
+    files.rewrite(options.isDry());
+    return files;
+  }
+
+  private List<BindMount> binds() {
+    return services.stream().flatMap(service -> service.binds().stream()).toList();
+  }
+
+  private SwarmFacts gather(List<Service> deployed) {
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var old =
+        nodes.stream()
+            .filter(node -> node.managerStatus().isPresent())
+            .filter(node -> node.description().level() < Feature.PROJECT_FILES.level())
+            .toList();
+    if (!old.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "`skep up` needs a newer version of skep on " + HostPathCensus.names(old),
+          "upgrade the managers first, or use `skep stack deploy`; nothing was changed");
+    }
+    var binds = binds();
+    var paths = new TreeSet<String>();
+    for (var bind : binds) {
+      if (!bind.isTemplate() && (bind.source().startsWith("/") || bind.isWritable())) {
+        paths.add(Utf8Paths.text(absolute(bind)));
+      }
+    }
+    var images = new TreeSet<>(services.stream().map(ServiceMounts::image).toList());
+    SortedMap<String, NodeSources> sources = SwarmFacts.ask(context, paths, images);
+    var label = ClusterObject.STACK_LABEL + "=" + given.stack();
+    return new SwarmFacts(
+        given.stack(),
+        nodes,
+        deployed,
+        binds.isEmpty()
+            ? List.of()
+            : context.list(Task.class, ApiPath.of("tasks").filter("label", label)),
+        binds.isEmpty() ? List.of() : context.list(VolumeInfo.class, ApiPath.of("skep", "volumes")),
+        sources);
+  }
+
+  private Path absolute(BindMount bind) {
+    return directory.resolve(Utf8Paths.of(bind.source())).normalize();
+  }
+
+  private void rewrite(boolean isDry) {
+    var ofProject = new LinkedHashMap<BindMount, Path>();
+    var ofHost = new ArrayList<BindMount>();
+    for (var bind : binds()) {
+      var source = projectSource(bind);
+      if (source.isPresent()) {
+        ofProject.put(bind, source.get());
+      } else if (bind.source().startsWith("/")) {
+        ofHost.add(bind);
+      } else {
+        var mount = bind.mount().with("Source", Utf8Paths.text(absolute(bind)));
+        bind.service().put(mount);
+        ofHost.add(new BindMount(bind.service(), mount));
+      }
+    }
+    homes.addAll(new HostMounts(facts, plan, ofHost).rewrite());
+    new ImageVolumeMounts(context, facts, plan).add(services, !isDry);
+    rewrite(ofProject, ofHost);
+    if (!local.outwardLinks().isEmpty()) {
+      plan.warnings.add(
+          "links that leave the project are sent as links, without their targets: "
+              + FilePlan.some(local.outwardLinks()));
+    }
+    if (!local.skipped().isEmpty()) {
+      plan.warnings.add(
+          "sockets, pipes and devices are not sent: " + FilePlan.some(local.skipped()));
+    }
+    plan.warnings.forEach(warning -> context.warn("warning: " + warning));
+    refuse(plan.conflicts, "nothing was changed");
+  }
+
+  /// The real path of a mount's source on this machine; empty if it means a path of the nodes.
+  private Optional<Path> projectSource(BindMount bind) {
+    var path = absolute(bind);
+    boolean isAbsolute = bind.source().startsWith("/");
+    if (bind.isTemplate()
+        || (isAbsolute
+            && (!path.startsWith(directory)
+                || directory.getNameCount() == 0
+                || HostMounts.isSystemPath(path)))
+        || isDataOnNode(path)) {
+      return Optional.empty();
+    }
+    var source = local.resolve(directory.relativize(path));
+    return local.find(source).filter(file -> file.kind() == Kind.UNTRACKED).isPresent()
+        ? Optional.empty()
+        : Optional.of(source);
+  }
+
+  /// `stack deploy` on a node has bound the project's directory there, so the data stays in it.
+  private boolean isDataOnNode(Path path) {
+    var text = Utf8Paths.text(path);
+    var census = new HostPathCensus(text, facts);
+    return facts.volume(new ProjectVolume(text, false).name("")).isPresent()
+        || (!census.having().isEmpty()
+            && !census.isNoDirectory()
+            && facts.allMounts().stream()
+                .anyMatch(mount -> mount.source().equals(text) && !mount.readOnly()));
+  }
+
+  /// @param sources of the mounts of project files
+  private void rewrite(Map<BindMount, Path> sources, List<BindMount> ofHost) {
+    var existing = existingVolumes();
+    var writable = new ArrayList<>(writtenByOthers());
+    sources.forEach(
+        (bind, source) -> {
+          if (bind.isWritable()) {
+            writable.add(source);
+          }
+        });
+    var layout = new MountLayout(writable, existing.keySet());
+    var parts = new TreeMap<Path, List<VolumePart>>();
+    sources.forEach(
+        (bind, source) ->
+            layout
+                .parts(bind, source)
+                .forEach(
+                    part -> parts.computeIfAbsent(part.root(), _ -> new ArrayList<>()).add(part)));
+    var tools = new WritableVolume.Tools(context.api(), local, facts, plan, size);
+    parts.forEach(
+        (root, own) -> {
+          boolean isFile = existing.getOrDefault(root, Files.isRegularFile(root));
+          volumes.add(new WritableVolume(tools, layout, isFile, own));
+        });
+    volumes.forEach(WritableVolume::plan);
+    var readOnly = new ReadOnlyMounts(local, facts, plan);
+    sources.forEach(
+        (bind, source) -> {
+          if (layout.rootOf(source).isEmpty()) {
+            var files = fileTargets(bind.service(), sources, existing, ofHost);
+            readOnly.ship(bind, source, files::contains);
+          }
+        });
+  }
+
+  /// Whether each holds a file, by path. One of the other kind than the local path does not count.
+  private SortedMap<Path, Boolean> existingVolumes() {
+    var existing = new TreeMap<Path, Boolean>();
+    for (var volume : facts.projectVolumes()) {
+      var path = pathOf(volume.path());
+      if (!volume.isOnHost()
+          && !(volume.isFile() ? Files.isDirectory(path) : Files.isRegularFile(path))) {
+        existing.merge(path, volume.isFile(), Boolean::logicalOr);
+      }
+    }
+    return existing;
+  }
+
+  private Path pathOf(String relative) {
+    return local.project().resolve(Utf8Paths.of(relative)).normalize();
+  }
+
+  /// The paths that services write which this run leaves out.
+  private List<Path> writtenByOthers() {
+    var paths = new ArrayList<Path>();
+    for (var service : facts.deployed()) {
+      for (var mount : facts.mountsOf(service.name())) {
+        if (!mount.readOnly() && !given.services().containsKey(service.name())) {
+          ProjectMount.of(mount)
+              .filter(project -> !project.isHostDirectory())
+              .map(
+                  project ->
+                      ProjectVolume.isOfFile(mount.source())
+                          ? project.path()
+                          : project.path() + "/" + project.subpath())
+              .ifPresent(path -> paths.add(pathOf(path)));
+        }
+      }
+    }
+    return paths;
+  }
+
+  /// Where the service mounts single files.
+  private Set<Path> fileTargets(
+      ServiceMounts service,
+      Map<BindMount, Path> sources,
+      Map<Path, Boolean> existing,
+      List<BindMount> ofHost) {
+    var targets = new TreeSet<>(service.fileTargets());
+    Stream.concat(
+            sources.entrySet().stream()
+                .filter(
+                    each ->
+                        existing.getOrDefault(
+                            each.getValue(), Files.isRegularFile(each.getValue())))
+                .map(Map.Entry::getKey),
+            ofHost.stream()
+                .filter(
+                    bind ->
+                        new HostPathCensus(Utf8Paths.text(absolute(bind)), facts).isNoDirectory()))
+        .filter(bind -> bind.service().equals(service))
+        .forEach(bind -> targets.add(bind.target()));
+    return targets;
+  }
+
+  private static void refuse(List<String> conflicts, String outcome) {
+    if (conflicts.isEmpty()) {
+      return;
+    }
+    var lines = new ArrayList<>(conflicts.stream().limit(CONFLICTS_SHOWN).toList());
+    if (conflicts.size() > CONFLICTS_SHOWN) {
+      lines.add("and %d more".formatted(conflicts.size() - CONFLICTS_SHOWN));
+    }
+    throw new UserError(
+        Exit.CONFLICT,
+        "changed both here and by a service:\n  " + String.join("\n  ", lines),
+        "undo the local change, or make both the same (`skep exec SERVICE cat FILE` shows the"
+            + " service's), and run `skep up` again; "
+            + outcome);
+  }
+
+  /// The specs with their mounts rewritten.
+  public StackSpecs specs() {
+    var specs = new TreeMap<String, Value>();
+    services.forEach(service -> specs.put(service.name(), service.spec()));
+    return given.withServices(specs);
+  }
+
+  /// Prints what is new or changes.
+  public void showPlan() {
+    if (!plan.rows.isEmpty()) {
+      var table = new TextTable("FILES  BECOME  DETAIL");
+      plan.rows.forEach(table::row);
+      context.console().out().print(table.toString());
+    }
+  }
+
+  /// Asks if there is much to send, sends it, and stores the homes of host directories.
+  ///
+  /// @param isDry whether it only says what it would ask
+  public void send(boolean isDry) {
+    if (!plan.trees.isEmpty()) {
+      var upload = new TreeUpload(context, local, facts.nodes(), plan.trees);
+      var missing = upload.missing();
+      size.beforeSending(missing);
+      if (!isDry) {
+        upload.send(missing.values().stream().mapToLong(Long::longValue).sum());
+      }
+    }
+    for (var home : isDry ? List.<VolumeCreation>of() : homes) {
+      context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(home));
+    }
+  }
+
+  /// Checks, once the services run, that every changed file has arrived.
+  ///
+  /// @throws UserError if a service wrote one after the plan was made
+  public void verify() {
+    var conflicts = new ArrayList<String>();
+    for (var volume : volumes) {
+      try {
+        conflicts.addAll(volume.lateConflicts());
+      } catch (IOException | ApiException e) {
+        context.warn("warning: cannot check that the files have arrived: " + e.getMessage());
+      }
+    }
+    refuse(conflicts, "the services were updated, and these files were left as they wrote them");
+  }
+}

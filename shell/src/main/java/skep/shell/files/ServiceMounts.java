@@ -1,0 +1,145 @@
+package skep.shell.files;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import skep.model.ClusterObject;
+import skep.model.Constraint;
+import skep.model.Node;
+import skep.model.ProjectMount;
+import skep.text.Value;
+import skep.tree.Utf8Paths;
+
+/// The mounts of one service of a stack document, while they are being rewritten.
+final class ServiceMounts {
+  private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
+
+  private final String name;
+  private final Value spec;
+  private final List<Value> mounts;
+
+  /// A bind mount as the Compose file has it.
+  record BindMount(ServiceMounts service, Value mount) {
+    String source() {
+      return mount.get("Source").text();
+    }
+
+    Path target() {
+      return targetOf(mount);
+    }
+
+    boolean isWritable() {
+      return !mount.get("ReadOnly").isTrue();
+    }
+
+    boolean createsSource() {
+      return mount.at("BindOptions.CreateMountpoint").isTrue();
+    }
+
+    /// Whether each task may have another source.
+    boolean isTemplate() {
+      return source().contains("{{");
+    }
+  }
+
+  ServiceMounts(String name, Value spec) {
+    this.name = name;
+    this.spec = spec;
+    this.mounts = new ArrayList<>(spec.at(CONTAINER + "Mounts").items());
+  }
+
+  static List<ServiceMounts> of(Map<String, Value> services) {
+    return services.entrySet().stream()
+        .map(each -> new ServiceMounts(each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  String name() {
+    return name;
+  }
+
+  Value spec() {
+    return mounts.isEmpty() ? spec : spec.with(CONTAINER + "Mounts", new Value.Items(mounts));
+  }
+
+  String image() {
+    return spec.at(CONTAINER + "Image").text();
+  }
+
+  boolean isGlobal() {
+    var mode = spec.get("Mode").fields();
+    return mode.containsKey("Global") || mode.containsKey("GlobalJob");
+  }
+
+  boolean allows(Node node) {
+    return Constraint.allMet(spec.at("TaskTemplate.Placement.Constraints").texts(), node);
+  }
+
+  List<BindMount> binds() {
+    return mounts.stream()
+        .filter(mount -> mount.get("Type").text().equals("bind"))
+        .map(mount -> new BindMount(this, mount))
+        .toList();
+  }
+
+  /// The paths in the container at which something is mounted.
+  List<Path> targets() {
+    return Stream.concat(mounts.stream().map(ServiceMounts::targetOf), fileTargets().stream())
+        .toList();
+  }
+
+  /// Those of secrets and configs.
+  List<Path> fileTargets() {
+    return Stream.concat(files("Secrets", "/run/secrets"), files("Configs", "/")).toList();
+  }
+
+  private Stream<Path> files(String kind, String directory) {
+    return spec.at(CONTAINER + kind).items().stream()
+        .map(file -> Path.of(directory).resolve(Utf8Paths.of(file.at("File.Name").text())))
+        .map(Path::normalize);
+  }
+
+  private static Path targetOf(Value mount) {
+    return Utf8Paths.of(mount.get("Target").text()).normalize();
+  }
+
+  /// Adds a mount, or replaces the one with the same target.
+  void put(Value mount) {
+    int index = mounts.stream().map(ServiceMounts::targetOf).toList().indexOf(targetOf(mount));
+    if (index < 0) {
+      mounts.add(mount);
+    } else {
+      mounts.set(index, mount);
+    }
+  }
+
+  /// Whether another mount inside `bind` hides this path of the container.
+  boolean hides(BindMount bind, Path path) {
+    var outer = bind.target();
+    return targets().stream()
+        .anyMatch(each -> each.startsWith(outer) && !each.equals(outer) && path.startsWith(each));
+  }
+
+  static Value mount(String type, String source, Path target, boolean isWritable) {
+    return Value.noFields()
+        .with("Type", type)
+        .with("Source", source)
+        .with("Target", Utf8Paths.text(target))
+        .withFilled("ReadOnly", Value.of(!isWritable));
+  }
+
+  /// @param stack empty for a volume that belongs to none
+  static Value volume(
+      String volume, ProjectMount project, Path target, boolean isWritable, String stack) {
+    var labels = new TreeMap<>(project.labels().fields());
+    if (!stack.isEmpty()) {
+      labels.put(ClusterObject.STACK_LABEL, Value.of(stack));
+    }
+    return mount("volume", volume, target, isWritable)
+        .with("VolumeOptions.NoCopy", true)
+        .with("VolumeOptions.Labels", new Value.Fields(labels));
+  }
+}

@@ -1,0 +1,86 @@
+package skep.shell.files;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import skep.shell.files.LocalFiles.LocalFile;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.text.ByteSize;
+
+/// Asks before much is sent, since that is often a local database or a dump by accident.
+final class SizeQuestion {
+  private static final long LIMIT_BYTES = 100L << 20;
+
+  /// Reading more than this takes long enough to ask first.
+  private static final long READ_BYTES = 1L << 30;
+
+  private static final int FILES_SHOWN = 5;
+
+  private final CommandContext context;
+  private final LocalFiles local;
+  private final boolean isDry;
+  private final Map<Path, Long> sizes = new HashMap<>();
+  private final boolean isAllowed;
+  private long confirmedBytes = LIMIT_BYTES;
+
+  SizeQuestion(CommandContext context, LocalFiles local, boolean isAllowed, boolean isDry) {
+    this.context = context;
+    this.local = local;
+    this.isAllowed = isAllowed;
+    this.isDry = isDry;
+  }
+
+  /// For the files of a new volume.
+  void beforeReading(Collection<LocalFile> files) {
+    if (files.stream().mapToLong(LocalFile::size).sum() > READ_BYTES) {
+      files.forEach(file -> sizes.put(file.path(), file.size()));
+      ask();
+    }
+  }
+
+  /// @param missing sizes of the blobs to send, by hash
+  void beforeSending(Map<String, Long> missing) {
+    missing.entrySet().stream()
+        .filter(blob -> blob.getValue() > 0)
+        .forEach(blob -> sizes.put(local.withDigest(blob.getKey()), blob.getValue()));
+    ask();
+  }
+
+  private void ask() {
+    long total = sizes.values().stream().mapToLong(Long::longValue).sum();
+    if (isAllowed || total <= confirmedBytes) {
+      return;
+    }
+    context.warn(
+        "%s of project files are to be sent, more than %s. The largest:"
+            .formatted(ByteSize.format(total), ByteSize.format(LIMIT_BYTES)));
+    sizes.entrySet().stream()
+        .sorted(
+            Map.Entry.<Path, Long>comparingByValue(Comparator.reverseOrder())
+                .thenComparing(Map.Entry.comparingByKey()))
+        .limit(FILES_SHOWN)
+        .forEach(
+            file ->
+                context.warn(
+                    "  %10s  %s"
+                        .formatted(
+                            ByteSize.format(file.getValue()), local.display(file.getKey()))));
+    var keyboard = context.console().keyboard();
+    if (!isDry
+        && !(keyboard.isAttended()
+            && List.of("y", "yes")
+                .contains(keyboard.line("Send them? [y/N] ").strip().toLowerCase(Locale.ROOT)))) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION,
+          "not confirmed; nothing was changed",
+          "move what should not be sent out of the mounted directories, or use --yes");
+    }
+    confirmedBytes = total;
+  }
+}
