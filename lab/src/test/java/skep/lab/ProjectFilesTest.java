@@ -51,9 +51,11 @@ final class ProjectFilesTest {
 
     assertThat(up("--dry-run").ok()).contains("shop__dir--src", "shop__file--app.conf");
     assertThat(skep.shell(1, "ls /var/lib/skep/files; skep volume ls -q").stdout()).isEmpty();
-    up("").ok();
+    assertThat(up("").ok()).contains("VOLUME /state");
     assertFirstContent();
-    assertThat(up("").ok()).contains("shop is up to date");
+    var again = up("");
+    assertThat(again.ok()).contains("shop is up to date");
+    assertThat(again.stderr()).isEmpty();
 
     in("app", "echo row >/data/db; echo mine >/app/both.js; echo kept >/state/x");
     in("uploads", "echo photo >/uploads/second; echo film >/new/film");

@@ -5,6 +5,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
+import io.avaje.jsonb.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import skep.client.ApiPath;
 import skep.client.MountSources.HostPath;
 import skep.engine.EngineMounts;
 import skep.model.ContainerSpec.Mount;
@@ -138,15 +140,28 @@ final class DockerMounts implements EngineMounts {
     return typed(
         () -> {
           try {
-            return Optional.of(
-                Optional.ofNullable(client.inspectImageCmd(image).exec().getConfig())
-                    .<Map<String, ?>>map(config -> config.getVolumes())
-                    .map(volumes -> volumes.keySet().stream().sorted().toList())
-                    .orElse(List.of()));
+            var path = ApiPath.of(("images/" + image + "/json").split("/", -1)).toString();
+            var volumes = http.get(path, InspectedImage.class).config().volumes();
+            return Optional.of(volumes.keySet().stream().sorted().toList());
           } catch (NotFoundException absent) {
             return Optional.empty();
           }
         });
+  }
+
+  /// {@link EngineConfig} has docker-java skip an image's configuration.
+  @Json
+  record InspectedImage(@Json.Property("Config") ImageConfig config) {
+    InspectedImage {
+      config = Fields.or(config, new ImageConfig(Map.of()));
+    }
+  }
+
+  @Json
+  record ImageConfig(@Json.Property("Volumes") Map<String, Object> volumes) {
+    ImageConfig {
+      volumes = Fields.or(volumes, Map.of());
+    }
   }
 
   /// The task with its project mounts in a form that this Engine understands.

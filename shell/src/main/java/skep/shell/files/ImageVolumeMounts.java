@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -31,27 +33,30 @@ import skep.tree.Utf8Paths;
 /// Mounts a named volume at each `VOLUME` of an image that nothing else mounts. The scheduler must
 /// know of it before the first task, so an image that no node has is pulled on one.
 record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan) {
-  private static final int NODES_TRIED = 2;
+  private static final int NODES_TRIED = 3;
 
   /// @param mayPull false for a dry run
   void add(List<ServiceMounts> services, boolean mayPull) {
     var declared = new TreeMap<String, CompletableFuture<List<String>>>();
     for (var service : services) {
-      var known = reported(service.image());
+      var known = reported(image(service));
       if (known.isPresent()) {
-        declared.put(service.image(), CompletableFuture.completedFuture(known.get()));
-      } else if (mayPull && !declared.containsKey(service.image())) {
-        declared.put(service.image(), pull(service, declared.size()));
+        declared.put(image(service), CompletableFuture.completedFuture(known.get()));
+      } else if (mayPull && !declared.containsKey(image(service))) {
+        declared.put(image(service), pull(service, declared.size()));
       }
     }
     for (var service : services) {
-      var paths =
-          Optional.ofNullable(declared.get(service.image())).flatMap(f -> await(service, f));
+      var paths = Optional.ofNullable(declared.get(image(service))).flatMap(f -> await(service, f));
       if (!mayPull && paths.isEmpty()) {
         plan.row(service.name(), "image", "not pulled yet; each VOLUME in it will get a home");
       }
       paths.orElseGet(() -> deployed(service)).forEach(path -> add(service, path));
     }
+  }
+
+  private String image(ServiceMounts service) {
+    return SwarmFacts.imageOf(service, facts.deployed());
   }
 
   private Optional<List<String>> reported(String image) {
@@ -81,24 +86,24 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
   private CompletableFuture<List<String>> pull(ServiceMounts service, int turn) {
     var nodes =
         new ArrayList<>(
-            facts.nodes().stream()
-                .filter(node -> facts.sourcesOn(node).error().isEmpty() && service.allows(node))
-                .filter(node -> node.spec().availability() == Availability.ACTIVE)
-                .toList());
+            facts.nodes().stream().filter(n -> facts.sourcesOn(n).error().isEmpty()).toList());
     Collections.rotate(nodes, turn);
-    if (!nodes.isEmpty()) {
-      context.warn("Pulling " + service.image().replaceFirst("@.*", ""));
-    }
+    nodes.sort(
+        Comparator.comparing(
+            node -> !service.allows(node) || node.spec().availability() != Availability.ACTIVE));
+    context.warn("Pulling " + image(service).replaceFirst("@.*", ""));
     return CompletableFuture.supplyAsync(
         () -> pullOnAny(service, nodes), Thread::startVirtualThread);
   }
 
   private List<String> pullOnAny(ServiceMounts service, List<Node> nodes) {
-    Exception failure = new IOException("no node can run it now");
+    Exception failure = new IOException("no node responds");
     for (var node : nodes.stream().limit(NODES_TRIED).toList()) {
       var request = new TransferRequest(node.id(), MountSources.PULL, Map.of());
       try (var stream = context.api().transfer(request)) {
-        stream.writeText(JsonText.write(service.spec().get("TaskTemplate")));
+        stream.writeText(
+            JsonText.write(
+                service.spec().get("TaskTemplate").with("ContainerSpec.Image", image(service))));
         return ModelJson.read(DeclaredVolumes.class, stream.readText()).paths();
       } catch (IOException | ApiException e) {
         failure = e;
@@ -112,10 +117,15 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
     try {
       return Optional.of(paths.get());
     } catch (ExecutionException e) {
-      plan.warnings.add(
-          "cannot read the image of %s, so a new VOLUME in it gets no home: %s"
-              .formatted(service.name(), Optional.ofNullable(e.getCause()).orElse(e).getMessage()));
-      return Optional.empty();
+      if (SwarmFacts.deployedImage(service, facts.deployed()).isPresent()) {
+        return Optional.empty();
+      }
+      // If a task pulled it later, it would keep its data in a volume that ends with the task.
+      throw new UserError(
+          Exit.FAILED,
+          "cannot pull the image of %s: %s"
+              .formatted(service.name(), Optional.ofNullable(e.getCause()).orElse(e).getMessage()),
+          "check the image's name and the registry login; nothing was changed");
     } catch (InterruptedException e) {
       throw UserError.interrupted("interrupted", "nothing was changed");
     }

@@ -111,7 +111,9 @@ public final class ProjectFiles {
         paths.add(Utf8Paths.text(absolute(bind)));
       }
     }
-    var images = new TreeSet<>(services.stream().map(ServiceMounts::image).toList());
+    var images =
+        new TreeSet<>(
+            services.stream().map(service -> SwarmFacts.imageOf(service, deployed)).toList());
     SortedMap<String, NodeSources> sources = SwarmFacts.ask(context, paths, images);
     var label = ClusterObject.STACK_LABEL + "=" + given.stack();
     return new SwarmFacts(

@@ -97,6 +97,20 @@ record SwarmFacts(
         .toList();
   }
 
+  /// The image that a service is to run: a tag keeps the digest that the service has for it.
+  static String imageOf(ServiceMounts service, List<Service> deployed) {
+    return deployedImage(service, deployed).orElse(service.image());
+  }
+
+  /// Empty if the service is new, or gets another image.
+  static Optional<String> deployedImage(ServiceMounts service, List<Service> deployed) {
+    return deployed.stream()
+        .filter(each -> each.name().equals(service.name()))
+        .map(each -> each.spec().taskTemplate().containerSpec().image())
+        .filter(image -> (image + "@").startsWith(service.image() + "@"))
+        .findFirst();
+  }
+
   List<Mount> allMounts() {
     return deployed.stream().flatMap(each -> mountsOf(each.name()).stream()).toList();
   }
