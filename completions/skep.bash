@@ -589,7 +589,7 @@ _skep() {
     flags='--ascii --read-only --help'
     ;;
   'up')
-    flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --no-build --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --timeout --wait --with-registry-auth --help'
+    flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --no-build --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --timeout --wait --with-registry-auth --yes -y --help'
     takes=' --env-file --file -f --profile --project-directory --project-name -p --pull --timeout --scale '
     ;;
   'version')

@@ -935,4 +935,5 @@ complete -c skep -n '__skep_typed up' -l remove-orphans -d 'Remove services that
 complete -c skep -n '__skep_typed up' -l timeout -x -d 'Longest wait; then exit code 5, the work goes on (default 5m0s)'
 complete -c skep -n '__skep_typed up' -l wait -d 'Wait until the services run (the default)'
 complete -c skep -n '__skep_typed up' -l with-registry-auth -d 'Send registry authentication details to swarm agents'
+complete -c skep -n '__skep_typed up' -s y -l yes -d 'Send more than 100MiB of project files without asking'
 complete -c skep -n '__skep_typed version' -s f -l format -x -d 'Format output: json, yaml or \'TEMPLATE\''
