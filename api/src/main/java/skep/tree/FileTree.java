@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 ///
 /// @param entries by path below the root, with `/` between names; the root itself has the empty
 ///   path. Each entry's parent is a directory of the tree, so no path leads through a link.
-public record FileTree(SortedMap<String, Entry> entries) {
+public record FileTree(SortedMap<String, TreeEntry> entries) {
   /// A node holds two manifests in memory when it compares them.
   public static final int ENTRIES_MAX = 100_000;
 
@@ -29,7 +29,7 @@ public record FileTree(SortedMap<String, Entry> entries) {
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
   /// What is at a path. The order of the constants is part of the format.
-  public enum Kind {
+  public enum EntryKind {
     DIRECTORY,
     FILE,
     LINK,
@@ -43,8 +43,8 @@ public record FileTree(SortedMap<String, Entry> entries) {
   /// @param content SHA-256 of a file, or the target of a link
   /// @param modifiedMillis of an untracked file; 0 otherwise, so that a checkout changes no id
   /// @param isTracked whether later versions of the tree may replace or delete it
-  public record Entry(
-      Kind kind,
+  public record TreeEntry(
+      EntryKind kind,
       int mode,
       int uid,
       int gid,
@@ -55,24 +55,26 @@ public record FileTree(SortedMap<String, Entry> entries) {
     public static final int MODE_BITS = 01777;
 
     /// A directory as Docker creates it for a bind mount.
-    public static final Entry NEW_DIRECTORY = new Entry(Kind.DIRECTORY, 0755, 0, 0, 0, "", 0, true);
+    public static final TreeEntry NEW_DIRECTORY =
+        new TreeEntry(EntryKind.DIRECTORY, 0755, 0, 0, 0, "", 0, true);
 
-    public static final Entry UNTRACKED = new Entry(Kind.UNTRACKED, 0, 0, 0, 0, "", 0, false);
+    public static final TreeEntry UNTRACKED =
+        new TreeEntry(EntryKind.UNTRACKED, 0, 0, 0, 0, "", 0, false);
 
-    public Entry {
+    public TreeEntry {
       if ((mode & ~MODE_BITS) != 0
           || size < 0
-          || (kind == Kind.FILE && !DIGEST.matcher(content).matches())) {
+          || (kind == EntryKind.FILE && !DIGEST.matcher(content).matches())) {
         throw new IllegalArgumentException("invalid entry in a file tree");
       }
     }
 
-    public boolean hasContentOf(Entry other) {
+    public boolean hasContentOf(TreeEntry other) {
       return kind == other.kind && content.equals(other.content);
     }
 
-    public Entry withTracked(boolean tracked) {
-      return new Entry(kind, mode, uid, gid, size, content, modifiedMillis, tracked);
+    public TreeEntry withTracked(boolean tracked) {
+      return new TreeEntry(kind, mode, uid, gid, size, content, modifiedMillis, tracked);
     }
   }
 
@@ -85,15 +87,16 @@ public record FileTree(SortedMap<String, Entry> entries) {
     for (var each : entries.tailMap("\0").entrySet()) {
       var path = each.getKey();
       if (!isPath(path)
-          || (each.getValue().kind() != Kind.UNTRACKED && !isDirectory(entries, parent(path)))) {
+          || (each.getValue().kind() != EntryKind.UNTRACKED
+              && !isDirectory(entries, parent(path)))) {
         throw new IllegalArgumentException("invalid path in a file tree: " + path);
       }
     }
   }
 
-  private static boolean isDirectory(SortedMap<String, Entry> entries, String path) {
+  private static boolean isDirectory(SortedMap<String, TreeEntry> entries, String path) {
     var entry = entries.get(path);
-    return entry != null && entry.kind() == Kind.DIRECTORY;
+    return entry != null && entry.kind() == EntryKind.DIRECTORY;
   }
 
   /// Whether `path` is relative, normalized and not empty.
@@ -116,7 +119,7 @@ public record FileTree(SortedMap<String, Entry> entries) {
   }
 
   /// The entry at a path of this tree.
-  public Entry at(String path) {
+  public TreeEntry at(String path) {
     return Objects.requireNonNull(entries.get(path), path);
   }
 
@@ -135,7 +138,7 @@ public record FileTree(SortedMap<String, Entry> entries) {
   public SortedMap<String, Long> blobs() {
     var blobs = new TreeMap<String, Long>();
     entries.values().stream()
-        .filter(entry -> entry.kind() == Kind.FILE)
+        .filter(entry -> entry.kind() == EntryKind.FILE)
         .forEach(entry -> blobs.put(entry.content(), entry.size()));
     return blobs;
   }
@@ -149,7 +152,7 @@ public record FileTree(SortedMap<String, Entry> entries) {
   }
 
   @SuppressWarnings("EnumOrdinal") // the order is part of the format
-  public static void write(SortedMap<String, Entry> entries, DataOutputStream out)
+  public static void write(SortedMap<String, TreeEntry> entries, DataOutputStream out)
       throws IOException {
     out.writeByte(FORMAT);
     out.writeInt(entries.size());
@@ -176,7 +179,7 @@ public record FileTree(SortedMap<String, Entry> entries) {
   }
 
   /// Entries that need not form a tree.
-  public static SortedMap<String, Entry> readEntries(DataInputStream in, int limit)
+  public static SortedMap<String, TreeEntry> readEntries(DataInputStream in, int limit)
       throws IOException {
     if (in.readByte() != FORMAT) {
       throw new IOException("a file tree of a newer version of skep");
@@ -185,13 +188,13 @@ public record FileTree(SortedMap<String, Entry> entries) {
     if (count > limit) {
       throw new IOException("a file tree has %d entries; the limit is %d".formatted(count, limit));
     }
-    var kinds = Kind.values();
-    var entries = new TreeMap<String, Entry>();
+    var kinds = EntryKind.values();
+    var entries = new TreeMap<String, TreeEntry>();
     try {
       for (int i = 0; i < count; i++) {
         entries.put(
             in.readUTF(),
-            new Entry(
+            new TreeEntry(
                 kinds[in.readUnsignedByte()],
                 in.readUnsignedShort(),
                 in.readInt(),

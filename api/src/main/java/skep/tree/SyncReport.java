@@ -38,7 +38,7 @@ public record SyncReport(
 
   /// What tells whether a local file is the one that was sent: its size, its size and time, and its
   /// content.
-  public static List<Long> fingerprints(String path, FileTree.Entry entry) {
+  public static List<Long> fingerprints(String path, FileTree.TreeEntry entry) {
     return List.of(
         fingerprint(path, String.valueOf(entry.size())),
         fingerprint(path, entry.size() + " " + entry.modifiedMillis()),

@@ -11,16 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.spec.ProjectVolume;
-import skep.tree.FileTree.Entry;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 
 final class FileTreeTest {
-  private static final Entry LINK = new Entry(Kind.LINK, 0, 0, 0, 0, "elsewhere", 0, true);
+  private static final TreeEntry LINK =
+      new TreeEntry(EntryKind.LINK, 0, 0, 0, 0, "elsewhere", 0, true);
 
   @ParameterizedTest
   @ValueSource(strings = {"..", "../a", "/a", "./a", "a/", "no-parent/a", "link/a", "a\0"})
   void a_path_that_could_leave_the_root_is_refused(String path) {
-    var entries = new TreeMap<>(Map.of("", Entry.NEW_DIRECTORY, "link", LINK, path, LINK));
+    var entries = new TreeMap<>(Map.of("", TreeEntry.NEW_DIRECTORY, "link", LINK, path, LINK));
 
     assertThatIllegalArgumentException().isThrownBy(() -> new FileTree(entries));
   }
@@ -28,7 +29,7 @@ final class FileTreeTest {
   /// Stored specs name these ids.
   @Test
   void the_id_of_a_tree_does_not_change() {
-    var tree = new FileTree(new TreeMap<>(Map.of("", Entry.NEW_DIRECTORY, "link", LINK)));
+    var tree = new FileTree(new TreeMap<>(Map.of("", TreeEntry.NEW_DIRECTORY, "link", LINK)));
 
     assertThat(tree.id()).isEqualTo("tree-8e413e2255bd50c3d1e42aad1e82391d9d8e8733");
   }

@@ -37,7 +37,7 @@ import skep.spec.SelinuxRelabel;
 import skep.store.ClusterState;
 import skep.transfer.Transfers;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Entry;
+import skep.tree.FileTree.TreeEntry;
 import skep.tree.SyncReport;
 import skep.tree.TreeExchange;
 
@@ -52,7 +52,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
 
   /// A directory that was missing or empty, which a new volume is anyway.
   private static final String EMPTY =
-      new FileTree(new TreeMap<>(Map.of("", Entry.NEW_DIRECTORY))).id();
+      new FileTree(new TreeMap<>(Map.of("", TreeEntry.NEW_DIRECTORY))).id();
 
   private final Settings settings;
   private final Optional<EngineMounts> engine;

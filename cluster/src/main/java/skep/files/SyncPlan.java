@@ -9,8 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Entry;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 
 /// The three-way comparison of what a volume received (the base), what it is to receive, and what
 /// it has. A path is replaced or deleted only while it still has the base's content.
@@ -26,30 +26,31 @@ final class SyncPlan {
   final SortedSet<String> conflicts = new TreeSet<>();
 
   /// The base afterwards. A path in conflict keeps its entry, so the conflict stays visible.
-  final SortedMap<String, Entry> nextBase;
+  final SortedMap<String, TreeEntry> nextBase;
 
-  private final SortedMap<String, Entry> base;
+  private final SortedMap<String, TreeEntry> base;
   private final FileTree wanted;
   private final Present present;
   private final SortedSet<String> deleted = new TreeSet<>();
 
   /// What a volume has. Links are never followed.
   interface Present {
-    /// Empty also if a parent is no directory. Sockets and the like are {@link Entry#UNTRACKED}.
-    Optional<Entry> find(String path) throws IOException;
+    /// Empty also if a parent is no directory. Sockets and the like are {@link
+    /// TreeEntry#UNTRACKED}.
+    Optional<TreeEntry> find(String path) throws IOException;
 
     /// The names in a directory.
     List<String> list(String directory) throws IOException;
   }
 
-  private SyncPlan(SortedMap<String, Entry> base, FileTree wanted, Present present) {
+  private SyncPlan(SortedMap<String, TreeEntry> base, FileTree wanted, Present present) {
     this.base = base;
     this.wanted = wanted;
     this.present = present;
     this.nextBase = new TreeMap<>(base);
   }
 
-  static SyncPlan of(SortedMap<String, Entry> base, FileTree wanted, Present present)
+  static SyncPlan of(SortedMap<String, TreeEntry> base, FileTree wanted, Present present)
       throws IOException {
     var plan = new SyncPlan(base, wanted, present);
     for (var each : base.reversed().entrySet()) {
@@ -63,10 +64,10 @@ final class SyncPlan {
     return plan;
   }
 
-  private void drop(String path, Entry old) throws IOException {
+  private void drop(String path, TreeEntry old) throws IOException {
     dropped.add(path);
     var found = present.find(path);
-    if (old.kind() != Kind.DIRECTORY) {
+    if (old.kind() != EntryKind.DIRECTORY) {
       changed.add(path);
       if (found.isPresent() && !found.get().hasContentOf(old)) {
         conflicts.add(path);
@@ -79,15 +80,15 @@ final class SyncPlan {
     }
   }
 
-  private void want(String path, Entry entry) throws IOException {
+  private void want(String path, TreeEntry entry) throws IOException {
     var old = base.get(path);
-    if (entry.kind() == Kind.UNTRACKED) {
+    if (entry.kind() == EntryKind.UNTRACKED) {
       if (old != null && old.isTracked()) {
         nextBase.put(path, old.withTracked(false));
       }
-    } else if (entry.kind() == Kind.DIRECTORY) {
+    } else if (entry.kind() == EntryKind.DIRECTORY) {
       // A file of the base in its place is dealt with when a child is written.
-      nextBase.merge(path, entry, (was, now) -> was.kind() == Kind.DIRECTORY ? now : was);
+      nextBase.merge(path, entry, (was, now) -> was.kind() == EntryKind.DIRECTORY ? now : was);
     } else if (old != null && old.hasContentOf(entry) && old.mode() == entry.mode()) {
       nextBase.put(path, entry);
     } else {
@@ -101,7 +102,7 @@ final class SyncPlan {
   }
 
   /// @return false if something that a service wrote is in the way
-  private boolean write(String path, Entry entry) throws IOException {
+  private boolean write(String path, TreeEntry entry) throws IOException {
     var old = base.get(path);
     var found = present.find(path);
     if (found.isEmpty()) {
@@ -114,7 +115,7 @@ final class SyncPlan {
       }
     } else if (old == null || !isRemovable(path, found.get(), old)) {
       return false;
-    } else if (found.get().kind() == Kind.DIRECTORY) {
+    } else if (found.get().kind() == EntryKind.DIRECTORY) {
       delete(path);
     }
     writes.add(path);
@@ -130,7 +131,7 @@ final class SyncPlan {
       if (!makeDirectory(FileTree.parent(path))) {
         return false;
       }
-    } else if (found.get().kind() == Kind.DIRECTORY) {
+    } else if (found.get().kind() == EntryKind.DIRECTORY) {
       return true;
     } else if (base.containsKey(path) && found.get().hasContentOf(base.get(path))) {
       delete(path);
@@ -142,9 +143,9 @@ final class SyncPlan {
     return true;
   }
 
-  private boolean isRemovable(String path, Entry found, Entry old) throws IOException {
+  private boolean isRemovable(String path, TreeEntry found, TreeEntry old) throws IOException {
     return found.hasContentOf(old)
-        && (found.kind() != Kind.DIRECTORY
+        && (found.kind() != EntryKind.DIRECTORY
             || present.list(path).stream()
                 .allMatch(name -> deleted.contains(FileTree.child(path, name))));
   }

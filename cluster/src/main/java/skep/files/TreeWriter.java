@@ -16,8 +16,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Entry;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 import skep.tree.TreeExchange.BlobSource;
 import skep.tree.Utf8Paths;
 
@@ -35,7 +35,8 @@ record TreeWriter(BlobSource blobs, int firstUserId) {
     for (var each : tree.entries().entrySet()) {
       var path = root.resolve(Utf8Paths.of(each.getKey()));
       create(each.getValue(), path);
-      if (each.getValue().kind() == Kind.FILE || each.getValue().kind() == Kind.DIRECTORY) {
+      if (each.getValue().kind() == EntryKind.FILE
+          || each.getValue().kind() == EntryKind.DIRECTORY) {
         written.add(path);
       }
     }
@@ -47,13 +48,13 @@ record TreeWriter(BlobSource blobs, int firstUserId) {
   }
 
   /// One entry; a file is durable on return.
-  void write(Entry entry, Path path) throws IOException {
+  void write(TreeEntry entry, Path path) throws IOException {
     create(entry, path);
-    force(entry.kind() == Kind.FILE ? List.of(path) : List.of());
+    force(entry.kind() == EntryKind.FILE ? List.of(path) : List.of());
     setAttributes(entry, path);
   }
 
-  private void create(Entry entry, Path path) throws IOException {
+  private void create(TreeEntry entry, Path path) throws IOException {
     switch (entry.kind()) {
       case DIRECTORY -> Files.createDirectory(path);
       case LINK -> Files.createSymbolicLink(path, Utf8Paths.of(entry.content()));
@@ -69,12 +70,12 @@ record TreeWriter(BlobSource blobs, int firstUserId) {
     }
   }
 
-  private void setAttributes(Entry entry, Path path) throws IOException {
-    if (MAY_CHOWN && entry.kind() != Kind.UNTRACKED) {
+  private void setAttributes(TreeEntry entry, Path path) throws IOException {
+    if (MAY_CHOWN && entry.kind() != EntryKind.UNTRACKED) {
       Files.setAttribute(path, "unix:uid", firstUserId + entry.uid(), NOFOLLOW_LINKS);
       Files.setAttribute(path, "unix:gid", firstUserId + entry.gid(), NOFOLLOW_LINKS);
     }
-    if (entry.kind() == Kind.FILE || entry.kind() == Kind.DIRECTORY) {
+    if (entry.kind() == EntryKind.FILE || entry.kind() == EntryKind.DIRECTORY) {
       Files.setAttribute(path, "unix:mode", entry.mode());
     }
   }

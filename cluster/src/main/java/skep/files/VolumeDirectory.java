@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Entry;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 import skep.tree.Utf8Paths;
 
 /// A directory that running containers write. Every access walks down from the root by file
@@ -37,37 +37,37 @@ record VolumeDirectory(Path root) implements SyncPlan.Present {
   }
 
   @Override
-  public Optional<Entry> find(String path) throws IOException {
+  public Optional<TreeEntry> find(String path) throws IOException {
     return inParent(
             path,
             (parent, name) -> {
               var found = attributes(parent, name);
               return found.isEmpty()
-                  ? Optional.<Entry>empty()
+                  ? Optional.<TreeEntry>empty()
                   : Optional.of(entry(path, parent, name, found.get()));
             })
         .flatMap(entry -> entry);
   }
 
-  private Entry entry(
+  private TreeEntry entry(
       String path, SecureDirectoryStream<Path> parent, Path name, PosixFileAttributes found)
       throws IOException {
     if (found.isDirectory()) {
-      return Entry.NEW_DIRECTORY;
+      return TreeEntry.NEW_DIRECTORY;
     }
     if (found.isSymbolicLink()) {
       var target = Utf8Paths.text(Files.readSymbolicLink(root.resolve(Utf8Paths.of(path))));
-      return new Entry(Kind.LINK, 0, 0, 0, 0, target, 0, false);
+      return new TreeEntry(EntryKind.LINK, 0, 0, 0, 0, target, 0, false);
     }
     if (!found.isRegularFile()) {
-      return Entry.UNTRACKED;
+      return TreeEntry.UNTRACKED;
     }
     var digest = FileTree.sha256();
     try (var in =
         Channels.newInputStream(parent.newByteChannel(name, Set.of(READ, NOFOLLOW_LINKS)))) {
       long size = in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
       var hash = HexFormat.of().formatHex(digest.digest());
-      return new Entry(Kind.FILE, mode(found.permissions()), 0, 0, size, hash, 0, false);
+      return new TreeEntry(EntryKind.FILE, mode(found.permissions()), 0, 0, size, hash, 0, false);
     }
   }
 

@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.seal.PrivateFiles;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Entry;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 import skep.tree.SyncReport;
 
 /// Brings project files into one volume. Each method can be repeated after a crash; the caller runs
@@ -73,7 +73,7 @@ final class VolumeSync {
     }
   }
 
-  private SortedMap<String, Entry> base() throws IOException {
+  private SortedMap<String, TreeEntry> base() throws IOException {
     if (!hasRecord()) {
       return new TreeMap<>();
     }
@@ -83,7 +83,7 @@ final class VolumeSync {
     }
   }
 
-  private void save(long version, SortedMap<String, Entry> base) throws IOException {
+  private void save(long version, SortedMap<String, TreeEntry> base) throws IOException {
     var draft = record.resolveSibling("skep-files.tmp");
     try (var out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(draft)))) {
       Files.setAttribute(draft, "unix:mode", 0600);
@@ -103,7 +103,7 @@ final class VolumeSync {
     var seeded = new HashSet<Long>();
     plan.nextBase.forEach(
         (path, entry) -> {
-          if (!entry.isTracked() && entry.kind() != Kind.DIRECTORY) {
+          if (!entry.isTracked() && entry.kind() != EntryKind.DIRECTORY) {
             seeded.addAll(SyncReport.fingerprints(path, entry));
           }
         });
@@ -123,7 +123,7 @@ final class VolumeSync {
     TreeWriter.deleteAll(filling);
     writer.unpack(seed, filling);
     var base = new TreeMap<>(seed.entries());
-    base.values().removeIf(entry -> entry.kind() == Kind.UNTRACKED);
+    base.values().removeIf(entry -> entry.kind() == EntryKind.UNTRACKED);
     save(version, base);
     Files.move(filling, data.root(), ATOMIC_MOVE);
     TreeWriter.force(List.of(record.resolveSibling(".")));
@@ -160,12 +160,12 @@ final class VolumeSync {
       var found = data.find(path);
       if (found.isEmpty()) {
         data.moveIn(file.getValue(), path);
-      } else if (found.get().kind() != Kind.DIRECTORY
+      } else if (found.get().kind() != EntryKind.DIRECTORY
           && (found.get().hasContentOf(entry)
               || old.filter(found.get()::hasContentOf).isPresent())) {
         boolean keepsMode = old.filter(was -> was.mode() == entry.mode()).isPresent();
         replace(path, file.getValue(), keepsMode, path.equals(mountedFile));
-      } else if (entry.kind() != Kind.DIRECTORY) {
+      } else if (entry.kind() != EntryKind.DIRECTORY) {
         plan.conflicts.add(path);
         plan.nextBase.compute(path, (_, _) -> old.orElse(null));
       }
@@ -188,7 +188,7 @@ final class VolumeSync {
   }
 
   /// Other containers keep running, so each path is checked again right before it changes.
-  private boolean isStill(String path, SortedMap<String, Entry> base) throws IOException {
+  private boolean isStill(String path, SortedMap<String, TreeEntry> base) throws IOException {
     var old = base.get(path);
     return old != null && data.find(path).filter(old::hasContentOf).isPresent();
   }
@@ -220,7 +220,7 @@ final class VolumeSync {
       var found = data.attributes(path);
       if (found.isEmpty()) {
         TreeWriter.deleteAll(staging);
-        writer.write(Entry.NEW_DIRECTORY, staging);
+        writer.write(TreeEntry.NEW_DIRECTORY, staging);
         data.moveIn(staging, path);
       } else if (found.get().isSymbolicLink()) {
         throw new IOException(path + " is a symbolic link in the volume, which is not mounted");

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Entry;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 import skep.tree.TreeExchange.BlobSource;
 
 /// Trees from text: `a=1 dir/b=2 link=@target data=~untracked kept=?`.
@@ -33,28 +33,29 @@ final class SampleTrees implements BlobSource {
   }
 
   FileTree of(Map<String, String> files) {
-    var entries = new TreeMap<>(Map.of("", Entry.NEW_DIRECTORY));
+    var entries = new TreeMap<>(Map.of("", TreeEntry.NEW_DIRECTORY));
     files.forEach(
         (path, content) -> {
           entries.put(path, entry(content));
           for (var up = FileTree.parent(path); !up.isEmpty(); up = FileTree.parent(up)) {
-            entries.put(up, Entry.NEW_DIRECTORY);
+            entries.put(up, TreeEntry.NEW_DIRECTORY);
           }
         });
     return new FileTree(entries);
   }
 
-  private Entry entry(String content) {
+  private TreeEntry entry(String content) {
     if (content.equals("?")) {
-      return Entry.UNTRACKED;
+      return TreeEntry.UNTRACKED;
     }
     if (content.startsWith("@")) {
-      return new Entry(Kind.LINK, 0, 0, 0, 0, content.substring(1), 0, true);
+      return new TreeEntry(EntryKind.LINK, 0, 0, 0, 0, content.substring(1), 0, true);
     }
     var bytes = content.replace("~", "").getBytes(UTF_8);
     var digest = HexFormat.of().formatHex(FileTree.sha256().digest(bytes));
     blobs.put(digest, bytes);
-    return new Entry(Kind.FILE, 0644, 0, 0, bytes.length, digest, 0, !content.startsWith("~"));
+    return new TreeEntry(
+        EntryKind.FILE, 0644, 0, 0, bytes.length, digest, 0, !content.startsWith("~"));
   }
 
   @Override

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.text.ByteSize;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
 
 /// What the file step has found and is going to do.
 final class FilePlan {
@@ -41,13 +41,13 @@ final class FilePlan {
   static String size(FileTree tree) {
     var files =
         tree.entries().values().stream()
-            .filter(entry -> entry.kind() == Kind.FILE || entry.kind() == Kind.LINK)
+            .filter(entry -> entry.kind() == EntryKind.FILE || entry.kind() == EntryKind.LINK)
             .toList();
     return files.isEmpty()
         ? "empty"
         : files(files.size())
             + ", "
-            + ByteSize.format(files.stream().mapToLong(FileTree.Entry::size).sum());
+            + ByteSize.format(files.stream().mapToLong(FileTree.TreeEntry::size).sum());
   }
 
   static String files(int count) {

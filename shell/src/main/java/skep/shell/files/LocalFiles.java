@@ -25,8 +25,8 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Entry;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 import skep.tree.TreeExchange.BlobSource;
 import skep.tree.Utf8Paths;
 
@@ -41,13 +41,15 @@ final class LocalFiles implements BlobSource {
   private final SortedSet<String> outwardLinks = new TreeSet<>();
 
   /// A file, directory or link, not read yet.
-  record LocalFile(Path path, Kind kind, int mode, int uid, int gid, long size, long modified) {}
+  record LocalFile(
+      Path path, EntryKind kind, int mode, int uid, int gid, long size, long modified) {}
 
   /// What is in a directory.
   ///
   /// @param files by path below it; has the empty path unless the directory is missing
   /// @param unreadable directories whose content is unknown
-  record Listing(SortedMap<String, LocalFile> files, SortedMap<String, IOException> unreadable) {}
+  record LocalListing(
+      SortedMap<String, LocalFile> files, SortedMap<String, IOException> unreadable) {}
 
   LocalFiles(Path project) {
     try {
@@ -100,26 +102,26 @@ final class LocalFiles implements BlobSource {
     }
   }
 
-  /// Empty if nothing is there. Sockets, pipes and devices are {@link Kind#UNTRACKED}.
+  /// Empty if nothing is there. Sockets, pipes and devices are {@link EntryKind#UNTRACKED}.
   Optional<LocalFile> find(Path path) {
     try {
       var found = Files.readAttributes(path, "unix:*", NOFOLLOW_LINKS);
       int mode = number(found, "mode").intValue();
       var kind =
           switch (mode & TYPE_BITS) {
-            case 0040000 -> Kind.DIRECTORY;
-            case 0100000 -> Kind.FILE;
-            case 0120000 -> Kind.LINK;
-            default -> Kind.UNTRACKED;
+            case 0040000 -> EntryKind.DIRECTORY;
+            case 0100000 -> EntryKind.FILE;
+            case 0120000 -> EntryKind.LINK;
+            default -> EntryKind.UNTRACKED;
           };
       return Optional.of(
           new LocalFile(
               path,
               kind,
-              kind == Kind.LINK ? 0 : mode & Entry.MODE_BITS,
+              kind == EntryKind.LINK ? 0 : mode & TreeEntry.MODE_BITS,
               number(found, "uid").intValue(),
               number(found, "gid").intValue(),
-              kind == Kind.FILE ? number(found, "size").longValue() : 0,
+              kind == EntryKind.FILE ? number(found, "size").longValue() : 0,
               ((FileTime) Objects.requireNonNull(found.get("lastModifiedTime"))).toMillis()));
     } catch (NoSuchFileException absent) {
       return Optional.empty();
@@ -134,8 +136,8 @@ final class LocalFiles implements BlobSource {
 
   /// Lists a directory, without `.git`. Beyond the limit of a tree, only `required` paths are
   /// added.
-  Listing list(Path root, Predicate<String> includes, Predicate<String> required) {
-    var listing = new Listing(new TreeMap<>(), new TreeMap<>());
+  LocalListing list(Path root, Predicate<String> includes, Predicate<String> required) {
+    var listing = new LocalListing(new TreeMap<>(), new TreeMap<>());
     Predicate<String> accepts =
         path ->
             includes.test(path)
@@ -144,13 +146,13 @@ final class LocalFiles implements BlobSource {
     return listing;
   }
 
-  private void add(String path, LocalFile file, Predicate<String> accepts, Listing listing) {
-    if (file.kind() == Kind.UNTRACKED) {
+  private void add(String path, LocalFile file, Predicate<String> accepts, LocalListing listing) {
+    if (file.kind() == EntryKind.UNTRACKED) {
       skipped.add(display(file.path()));
       return;
     }
     listing.files().put(path, file);
-    if (file.kind() != Kind.DIRECTORY) {
+    if (file.kind() != EntryKind.DIRECTORY) {
       return;
     }
     List<Path> children;
@@ -173,7 +175,7 @@ final class LocalFiles implements BlobSource {
   }
 
   /// @throws UserError unless the listing has everything at the `wanted` paths, within the limit
-  void requireComplete(Path root, Listing listing, Predicate<String> wanted) {
+  void requireComplete(Path root, LocalListing listing, Predicate<String> wanted) {
     listing.unreadable().entrySet().stream()
         .filter(each -> wanted.test(each.getKey()))
         .findFirst()
@@ -190,7 +192,7 @@ final class LocalFiles implements BlobSource {
   }
 
   /// Reads the file.
-  Entry entry(LocalFile file, boolean isTracked) {
+  TreeEntry entry(LocalFile file, boolean isTracked) {
     try {
       if (Utf8Paths.text(file.path()).indexOf('\uFFFD') >= 0) {
         throw new IOException("its name is not UTF-8");
@@ -201,8 +203,8 @@ final class LocalFiles implements BlobSource {
             case LINK -> link(file.path());
             case DIRECTORY, UNTRACKED -> "";
           };
-      long modified = isTracked || file.kind() == Kind.DIRECTORY ? 0 : file.modified();
-      return new Entry(
+      long modified = isTracked || file.kind() == EntryKind.DIRECTORY ? 0 : file.modified();
+      return new TreeEntry(
           file.kind(),
           file.mode(),
           file.uid(),

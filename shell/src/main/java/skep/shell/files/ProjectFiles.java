@@ -34,7 +34,7 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.spec.ProjectVolume;
 import skep.text.Value;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
 import skep.tree.Utf8Paths;
 
 /// The file step of one `skep up`. Planning and sending change no file that a service sees: nodes
@@ -175,7 +175,7 @@ public final class ProjectFiles {
       return Optional.empty();
     }
     var source = local.resolve(directory.relativize(path));
-    return local.find(source).filter(file -> file.kind() == Kind.UNTRACKED).isPresent()
+    return local.find(source).filter(file -> file.kind() == EntryKind.UNTRACKED).isPresent()
         ? Optional.empty()
         : Optional.of(source);
   }

@@ -22,16 +22,16 @@ import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
-import skep.shell.files.LocalFiles.Listing;
 import skep.shell.files.LocalFiles.LocalFile;
+import skep.shell.files.LocalFiles.LocalListing;
 import skep.shell.files.MountLayout.VolumePart;
 import skep.shell.kit.Api;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.spec.ProjectVolume;
 import skep.tree.FileTree;
-import skep.tree.FileTree.Entry;
-import skep.tree.FileTree.Kind;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 import skep.tree.SyncReport;
 import skep.tree.TreeExchange;
 import skep.tree.Utf8Paths;
@@ -54,7 +54,7 @@ final class WritableVolume {
   private final List<String> subpaths;
   private final GitFiles git;
   private final Set<String> tracked = new TreeSet<>();
-  private final Listing listing;
+  private final LocalListing listing;
 
   /// The tree that changes a filled volume in this run.
   private Optional<FileTree> update = Optional.empty();
@@ -166,8 +166,8 @@ final class WritableVolume {
   }
 
   private FileTree tree(Predicate<String> includes) {
-    var entries = new TreeMap<String, Entry>();
-    entries.put("", Entry.NEW_DIRECTORY);
+    var entries = new TreeMap<String, TreeEntry>();
+    entries.put("", TreeEntry.NEW_DIRECTORY);
     // Data that a local container has locked away holds no tracked file.
     tools
         .local()
@@ -210,14 +210,14 @@ final class WritableVolume {
   }
 
   /// Only a file that git knows to be gone is deleted on the node.
-  private SortedMap<String, Entry> noLongerTracked(List<SyncReport> reports) {
-    var entries = new TreeMap<String, Entry>();
+  private SortedMap<String, TreeEntry> noLongerTracked(List<SyncReport> reports) {
+    var entries = new TreeMap<String, TreeEntry>();
     for (var path : paths(reports, SyncReport::dropped)) {
       if (git.problem().isPresent()
           || !isMounted(path)
           || subpaths.stream().anyMatch(subpath -> FileTree.isWithin(subpath, path))
           || Files.exists(local(path), LinkOption.NOFOLLOW_LINKS)) {
-        entries.put(path, Entry.UNTRACKED);
+        entries.put(path, TreeEntry.UNTRACKED);
       }
     }
     return entries;
@@ -324,7 +324,7 @@ final class WritableVolume {
         .files()
         .forEach(
             (path, file) -> {
-              if (file.kind() != Kind.DIRECTORY
+              if (file.kind() != EntryKind.DIRECTORY
                   && !tracked.contains(path)
                   && !wasSent(path, file, seeded)) {
                 unsent.add(path);
