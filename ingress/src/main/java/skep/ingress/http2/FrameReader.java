@@ -9,6 +9,7 @@ import java.util.Arrays;
 final class FrameReader {
   static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1);
 
+  private static final int PRIORITY_BYTES = 5;
   private static final byte[] NOTHING = {};
 
   private final Frames frames;
@@ -134,7 +135,12 @@ final class FrameReader {
         boolean isPadded = (flags & FrameWriter.PADDED) != 0;
         int begin = payload + (isPadded ? 1 : 0);
         int end = isPadded ? unpadded(bytes, payload, payload + length) : payload + length;
-        begin += (flags & FrameWriter.WITH_PRIORITY) == 0 ? 0 : 5;
+        if ((flags & FrameWriter.WITH_PRIORITY) != 0) {
+          if (end - begin >= PRIORITY_BYTES) {
+            checkPriority(stream, bytes, begin);
+          }
+          begin += PRIORITY_BYTES;
+        }
         headOf = stream;
         isHeadLast = (flags & FrameWriter.END_STREAM) != 0;
         head(flags, bytes, begin, end);
@@ -197,9 +203,9 @@ final class FrameReader {
     }
     int size = to - from;
     int kept = block.length;
-    if (kept + size > HpackReader.HEAD_MAX) {
+    if (kept + size > Http2Head.BYTES_MAX) {
       throw new Http2Violation(
-          Http2Error.ENHANCE_YOUR_CALM, "a head of more than " + HpackReader.HEAD_MAX + " bytes");
+          Http2Error.ENHANCE_YOUR_CALM, "a head of more than " + Http2Head.BYTES_MAX + " bytes");
     }
     boolean isComplete = (flags & FrameWriter.END_HEADERS) != 0;
     int stream = headOf;
@@ -227,7 +233,7 @@ final class FrameReader {
     boolean isAcknowledged = (flags & FrameWriter.ACK) != 0;
     boolean isRightSize =
         switch (type) {
-          case FrameWriter.PRIORITY -> length == 5;
+          case FrameWriter.PRIORITY -> length == PRIORITY_BYTES;
           case FrameWriter.RST_STREAM, FrameWriter.WINDOW_UPDATE -> length == 4;
           case FrameWriter.SETTINGS -> isAcknowledged ? length == 0 : length % 6 == 0;
           case FrameWriter.PING -> length == 8;
@@ -257,7 +263,19 @@ final class FrameReader {
           frames.settingsEnd();
         }
       }
+      case FrameWriter.PRIORITY -> {
+        checkPriority(stream, bytes, from);
+        frames.excess("frames without use");
+      }
       default -> frames.excess("frames without use");
+    }
+  }
+
+  /// Priorities are ignored, but this one is an error (RFC 7540, 5.3.1). It ends the connection,
+  /// because the stream may be idle, and then cannot be reset.
+  private static void checkPriority(int stream, byte[] bytes, int at) throws Http2Violation {
+    if ((number(bytes, at, 4) & Integer.MAX_VALUE) == stream) {
+      throw wrong("stream " + stream + " depends on itself");
     }
   }
 

@@ -1,6 +1,7 @@
 package skep.ingress.http2;
 
 import java.util.Arrays;
+import org.eclipse.jetty.http2.hpack.HpackContext;
 import skep.ingress.http.HeaderName;
 import skep.ingress.http.LineReader;
 
@@ -29,7 +30,7 @@ final class HpackWriter implements LineReader {
 
   /// The other side keeps a table of this size. The next head has to confirm a smaller one.
   void resize(long bytes) {
-    isTableSmaller |= bytes < HpackReader.TABLE_MAX;
+    isTableSmaller |= bytes < HpackContext.DEFAULT_MAX_TABLE_CAPACITY;
   }
 
   /// Begins a head.

@@ -2,132 +2,79 @@ package skep.ingress.http2;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpURI;
+import org.eclipse.jetty.http.MetaData;
+import org.eclipse.jetty.http2.hpack.HpackDecoder;
+import org.eclipse.jetty.http2.hpack.HpackException;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.http.HeadWriter;
 import skep.ingress.http.HeaderName;
 import skep.ingress.http.MessageBody;
 
-/// A received head of HTTP/2. It is checked (RFC 9113, 8.2 and 8.3) and written as a head of
-/// HTTP/1.1, which `ingress.http` then reads as strictly as that of any other client or task.
+/// A received head of HTTP/2. Jetty's decoder has checked names, values and pseudo-headers; the
+/// rest of RFC 9113, 8.2 and 8.3 is checked here. It is written as a head of HTTP/1.1, which
+/// `ingress.http` then reads as strictly as that of any other client or task.
 final class Http2Head {
-  private final ArrayList<HeadField> fields = new ArrayList<>();
-  private @Nullable String method;
-  private @Nullable String scheme;
-  private @Nullable String authority;
-  private @Nullable String path;
-  private @Nullable String status;
-  private @Nullable String host;
-  private boolean hasLength;
-  private int pseudoHeaders;
+  /// Names and values of one head, and 32 bytes for each. A request that is longer than {@link
+  /// skep.ingress.http.RequestHead} allows, but not than this, gets an answer that says so.
+  static final int BYTES_MAX = 48 * 1024;
 
-  /// Noted and not thrown, because the rest of the head may change the connection's table.
-  private boolean isMalformed;
+  /// Faults in one head that end the connection. The decoder makes an exception for each, and one
+  /// byte can repeat a faulty field.
+  private static final int FAULTS_MAX = 8;
 
-  /// A header or a pseudo-header.
-  static final class HeadField {
-    private final String name;
-    private final String value;
-    private final boolean isPseudo;
-    private final HeaderName known;
-    private final boolean isAllowed;
+  private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
 
-    HeadField(String name, String value) {
-      this.name = name;
-      this.value = value;
-      isPseudo = name.startsWith(":");
-      if (isPseudo) {
-        known = HeaderName.OTHER;
-        isAllowed = isWord(value);
-      } else {
-        var bytes = name.getBytes(ISO_8859_1);
-        known = HeaderName.of(bytes, 0, bytes.length);
-        isAllowed = isName(bytes) && isValue(known, value);
+  private final boolean isRequest;
+
+  /// Null if the decoder has found the head malformed.
+  private final @Nullable MetaData decoded;
+
+  private Http2Head(boolean isRequest, @Nullable MetaData decoded) {
+    this.isRequest = isRequest;
+    this.decoded = decoded;
+  }
+
+  /// A decoder for the heads of one connection.
+  static HpackDecoder decoder() {
+    return new HpackDecoder(BYTES_MAX, () -> 0);
+  }
+
+  /// A malformed head is returned, and throws when it is written.
+  ///
+  /// @throws Http2Violation when the connection cannot go on: both sides' tables differ from now on
+  static Http2Head decode(HpackDecoder decoder, byte[] bytes, int from, int to)
+      throws Http2Violation {
+    try {
+      var decoded = decoder.decode(ByteBuffer.wrap(bytes, from, to - from));
+      return new Http2Head(decoded.isRequest(), decoded);
+    } catch (HpackException.StreamException malformed) {
+      if (malformed.getSuppressed().length >= FAULTS_MAX) {
+        throw new Http2Violation(Http2Error.ENHANCE_YOUR_CALM, "too many malformed headers");
       }
-    }
-
-    String name() {
-      return name;
-    }
-
-    /// What it counts for in a table and in a head (RFC 7541, 4.1).
-    int size() {
-      return name.length() + value.length() + 32;
-    }
-
-    private static boolean isName(byte[] name) {
-      for (byte c : name) {
-        if (c <= ' ' || c == 0x7f || c == ':' || (c >= 'A' && c <= 'Z')) {
-          return false;
-        }
-      }
-      return name.length > 0;
-    }
-
-    private static boolean isValue(HeaderName name, String value) {
-      return switch (name) {
-        case TE -> value.equalsIgnoreCase("trailers");
-        case HOST -> isWord(value);
-        case CONTENT_LENGTH -> isNumber(value);
-        default -> !name.isOfConnection() && isOneLine(value);
-      };
-    }
-
-    private static boolean isOneLine(String text) {
-      return text.indexOf('\r') < 0 && text.indexOf('\n') < 0 && text.indexOf(0) < 0;
-    }
-
-    private static boolean isWord(String text) {
-      return isAllWithin('!', '~', text);
+      return new Http2Head(malformed.isRequest(), null);
+    } catch (HpackException.SessionException broken) {
+      // The decoder's message may quote the other side, and this one is logged.
+      throw new Http2Violation(
+          Http2Error.COMPRESSION_ERROR,
+          "headers that cannot be decoded, or have more than " + BYTES_MAX + " bytes");
     }
   }
 
-  private static boolean isNumber(String text) {
-    return text.length() <= 18 && isAllWithin('0', '9', text);
-  }
-
-  private static boolean isAllWithin(char first, char last, String text) {
-    for (int i = 0, length = text.length(); i < length; i++) {
-      char c = text.charAt(i);
-      if (c < first || c > last) {
-        return false;
-      }
-    }
-    return !text.isEmpty();
-  }
-
-  void add(HeadField field) {
-    isMalformed |= !field.isAllowed;
-    if (!field.isPseudo) {
-      fields.add(field);
-      if (field.known == HeaderName.HOST) {
-        host = once(host, field);
-      } else if (field.known == HeaderName.CONTENT_LENGTH) {
-        isMalformed |= hasLength;
-        hasLength = true;
-      }
-      return;
-    }
-    isMalformed |= !fields.isEmpty();
-    pseudoHeaders++;
-    switch (field.name) {
-      case ":method" -> method = once(method, field);
-      case ":scheme" -> scheme = once(scheme, field);
-      case ":authority" -> authority = once(authority, field);
-      case ":path" -> path = once(path, field);
-      case ":status" -> status = once(status, field);
-      default -> isMalformed = true;
-    }
-  }
-
-  private String once(@Nullable String before, HeadField field) {
-    isMalformed |= before != null;
-    return field.value;
+  /// Whether it has a request's pseudo-headers, malformed or not.
+  boolean isRequest() {
+    return isRequest;
   }
 
   /// Whether it is a request with the method HEAD.
   boolean isHead() {
-    return "HEAD".equals(method);
+    return decoded instanceof MetaData.Request request && request.getMethod().equals("HEAD");
   }
 
   /// Writes it as a request.
@@ -135,18 +82,23 @@ final class Http2Head {
   /// @param isComplete whether no body follows
   /// @return length of the body, or {@link MessageBody#CHUNKED}
   long request(boolean isComplete, HeadWriter to) throws MalformedHead {
-    var asked = authority == null ? host : authority;
-    if (host != null && !host.equalsIgnoreCase(asked)) {
-      throw new MalformedHead("two hosts");
-    }
-    // CONNECT has no path, and is refused like that of HTTP/1.1.
-    var target = "CONNECT".equals(method) ? asked : isPath() ? path : null;
-    if (method == null || target == null || status != null) {
+    if (!(decoded instanceof MetaData.Request request)) {
       throw new MalformedHead("no request");
     }
-    to.text(method).text(" ").text(target).text(" HTTP/1.1\r\n");
+    var uri = request.getHttpURI();
+    var asked = uri.getAuthority();
+    var hosts = request.getHttpFields().getValuesList(HttpHeader.HOST);
+    if (!hosts.isEmpty()) {
+      asked = asked == null ? hosts.getFirst() : asked;
+      if (hosts.size() > 1 || !hosts.getFirst().equalsIgnoreCase(asked)) {
+        throw new MalformedHead("two hosts");
+      }
+    }
+    // CONNECT has no path, and is refused like that of HTTP/1.1.
+    var target = request.getMethod().equals("CONNECT") ? asked : path(uri);
+    to.text(word(request.getMethod())).text(" ").text(word(target)).text(" HTTP/1.1\r\n");
     if (asked != null) {
-      to.line("Host", asked);
+      to.line("Host", word(asked));
     }
     long length = lines(isComplete ? 0 : MessageBody.CHUNKED, to);
     if (isComplete && length != 0) {
@@ -159,16 +111,30 @@ final class Http2Head {
     return length;
   }
 
-  private boolean isPath() {
-    return scheme != null && path != null && (path.startsWith("/") || path.equals("*"));
+  /// The `:path` as it was sent.
+  private static String path(HttpURI uri) throws MalformedHead {
+    var path = uri.getPathQuery();
+    if (path == null || !(path.startsWith("/") || path.equals("*"))) {
+      throw new MalformedHead("no path");
+    }
+    return uri.getFragment() == null ? path : path + "#" + uri.getFragment();
+  }
+
+  /// A part of the request line, which must not end it or begin the next part.
+  private static String word(@Nullable String text) throws MalformedHead {
+    if (text == null || text.isEmpty() || text.indexOf(' ') >= 0 || text.indexOf('\t') >= 0) {
+      throw new MalformedHead("a pseudo-header that is missing or has a space");
+    }
+    return text;
   }
 
   /// The status of an answer.
   int status() throws MalformedHead {
-    if (status == null || pseudoHeaders > 1 || status.length() != 3 || !isNumber(status)) {
+    int status = decoded instanceof MetaData.Response response ? response.getStatus() : 0;
+    if (status < 100 || status > 999) {
       throw new MalformedHead("no answer");
     }
-    return Integer.parseInt(status);
+    return status;
   }
 
   /// Writes it as an answer.
@@ -188,7 +154,7 @@ final class Http2Head {
     }
     if (!isBodyless && length == MessageBody.CHUNKED) {
       to.text("Transfer-Encoding: chunked\r\n");
-    } else if (!isBodyless && !hasLength) {
+    } else if (!isBodyless && !fields().contains(HttpHeader.CONTENT_LENGTH)) {
       to.text("Content-Length: 0\r\n");
     }
     to.text(code < 200 ? "\r\n" : "Connection: close\r\n\r\n");
@@ -197,35 +163,48 @@ final class Http2Head {
 
   /// Writes it as header lines that follow a body.
   void trailers(HeadWriter to) throws MalformedHead {
-    if (pseudoHeaders > 0) {
+    if (decoded != null && (decoded.isRequest() || decoded.isResponse())) {
       throw new MalformedHead("a pseudo-header after the body");
     }
     lines(0, to);
   }
 
-  /// @param unknown length of a body when no line tells it
-  private long lines(long unknown, HeadWriter to) throws MalformedHead {
-    if (isMalformed) {
+  private HttpFields fields() throws MalformedHead {
+    if (decoded == null) {
       throw new MalformedHead("a field that is not allowed");
     }
-    long length = unknown;
-    var cookies = "";
-    for (var field : fields) {
-      switch (field.known) {
+    return decoded.getHttpFields();
+  }
+
+  /// @param unknown length of a body when no line tells it
+  private long lines(long unknown, HeadWriter to) throws MalformedHead {
+    long length = -1;
+    var cookies = new StringJoiner("; ");
+    for (var field : fields()) {
+      var name = field.getLowerCaseName();
+      var value = Objects.requireNonNullElse(field.getValue(), "");
+      var known = HeaderName.of(name.getBytes(ISO_8859_1), 0, name.length());
+      if (known.isOfConnection()) {
+        throw new MalformedHead("a header of an HTTP/1 connection");
+      }
+      switch (known) {
         // Clients may send each cookie in a line of its own, which HTTP/1.1 does not know.
-        case COOKIE -> cookies = cookies.isEmpty() ? field.value : cookies + "; " + field.value;
+        case COOKIE -> cookies.add(value);
         case HOST -> {} // written before
         case CONTENT_LENGTH -> {
-          length = Long.parseLong(field.value);
-          to.line(field.name, field.value);
+          if (length >= 0 || !LENGTH.matcher(value).matches()) {
+            throw new MalformedHead("two lengths, or one that is no number");
+          }
+          length = Long.parseLong(value);
+          to.line(name, value);
         }
-        default -> to.line(field.name, field.value);
+        default -> to.line(name, value);
       }
     }
-    if (!cookies.isEmpty()) {
-      to.line("cookie", cookies);
+    if (cookies.length() > 0) {
+      to.line("cookie", cookies.toString());
     }
-    return length;
+    return length < 0 ? unknown : length;
   }
 
   /// A head that breaks the rules of HTTP; the connection goes on.

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.eclipse.jetty.http2.hpack.HpackDecoder;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.http2.FrameReader.Frames;
 import skep.ingress.http2.Http2Head.MalformedHead;
@@ -40,6 +41,11 @@ public final class Http2Session {
   /// Replies to a client that does not read them.
   private static final int REPLIES_MAX = 1000;
 
+  /// Estimates of the decoder's memory: without entries, and for each byte of its table.
+  private static final int DECODER_BYTES = 4 * 1024;
+
+  private static final int TABLE_OVERHEAD = 8;
+
   private static final int HEADER_TABLE_SIZE = 1;
   private static final int ENABLE_PUSH = 2;
   private static final int MAX_CONCURRENT_STREAMS = 3;
@@ -50,7 +56,7 @@ public final class Http2Session {
   private final boolean isClient;
   private final HeadEncoder heads;
   private final HpackWriter hpack = new HpackWriter();
-  private final HpackReader hpackReader = new HpackReader();
+  private final HpackDecoder decoder = Http2Head.decoder();
   private final FrameReader reader;
   private final FrameWriter out = new FrameWriter();
   private final ExcessLimit excess = new ExcessLimit();
@@ -61,6 +67,13 @@ public final class Http2Session {
   private boolean isLeaving;
   private boolean isBroken;
   private int lastOfClient;
+
+  /// The same with the streams that a client opened after our GOAWAY, which are ignored.
+  private int lastSeen;
+
+  /// The highest stream id that a client has left out.
+  private int lastSkipped;
+
   private int nextOwn = 1;
 
   private long mayBeSent = FIRST_WINDOW;
@@ -130,7 +143,8 @@ public final class Http2Session {
 
   /// Memory of the connection without that of its streams, see {@link Http2Stream#heldBytes}.
   public int ownBytes() {
-    return reader.held() + out.buffer().length + hpack.buffer().length + hpackReader.heldBytes();
+    int table = TABLE_OVERHEAD * decoder.getHpackContext().getDynamicTableSize();
+    return reader.held() + out.buffer().length + hpack.buffer().length + DECODER_BYTES + table;
   }
 
   /// Frees buffers that an idle connection does not need.
@@ -374,7 +388,7 @@ public final class Http2Session {
     /// The stream of a frame; null if it is over.
     private @Nullable Http2Stream opened(int id) throws Http2Violation {
       var stream = streams.get(id);
-      if (stream == null && (id % 2 == 0 || (isClient ? id >= nextOwn : id > lastOfClient))) {
+      if (stream == null && (id % 2 == 0 || (isClient ? id >= nextOwn : id > lastSeen))) {
         throw new Http2Violation(
             Http2Error.PROTOCOL_ERROR, "a frame for stream " + id + ", which was never opened");
       }
@@ -389,13 +403,22 @@ public final class Http2Session {
 
     @Override
     public void head(int id, byte[] bytes, int from, int to, boolean isLast) throws Http2Violation {
-      boolean isNew = !isClient && id > lastOfClient && id % 2 == 1;
+      boolean isNew = !isClient && id > lastSeen && id % 2 == 1;
       var stream = isNew ? null : opened(id);
-      lastOfClient = isNew && !isLeaving ? id : lastOfClient;
+      if (isNew) {
+        lastSkipped = id - lastSeen > 2 ? id - 2 : lastSkipped;
+        lastSeen = id;
+        lastOfClient = isLeaving ? lastOfClient : id;
+      }
       // Heads that nobody wants, too: each changes the table of both sides.
-      var head = hpackReader.read(bytes, from, to);
+      var head = Http2Head.decode(decoder, bytes, from, to);
       if (isNew) {
         begin(id, head, isLast);
+      } else if (stream == null && !isClient && head.isRequest()) {
+        // Only trailers can have been on their way when the stream ended (RFC 9113, 5.1 and 5.1.1).
+        throw new Http2Violation(
+            id > lastSkipped ? Http2Error.STREAM_CLOSED : Http2Error.PROTOCOL_ERROR,
+            "a request on stream " + id + ", which is closed");
       } else if (stream == null || stream.isOver()) {
         late(id, stream);
       } else {

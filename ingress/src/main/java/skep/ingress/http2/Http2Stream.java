@@ -162,6 +162,9 @@ public final class Http2Stream {
   }
 
   void data(byte[] bytes, int from, int to) throws MalformedHead {
+    if (!isHeadComplete) {
+      throw new MalformedHead("data before the head");
+    }
     if (length != MessageBody.CHUNKED) {
       missing -= to - from;
       if (missing < 0) {

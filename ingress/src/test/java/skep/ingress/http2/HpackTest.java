@@ -10,19 +10,18 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpField;
-import org.eclipse.jetty.http2.hpack.HpackDecoder;
 import org.eclipse.jetty.http2.hpack.HpackEncoder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.ingress.http.HeadWriter;
-import skep.ingress.http2.Http2Head.HeadField;
 import skep.ingress.http2.Http2Head.MalformedHead;
 
 /// Compressed headers, with Jetty's codec as the other side.
 class HpackTest {
   private static final int HEADS = 2000;
+  private static final int TABLE_BYTES = 4096;
 
   private final Random random = new Random(Long.getLong("skep.seed", 1));
 
@@ -49,18 +48,18 @@ class HpackTest {
   @Test
   void it_reads_what_jetty_writes() throws Exception {
     var jetty = new HpackEncoder();
-    var reader = new HpackReader();
-    var block = ByteBuffer.allocate(HpackReader.HEAD_MAX);
+    var reader = Http2Head.decoder();
+    var block = ByteBuffer.allocate(Http2Head.BYTES_MAX);
     for (int i = 0; i < HEADS; i++) {
       var fields = fields();
       block.clear();
       if (i % 100 == 99) {
-        jetty.encodeMaxDynamicTableSize(block, random.nextInt(HpackReader.TABLE_MAX));
+        jetty.encodeMaxDynamicTableSize(block, random.nextInt(TABLE_BYTES));
       }
       fields.forEach(field -> jetty.encode(block, field));
 
       var read = new HeadWriter();
-      reader.read(block.array(), 0, block.position()).trailers(read);
+      Http2Head.decode(reader, block.array(), 0, block.position()).trailers(read);
 
       assertThat(read).as("head %d", i).hasToString(text(fields.stream()));
     }
@@ -68,11 +67,11 @@ class HpackTest {
 
   @Test
   void jetty_reads_what_it_writes() throws Exception {
-    var jetty = new HpackDecoder(HpackReader.HEAD_MAX, () -> 0);
+    var jetty = Http2Head.decoder();
     var writer = new HpackWriter();
     for (int i = 0; i < HEADS; i++) {
       var fields = fields();
-      writer.resize(random.nextInt(2 * HpackReader.TABLE_MAX));
+      writer.resize(random.nextInt(2 * TABLE_BYTES));
       writer.begin().status(200);
       fields.forEach(field -> writer.add(field.getName(), field.getValue()));
 
@@ -92,31 +91,43 @@ class HpackTest {
     "ffffffffff0f, a number that is too large",
     "040261, a text that is cut off",
     "048100, a wrong Huffman code",
-    "0484ffffffff, a wrong Huffman code"
+    "0484ffffffff, a wrong Huffman code",
+    "4001410178bebebebebebebebebe, a malformed field again and again"
   })
   void a_broken_block_ends_the_connection(String hex, String reason) {
     var block = HexFormat.of().parseHex(hex);
 
-    assertThatThrownBy(() -> new HpackReader().read(block, 0, block.length))
-        .isInstanceOf(Http2Violation.class)
-        .hasMessageContaining(reason);
+    assertThatThrownBy(() -> Http2Head.decode(Http2Head.decoder(), block, 0, block.length))
+        .as(reason)
+        .isInstanceOf(Http2Violation.class);
   }
 
-  private static String request(String fields) throws MalformedHead {
-    var head = new Http2Head();
+  private static String request(String fields) throws MalformedHead, Http2Violation {
+    var block = new HeadWriter();
     for (var field : (":method=GET|:scheme=https|:authority=a|" + fields).split("\\|", -1)) {
-      var parts = field.split("=", 2);
-      head.add(new HeadField(parts[0], parts[1]));
+      block.text("\0");
+      for (var part : field.split("=", 2)) {
+        block.text((char) part.length() + part);
+      }
     }
+    var head = Http2Head.decode(Http2Head.decoder(), block.buffer(), 0, block.length());
     var text = new HeadWriter();
     head.request(true, text);
     return text.toString();
   }
 
   @Test
-  void a_request_keeps_its_path_and_has_its_cookies_in_one_line() throws MalformedHead {
-    assertThat(request(":path=//x/../%zz|cookie=a=1|host=A|cookie=b=2"))
-        .startsWith("GET //x/../%zz HTTP/1.1\r\nHost: a\r\ncookie: a=1; b=2\r\n");
+  void a_small_block_cannot_stand_for_a_large_head() {
+    var block = HexFormat.of().parseHex("4001787fa11e" + "61".repeat(4000) + "be".repeat(12));
+
+    assertThatThrownBy(() -> Http2Head.decode(Http2Head.decoder(), block, 0, block.length))
+        .hasMessageContaining("more than 49152 bytes");
+  }
+
+  @Test
+  void a_request_keeps_its_path_and_has_its_cookies_in_one_line() throws Exception {
+    assertThat(request(":path=//x/../%E9;a?%zz|cookie=a=1|host=A|cookie=b=2"))
+        .startsWith("GET //x/../%E9;a?%zz HTTP/1.1\r\nHost: a\r\ncookie: a=1; b=2\r\n");
   }
 
   @ParameterizedTest
@@ -132,7 +143,11 @@ class HpackTest {
         ":path=/|:other=x",
         ":path=/|host=b",
         ":path=/|X=y",
-        ":path=/|=y",
+        ":path=/%zz",
+        ":path=/\r\nx",
+        ":path=/|x y=z",
+        ":path=/|connection=TE",
+        ":path=/|host=a|host=a",
         ":path=/|host:b=y",
         ":path=/|x\r\nhost=b",
         ":path=/|x=y\r\nhost: b",

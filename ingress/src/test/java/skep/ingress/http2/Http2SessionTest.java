@@ -267,6 +267,9 @@ class Http2SessionTest {
           000004 08 00 00000000 7fffffff | too large
           000004 08 00 00000001 00000001 | never opened
           000004 03 00 00000001 00000001 | never opened
+          000005 02 00 00000001 0000000110 | depends on itself
+          00000b 01 25 00000001 8000000110 828684410161 | depends on itself
+          000006 01 05 00000005 828684410161 000006 01 05 00000003 828684410161 | stream 3, which is closed
           """)
   void frames_that_break_the_rules_end_the_connection(String frame, String reason)
       throws Exception {
@@ -340,6 +343,31 @@ class Http2SessionTest {
     if (stream.isBroken()) {
       stream.close();
     }
+  }
+
+  @Test
+  void a_closed_stream_takes_late_trailers_but_no_request() throws Exception {
+    ask("PUT / HTTP/1.1|Host: a|Content-Length: 5||");
+    requests.getFirst().close();
+    var trailers = new FrameBytes("000005 01 05 00000001 0001780179").bytes();
+    var request = new FrameBytes("000006 01 05 00000001 828684410161").bytes();
+
+    server.receive(trailers, 0, trailers.length, nowNanos);
+    assertThatThrownBy(() -> server.receive(request, 0, request.length, nowNanos))
+        .isInstanceOfSatisfying(
+            Http2Violation.class,
+            violation -> assertThat(violation.error()).isEqualTo(Http2Error.STREAM_CLOSED));
+  }
+
+  @Test
+  void an_upload_that_crosses_goaway_does_not_end_other_requests() throws Exception {
+    var first = ask("GET / HTTP/1.1|Host: a||");
+    server.leave();
+    ask("PUT / HTTP/1.1|Host: a|Content-Length: 5||hello");
+    write(requests.getFirst(), "HTTP/1.1 200 OK|Content-Length: 2||ok");
+    exchange();
+
+    assertThat(read(first)).endsWith("||ok");
   }
 
   @Test
