@@ -8,9 +8,6 @@ import java.util.Locale;
 /// is refused, because that is how requests are smuggled past a proxy. Reusable for the next
 /// message; holds positions in the message's bytes, not copies.
 final class HeaderLines {
-  /// Bytes of a head, first line included.
-  static final int HEAD_MAX = 32 * 1024;
-
   private static final int NAME = 0;
   private static final int NAME_END = 1;
   private static final int VALUE = 2;
@@ -55,8 +52,8 @@ final class HeaderLines {
   /// @param from begin of the head
   /// @param seen up to where it was searched before
   /// @return position after the empty line; 0 when more bytes are needed
-  static int end(byte[] bytes, int from, int seen, int to) throws BadMessage {
-    for (int i = Math.max(from, seen); i < to; i++) {
+  static int end(byte[] bytes, int from, int seen, int to, int bytesMax) throws BadMessage {
+    for (int i = Math.max(from, seen), last = Math.min(to, from + bytesMax); i < last; i++) {
       if (bytes[i] == '\n') {
         if (i == from || bytes[i - 1] != '\r') {
           throw new BadMessage(400, "a line ends without CR");
@@ -66,10 +63,15 @@ final class HeaderLines {
         }
       }
     }
-    if (to - from >= HEAD_MAX) {
-      throw new BadMessage(431, "the head is larger than " + HEAD_MAX + " bytes");
-    }
+    checkUnfinished(to - from, bytesMax);
     return 0;
+  }
+
+  /// Refuses a head that has no end within its limit.
+  static void checkUnfinished(int bytes, int bytesMax) throws BadMessage {
+    if (bytes >= bytesMax) {
+      throw new BadMessage(431, "the head is larger than " + bytesMax + " bytes");
+    }
   }
 
   static boolean isToken(byte c) {

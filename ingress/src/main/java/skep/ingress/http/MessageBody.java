@@ -21,6 +21,7 @@ public final class MessageBody {
 
   private enum At {
     SIZE,
+    PADDING,
     EXTENSION,
     SIZE_END,
     DATA,
@@ -39,20 +40,20 @@ public final class MessageBody {
   private At at = At.END;
   private int digits;
   private int lineBytes;
-  private boolean hasTrailers;
+  private boolean isResponse;
   private int pieceBegin;
   private int pieceEnd;
   private @Nullable StringBuilder trailers;
 
-  /// @param mayHaveTrailers whether header lines may follow the last chunk
-  public void begin(long bytes, boolean mayHaveTrailers) {
+  /// @param isResponse whether header lines may follow the last chunk, and spaces a chunk's size
+  public void begin(long bytes, boolean isResponse) {
     length = bytes;
     left = bytes == CHUNKED ? 0 : bytes;
     allowed = Long.MAX_VALUE;
     at = At.SIZE;
     digits = 0;
     lineBytes = 0;
-    hasTrailers = mayHaveTrailers;
+    this.isResponse = isResponse;
     trailers = null;
   }
 
@@ -155,6 +156,14 @@ public final class MessageBody {
   private void framing(byte c) throws BadMessage {
     switch (at) {
       case SIZE -> size(c);
+      case PADDING -> {
+        if (c == ' ') {
+          text(c, SIZE_LINE_MAX);
+        } else {
+          expect(c, '\r');
+          at = At.SIZE_END;
+        }
+      }
       case EXTENSION -> {
         if (c == '\r') {
           at = At.SIZE_END;
@@ -180,7 +189,7 @@ public final class MessageBody {
       case TRAILER_BEGIN -> {
         if (c == '\r') {
           at = At.LAST_LF;
-        } else if (!hasTrailers || !HeaderLines.isToken(c)) {
+        } else if (!isResponse || !HeaderLines.isToken(c)) {
           throw new BadMessage(400, "a line after the last chunk");
         } else {
           text(c, TRAILER_MAX);
@@ -218,6 +227,8 @@ public final class MessageBody {
       at = At.SIZE_END;
     } else if (digits > 0 && c == ';') {
       at = At.EXTENSION;
+    } else if (digits > 0 && c == ' ' && isResponse) {
+      at = At.PADDING; // servers that write the size into a field of fixed width
     } else {
       throw new BadMessage(400, "a chunk without a proper size");
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -13,8 +14,11 @@ import skep.model.RouteSpec;
 /// The head of a client's request. It is parsed strictly, and the task gets a new head made from
 /// the parsed fields, never the client's bytes. Reusable for the next request.
 public final class RequestHead {
-  /// Header lines that a client or a task may send.
-  public static final int LINES_MAX = 100;
+  /// Bytes of a client's head, first line included.
+  public static final int BYTES_MAX = 32 * 1024;
+
+  /// Header lines that a client may send.
+  public static final int LINES_MAX = 200;
 
   /// Names that clients must not choose for tasks, beside those that begin with `x-forwarded-`.
   /// They are compared with `-` for `_`, as CGI's variables do not tell them apart.
@@ -22,9 +26,11 @@ public final class RequestHead {
     "forwarded", "x-real-ip", "proxy", "content-length", "transfer-encoding"
   };
 
+  private static final HexFormat HEX = HexFormat.of().withUpperCase();
   private static final byte[] VERSION = HeaderName.ascii("HTTP/1.");
   private static final byte[] CONTINUE = HeaderName.ascii("100-continue");
 
+  private final int bytesMax;
   private final HeaderLines lines;
   private final List<String> dropped = new ArrayList<>();
   private String method = "";
@@ -41,17 +47,18 @@ public final class RequestHead {
   private boolean isContinueExpected;
 
   public RequestHead() {
-    this(LINES_MAX);
+    this(BYTES_MAX, LINES_MAX);
   }
 
-  public RequestHead(int linesMax) {
+  public RequestHead(int bytesMax, int linesMax) {
+    this.bytesMax = bytesMax;
     lines = new HeaderLines(linesMax);
   }
 
   /// @return bytes of the head; 0 when more are needed
   /// @param seen up to where an earlier call found no end
   public int read(byte[] bytes, int from, int seen, int to) throws BadMessage {
-    int end = HeaderLines.end(bytes, from, seen, to);
+    int end = HeaderLines.end(bytes, from, seen, to, bytesMax);
     if (end == 0) {
       return 0;
     }
@@ -66,7 +73,7 @@ public final class RequestHead {
     return method;
   }
 
-  /// Path and query as the client sent them.
+  /// Path and query as the client sent them, with bytes outside ASCII percent-encoded.
   public String target() {
     return target;
   }
@@ -281,13 +288,14 @@ public final class RequestHead {
     }
     method = methodName(bytes, from, i);
     int begin = ++i;
-    while (bytes[i] > ' ' && bytes[i] < 0x7f) {
-      i++;
+    boolean isAscii = true;
+    while ((bytes[i] & 0xff) > ' ' && bytes[i] != 0x7f) {
+      isAscii &= bytes[i++] > 0;
     }
     if (i == begin || bytes[i] != ' ') {
       throw new BadMessage(400, "no proper target");
     }
-    target = new String(bytes, begin, i - begin, ISO_8859_1);
+    target = isAscii ? new String(bytes, begin, i - begin, ISO_8859_1) : encoded(bytes, begin, i);
     int version = i + 1;
     if (!isVersion(bytes, version) || bytes[version + 8] != '\r' || bytes[version + 9] != '\n') {
       throw new BadMessage(505, "not HTTP/1.1 or HTTP/1.0");
@@ -295,6 +303,23 @@ public final class RequestHead {
     isVersion11 = bytes[version + 7] == '1';
     isKeptAlive = isVersion11;
     return version + 10;
+  }
+
+  /// curl sends UTF-8 as it was typed. Tasks get what a browser would send, because some of them
+  /// take the bytes 0x85 and 0xA0 for white space.
+  private static String encoded(byte[] bytes, int from, int to) throws BadMessage {
+    var text = new StringBuilder();
+    for (int i = from; i < to; i++) {
+      if (bytes[i] < 0) {
+        HEX.toHexDigits(text.append('%'), bytes[i]);
+      } else {
+        text.append((char) bytes[i]);
+      }
+    }
+    if (text.length() > BYTES_MAX) {
+      throw new BadMessage(414, "the encoded target is larger than " + BYTES_MAX + " bytes");
+    }
+    return text.toString();
   }
 
   private static String methodName(byte[] bytes, int from, int to) {

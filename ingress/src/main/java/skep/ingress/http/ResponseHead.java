@@ -4,12 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/// The head of a task's answer. It is parsed strictly, and the client gets a new head made from the
-/// parsed fields. Reusable for the next answer.
+/// The head of a task's answer. It is parsed strictly, after repairs by {@link SloppyHead} if it
+/// needs them, and the client gets a new head made from the parsed fields. Reusable for the next
+/// answer.
 public final class ResponseHead {
+  /// Bytes of a task's head, first line included.
+  public static final int BYTES_MAX = 48 * 1024;
+
+  /// Header lines that a task may send.
+  public static final int LINES_MAX = 1000;
+
   private static final byte[] EVENT_STREAM = HeaderName.ascii("text/event-stream");
 
+  private final int bytesMax;
   private final HeaderLines lines;
+  private final HeadWriter repaired = new HeadWriter();
   private final List<String> dropped = new ArrayList<>();
   private int status;
 
@@ -26,10 +35,11 @@ public final class ResponseHead {
   private boolean isEventStream;
 
   public ResponseHead() {
-    this(RequestHead.LINES_MAX);
+    this(BYTES_MAX, LINES_MAX);
   }
 
-  public ResponseHead(int linesMax) {
+  public ResponseHead(int bytesMax, int linesMax) {
+    this.bytesMax = bytesMax;
     lines = new HeaderLines(linesMax);
   }
 
@@ -37,14 +47,33 @@ public final class ResponseHead {
   /// @param isToHead whether the request was a HEAD
   /// @return bytes of the head; 0 when more are needed
   public int read(byte[] bytes, int from, int seen, int to, boolean isToHead) throws BadMessage {
-    int end = HeaderLines.end(bytes, from, seen, to);
+    try {
+      int end = HeaderLines.end(bytes, from, seen, to, bytesMax);
+      if (end == 0) {
+        return 0;
+      }
+      parse(bytes, from, end, isToHead);
+      return end - from;
+    } catch (BadMessage _) {
+      return readSloppy(bytes, from, to, isToHead);
+    }
+  }
+
+  private int readSloppy(byte[] bytes, int from, int to, boolean isToHead) throws BadMessage {
+    int end = SloppyHead.repair(bytes, from, Math.min(to, from + bytesMax), repaired.clear());
     if (end == 0) {
+      HeaderLines.checkUnfinished(to - from, bytesMax);
       return 0;
     }
-    int headers = firstLine(bytes, from);
-    lines.read(bytes, headers, end);
-    headers(isToHead);
+    parse(repaired.buffer(), 0, repaired.length(), isToHead);
+    // If the task meant it differently, the rest must not become another client's response.
+    isKeptAlive = false;
     return end - from;
+  }
+
+  private void parse(byte[] bytes, int from, int end, boolean isToHead) throws BadMessage {
+    lines.read(bytes, firstLine(bytes, from), end);
+    headers(isToHead);
   }
 
   public int status() {

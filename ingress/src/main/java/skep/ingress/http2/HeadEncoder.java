@@ -9,10 +9,13 @@ import skep.ingress.http.ResponseHead;
 /// Heads of HTTP/1.1 as compressed heads of HTTP/2. All connections of a thread can share one,
 /// because each head is encoded at once.
 public final class HeadEncoder {
-  private static final int LINES_MAX = 2 * RequestHead.LINES_MAX;
+  /// These heads are the proxy's own. They have passed their limits, and have grown since.
+  private static final int BYTES_MAX = 1024 * 1024;
 
-  private final RequestHead request = new RequestHead(LINES_MAX);
-  private final ResponseHead response = new ResponseHead(LINES_MAX);
+  private static final int LINES_MAX = 2 * ResponseHead.LINES_MAX;
+
+  private final RequestHead request = new RequestHead(BYTES_MAX, LINES_MAX);
+  private final ResponseHead response = new ResponseHead(BYTES_MAX, LINES_MAX);
   private final HeadWriter writer = new HeadWriter();
 
   /// For a head in HTTP/1.1, until the next call.

@@ -235,7 +235,8 @@ abstract class HttpEnd implements ReadyHandler {
     }
     int at = from;
     while (at < to) {
-      int piece = Math.min(to - at, EpollLoop.BUFFER_BYTES);
+      // An HTTP/2 stream needs a head in one piece, and does not use the loop's buffer.
+      int piece = stream.isSocket() ? Math.min(to - at, EpollLoop.BUFFER_BYTES) : to - at;
       int sent = write(bytes, at, piece);
       if (sent < 0) {
         return false;

@@ -56,6 +56,7 @@ class HttpMessagesTest {
           GET / HTTP/1.1|Host: A.test:80||  ~ GET a.test / 0
           GET /x?y=/z HTTP/1.1|Host: a.test.|Connection: close||  ~ GET a.test /x 0 close
           GET http://b.test/x HTTP/1.1|Host: a.test||  ~ GET b.test /x 0
+          GET /Ã¤?q=Ã¤ HTTP/1.1|Host: a||  ~ GET a /%C3%A4 0
           GET / HTTP/1.0||  ~ GET  / 0 close
           OPTIONS * HTTP/1.1|Host: [::1]:80||  ~ OPTIONS [::1] / 0
           POST / HTTP/1.1|Host: a|Content-Length: 12||  ~ POST a / 12
@@ -95,9 +96,12 @@ class HttpMessagesTest {
 
   @Test
   void large_heads_are_refused() {
-    assertThat(read(bytes("GET / HTTP/1.1|Host: a|X: " + "x".repeat(HeaderLines.HEAD_MAX))))
+    assertThat(read(bytes("GET / HTTP/1.1|Host: a|X: " + "x".repeat(RequestHead.BYTES_MAX) + "||")))
         .isEqualTo("431");
-    assertThat(read(bytes("GET / HTTP/1.1|Host: a|" + "X: y|".repeat(100) + "|"))).isEqualTo("431");
+    assertThat(read(bytes("GET /" + "ä".repeat(11_000) + " HTTP/1.1|Host: a||"))).isEqualTo("414");
+    assertThat(read(bytes("GET / HTTP/1.1|Host: a|" + "X: y|".repeat(199) + "|")))
+        .isEqualTo("GET a / 0");
+    assertThat(read(bytes("GET / HTTP/1.1|Host: a|" + "X: y|".repeat(200) + "|"))).isEqualTo("431");
   }
 
   @ParameterizedTest
@@ -165,6 +169,45 @@ class HttpMessagesTest {
       read = String.valueOf(bad.status());
     }
     assertThat(read).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HTTP/1.1 200 OK<LF>A: b<LF>Content-Length: 2<LF><LF>,  A: b|Content-Length: 2",
+    "HTTP/1.1 200 OK|A: b|<LF>,                             A: b",
+    "HTTP/1.1 200 OK|A: b<LF>|,                             A: b",
+    "HTTP/1.1 200 OK|A: b|  c|D: e||,                       A: b c|D: e",
+    "HTTP/1.1 200 OK|A : b||,                               A: b",
+    "HTTP/1.1 200 OK|A: b| Content-Length: 2||,             A: b Content-Length: 2",
+    "HTTP/1.1 200 OK<LF>A b: c<LF><LF>,                     refused",
+    "HTTP/1.1 200 OK<LF>A: <0><LF><LF>,                     refused",
+    "HTTP/1.1 200 OK|Content-Length: 1|Content-Length : 2||, refused",
+    "HTTP/1.1 200 OK|Content-Length: 1| 2||,                refused",
+    "<LF><LF>,                                              refused"
+  })
+  void sloppy_responses_are_repaired_and_end_their_connection(String text, String expected) {
+    var whole = bytes(text + "ok\r\n\r\n");
+    var head = new ResponseHead();
+    var written = new HeadWriter();
+    try {
+      assertThat(head.read(whole, 0, 0, whole.length, false)).isEqualTo(whole.length - 6);
+    } catch (BadMessage bad) {
+      assertThat(expected).isEqualTo("refused");
+      return;
+    }
+    head.write(written, false, new TreeMap<>(), "");
+
+    assertThat(written.toBytes()).isEqualTo(bytes("HTTP/1.1 200 OK|" + expected + "||"));
+    assertThat(head.isKeptAlive()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3  |abc|0 ||, whole", "3 1|abc|0||, 400", "3 ;x|abc|0||, 400"})
+  void a_response_may_pad_the_size_of_a_chunk(String text, String expected) {
+    var body = new MessageBody();
+    body.begin(MessageBody.CHUNKED, true);
+
+    assertThat(chunks(body, bytes(text), 1)).isEqualTo(expected);
   }
 
   @Test
