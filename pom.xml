@@ -29,6 +29,7 @@
     <avaje.jsonb.version>3.11</avaje.jsonb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <docker.java.version>3.7.1</docker.java.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.10</jetty.version>
     <jsch.version>2.28.8</jsch.version>
     <jgroups.version>5.5.7.Final</jgroups.version>

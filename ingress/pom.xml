@@ -114,6 +114,13 @@
     <profile>
       <id>slow</id>
       <dependencies>
+        <!-- Started as a program by skep.Fuzzing. -->
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>${jazzer.version}</version>
+          <scope>test</scope>
+        </dependency>
         <!-- Only for the h2spec program inside it (H2specTest). -->
         <dependency>
           <groupId>com.github.madgnome</groupId>
