@@ -78,6 +78,10 @@ final class HeaderLines {
     return TOKEN[c & 0xff];
   }
 
+  static boolean isControl(byte c) {
+    return CONTROL[c & 0xff];
+  }
+
   /// @param from begin of the first header line
   /// @param to after the empty line
   void read(byte[] message, int from, int to) throws BadMessage {

@@ -397,6 +397,9 @@ public final class RequestHead {
     boolean isPossible = isUpgradeAsked && isVersion11 && length == 0;
     upgrade = isPossible && !upgrade.toLowerCase(Locale.ROOT).contains("h2") ? upgrade : "";
     findPath();
+    if (isVersion11 && authority.isEmpty()) {
+      throw new BadMessage(400, "an empty host name");
+    }
   }
 
   /// Splits the target. The form of requests to proxies names the host, which then counts.

@@ -143,7 +143,7 @@ public final class ResponseHead {
 
   private int firstLine(byte[] bytes, int from) throws BadMessage {
     int i = from;
-    while (bytes[i] != '\r') {
+    while (!HeaderLines.isControl(bytes[i])) {
       i++;
     }
     int code = 0;
@@ -155,7 +155,7 @@ public final class ResponseHead {
       }
     }
     boolean isReasonNext = i - from == 12 || (i - from > 12 && bytes[from + 12] == ' ');
-    if (code < 100 || !isReasonNext || bytes[i + 1] != '\n') {
+    if (code < 100 || !isReasonNext || bytes[i] != '\r' || bytes[i + 1] != '\n') {
       throw new BadMessage(502, "an answer that does not begin as HTTP/1.1 does");
     }
     status = code;

@@ -70,6 +70,8 @@ class HttpMessagesTest {
           GET / HTTP/1.1||  ~ 400
           GET / HTTP/1.1|Host: a|Host: a||  ~ 400
           GET / HTTP/1.1|Host: a/b||  ~ 400
+          GET / HTTP/1.1|Host:||  ~ 400
+          PUT http:///a HTTP/1.1|Host: a||  ~ 400
           GET / HTTP/1.1|Host: a|Content-Length: 1|Content-Length: 1||  ~ 400
           GET / HTTP/1.1|Host: a|Content-Length: 1|Transfer-Encoding: chunked||  ~ 400
           GET / HTTP/1.1|Host: a|Content-Length: +1||  ~ 400
@@ -156,6 +158,7 @@ class HttpMessagesTest {
     "HTTP/1.1 200 OK|Content-Length: 3|Content-Length: 4||,            false, 502",
     "HTTP/1.1 200 OK|Transfer-Encoding: gzip||,                        false, 502",
     "SSH-2.0-OpenSSH||,                                                false, 502",
+    "HTTP/1.1 200 O<0>K||,                                             false, 502",
     "HTTP/1.1 20 OK||,                                                 false, 502"
   })
   void answers(String text, boolean isToHead, String expected) {
