@@ -293,7 +293,7 @@ final class EpollLoop {
       LOG.log(
           Level.WARNING,
           "the memory for connections is used up, closing the slowest ones;"
-              + " unless this is a flood, give the proxy a larger heap");
+              + " unless this is a flood, raise SKEP_PROXY_HEAP");
     }
     try {
       while (memory.isExceeded()) {

@@ -18,6 +18,7 @@ final class Libc {
   static final int SO_REUSEADDR = 2;
   static final int SO_TYPE = 3;
   static final int SO_ERROR = 4;
+  static final int SO_RCVBUF = 8;
   static final int SO_KEEPALIVE = 9;
   static final int SO_LINGER = 13;
   static final int IPPROTO_IP = 0;

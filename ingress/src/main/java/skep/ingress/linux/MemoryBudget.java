@@ -79,6 +79,11 @@ final class MemoryBudget {
     return used > limit / 4;
   }
 
+  /// Whether new connections should get small socket buffers, which slow readers fill too.
+  boolean hasManySlowReaders() {
+    return queue(Kind.BLOCKED).bytes > limit / 16;
+  }
+
   /// How much to read at once for a receiver that may not take it.
   int readSize() {
     return isTight() ? TIGHT_READ_BYTES : EpollLoop.BUFFER_BYTES;

@@ -12,6 +12,7 @@ import skep.ingress.linux.Syscalls.Errno;
 final class TaskDialer {
   static final int INTEREST = Libc.EPOLLIN | Libc.EPOLLOUT | Libc.EPOLLRDHUP | Libc.EPOLLET;
 
+  private static final int SMALL_BUFFER_BYTES = 16 * 1024;
   private static final int KEEPALIVE_IDLE_SECONDS = 60;
   private static final int KEEPALIVE_INTERVAL_SECONDS = 10;
 
@@ -41,6 +42,10 @@ final class TaskDialer {
     int fd = socket(target);
     if (fd < 0) {
       return Begun.FAILED_HERE;
+    }
+    if (loop.memory().hasManySlowReaders()) {
+      loop.sys().setOption(clientFd, Libc.IPPROTO_TCP, Libc.TCP_NOTSENT_LOWAT, SMALL_BUFFER_BYTES);
+      loop.sys().setOption(fd, Libc.SOL_SOCKET, Libc.SO_RCVBUF, SMALL_BUFFER_BYTES);
     }
     if (port.options().isClientAddressKept() && target.isLocal()) {
       takeAddressOf(clientFd, fd, target);
