@@ -34,4 +34,9 @@ record ClientApi(ApiClient client) implements Api {
     return new FakeApi()
         .on("GET /lines", get(path).replaceAll("(?m)^\n", "")).stream(ApiPath.of("lines"));
   }
+
+  @Override
+  public boolean isLocal() {
+    return true;
+  }
 }

@@ -43,19 +43,38 @@ final class ProjectAddresses {
 
   /// @param host the address of a node that has the port
   static ProjectAddress of(String service, PortConfig port, String host) {
-    var name = host.contains(":") ? "[" + host + "]" : host;
+    var name =
+        port.hostIps().isEmpty()
+            ? host.contains(":") ? "[" + host + "]" : host
+            : port.hosts().getFirst();
+    var address =
+        rank(port) == 0
+            ? "%s:%d/%s".formatted(name, port.publishedPort(), port.protocol())
+            : (isHttps(port) ? "https://" : "http://")
+                + name
+                + (isDefault(port) ? "" : ":" + port.publishedPort());
+    boolean isLoopback = name.startsWith("127.") || name.equals("[::1]");
+    return isLoopback && !port.hostIps().isEmpty()
+        ? new ProjectAddress(service, address + " on the nodes only", 0)
+        : new ProjectAddress(service, address, rank(port));
+  }
+
+  /// How likely the port is the application's web server; 0: it is none.
+  static int rank(PortConfig port) {
     int target = port.targetPort();
     if (!port.protocol().equals("tcp") || OTHER_PROTOCOLS.contains(target)) {
-      return new ProjectAddress(
-          service, "%s:%d/%s".formatted(name, port.publishedPort(), port.protocol()), 0);
+      return 0;
     }
-    boolean isHttps = HTTPS_PORTS.contains(target);
-    var suffix = port.publishedPort() == (isHttps ? 443 : 80) ? "" : ":" + port.publishedPort();
-    int rank = WEB_PORTS.contains(target) ? 20 - WEB_PORTS.indexOf(target) : 1;
-    return new ProjectAddress(
-        service,
-        (isHttps ? "https://" : "http://") + name + suffix,
-        suffix.isEmpty() ? rank + 20 : rank);
+    return (WEB_PORTS.contains(target) ? 20 - WEB_PORTS.indexOf(target) : 1)
+        + (isDefault(port) ? 20 : 0);
+  }
+
+  private static boolean isHttps(PortConfig port) {
+    return HTTPS_PORTS.contains(port.targetPort());
+  }
+
+  private static boolean isDefault(PortConfig port) {
+    return port.publishedPort() == (isHttps(port) ? 443 : 80);
   }
 
   /// The best one last.

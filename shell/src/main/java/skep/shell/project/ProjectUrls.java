@@ -2,9 +2,11 @@ package skep.shell.project;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
+import skep.client.TcpProbe;
 import skep.compose.StackSpecs;
 import skep.model.Node;
 import skep.model.PortConfig;
@@ -23,6 +25,8 @@ import skep.shell.stack.StackDeploy;
 /// Waits for the certificates of a project's routes, and prints where the project is reached. The
 /// last line is the application's URL, if it has one.
 final class ProjectUrls {
+  private static final int SHOWN_MAX = 20;
+
   private ProjectUrls() {}
 
   /// @throws UserError when a route does not serve its clients
@@ -67,8 +71,13 @@ final class ProjectUrls {
     boolean hasUrl = !addresses.isEmpty() && addresses.getLast().isUrl();
     if (addresses.size() > (hasUrl ? 1 : 0)) {
       var table = new TextTable("SERVICE  ADDRESS");
-      addresses.reversed().forEach(each -> table.row(each.service(), each.address()));
+      addresses.reversed().stream()
+          .limit(SHOWN_MAX)
+          .forEach(each -> table.row(each.service(), each.address()));
       context.console().out().print(table.toString());
+      if (addresses.size() > SHOWN_MAX) {
+        context.line("and %d more; see `skep ingress ls`".formatted(addresses.size() - SHOWN_MAX));
+      }
     }
     context.line(hasUrl ? addresses.getLast().address() : stack + " is up");
   }
@@ -89,18 +98,29 @@ final class ProjectUrls {
   }
 
   private static List<ProjectAddress> ports(CommandContext context, StackSpecs specs) {
-    var addresses = new ArrayList<ProjectAddress>();
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
-    var anyNode = anyNode(context, nodes);
-    for (var service : context.list(Service.class, StackDeploy.servicesOf(specs.stack()))) {
-      if (!specs.services().containsKey(service.name())) {
-        continue;
-      }
+    var services =
+        context.list(Service.class, StackDeploy.servicesOf(specs.stack())).stream()
+            .filter(service -> specs.services().containsKey(service.name()))
+            .toList();
+    var hosts = sshHosts(context);
+    var host =
+        hosts.isEmpty()
+            ? ownAddress(nodes)
+            : services.stream()
+                .flatMap(service -> service.ports().stream())
+                .filter(port -> !port.isHostMode() && port.hostIps().isEmpty())
+                .filter(port -> ProjectAddresses.rank(port) > 0)
+                .max(Comparator.comparingInt(ProjectAddresses::rank))
+                .map(port -> reachable(context, hosts, port.publishedPort()))
+                .orElse(hosts.getFirst());
+    var addresses = new ArrayList<ProjectAddress>();
+    for (var service : services) {
       for (var port : service.ports()) {
         if (port.isHostMode()) {
           addresses.addAll(hostPorts(context, service, port, nodes));
         } else {
-          addresses.add(ProjectAddresses.of(service.name(), port, anyNode));
+          addresses.add(ProjectAddresses.of(service.name(), port, host));
         }
       }
     }
@@ -121,18 +141,31 @@ final class ProjectUrls {
         .toList();
   }
 
-  /// The address by which this machine logs in, which behind NAT is not a node's own.
-  private static String anyNode(CommandContext context, List<Node> nodes) {
-    if (!context.api().isLocal()) {
-      try {
-        var hosts = DirectHosts.of(context.api().place(), context.console().environment());
-        if (!hosts.isEmpty()) {
-          return hosts.getFirst();
-        }
-      } catch (IOException _) {
-        // The nodes' own addresses are the next best.
-      }
+  /// The addresses by which this machine logs in, which behind NAT are not the nodes' own.
+  private static List<String> sshHosts(CommandContext context) {
+    try {
+      return context.api().isLocal()
+          ? List.of()
+          : DirectHosts.of(context.api().place(), context.console().environment());
+    } catch (IOException _) {
+      return List.of();
     }
+  }
+
+  /// The first of `hosts` at which this machine reaches the port. Only this test passes a
+  /// provider's firewall.
+  private static String reachable(CommandContext context, List<String> hosts, int port) {
+    var found =
+        hosts.stream().limit(3).filter(host -> TcpProbe.failure(host, port).isEmpty()).findFirst();
+    if (found.isEmpty()) {
+      context.warn(
+          "warning: this machine cannot reach port %d of %s; allow it in your provider's firewall"
+              .formatted(port, hosts.getFirst()));
+    }
+    return found.orElse(hosts.getFirst());
+  }
+
+  private static String ownAddress(List<Node> nodes) {
     return nodes.stream()
         .filter(node -> node.status().state() == Node.NodeState.READY)
         .map(node -> node.status().addr())

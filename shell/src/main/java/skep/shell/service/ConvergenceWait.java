@@ -13,6 +13,7 @@ import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskSpec.RestartCondition;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
@@ -192,6 +193,15 @@ public final class ConvergenceWait {
       screen.show(health, overall, "verify: Service " + id + " completed");
       return true;
     }
+    if (health.state() == ServiceState.FAILING
+        && health.tasks().stream().noneMatch(row -> row.task().isLive())
+        && restartsNever(health.service())) {
+      sayLastWords(health);
+      throw new UserError(
+          Exit.FAILED,
+          "the service failed and is not restarted: " + health.reason(),
+          "see `skep service why %s`".formatted(health.name()));
+    }
     if (health.running() != health.desired() || (isGlobal && health.desired() == 0)) {
       sawDrop = sawDrop || convergedAt.isPresent();
       convergedAt = Optional.empty();
@@ -229,6 +239,12 @@ public final class ConvergenceWait {
         .filter(update -> update.state().equals(UpdateStatus.ROLLED_BACK))
         .ifPresent(update -> screen.say("rollback: " + update.message()));
     return true;
+  }
+
+  /// An update that is under way may still bring tasks, by a rollback for example.
+  private static boolean restartsNever(Service service) {
+    return service.updateStatus().filter(UpdateStatus::isActive).isEmpty()
+        && service.spec().taskTemplate().restartPolicy().condition() == RestartCondition.NONE;
   }
 
   private static String overall(ServiceHealth health, boolean isRollback) {

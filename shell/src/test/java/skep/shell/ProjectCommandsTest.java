@@ -1,0 +1,99 @@
+package skep.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.api.CommandHandler;
+import skep.client.ApiClient;
+import skep.node.Demo;
+
+/// `skep up` and `skep down` against a swarm in this process, whose containers are simulated.
+final class ProjectCommandsTest {
+  private static Optional<Demo> demo = Optional.empty();
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void start() throws IOException {
+    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
+    skep("node wait node1 node2 node3 node4 node5").exits(0);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    demo.orElseThrow().close();
+  }
+
+  private static Run skep(String line) {
+    return Run.live(ApiClient.unix(demo.orElseThrow().socket()), line);
+  }
+
+  private Run project(String command, String text) throws IOException {
+    Files.writeString(directory.resolve("compose.yaml"), text);
+    return skep(command + " --project-directory " + directory);
+  }
+
+  @Test
+  void a_project_goes_up_once_ends_with_its_url_and_keeps_its_data() throws IOException {
+    var text =
+        """
+        name: shop
+        services:
+          web: {image: registry.test/web, ports: ["18481:80", "18482:9999"]}
+          db: {image: registry.test/db, ports: ["18483:5432"], volumes: [/data]}
+        """;
+
+    assertThat(project("up --dry-run", text).exits(0).out()).contains("WOULD", "shop_web");
+    assertThat(skep("service ls").out()).doesNotContain("shop_");
+    var first = project("up -d", text).exits(0).out();
+    assertThat(first).startsWith("PLAN").containsPattern("shop_db +[\\d.]+:18483/tcp");
+    assertThat(first.lines().toList().getLast()).matches("http://[\\d.]+:18481");
+
+    var tasks = skep("stack ps -q shop").out();
+    assertThat(project("up", text).exits(0).out())
+        .startsWith("shop is up to date")
+        .endsWith(":18481\n");
+    assertThat(skep("stack ps -q shop").out()).isEqualTo(tasks);
+
+    assertThat(project("down -v", text).exits(2).err()).contains("never deletes data");
+    assertThat(project("down", "name: shop\nservices: {web: {image: '${NONE:?}'}}").exits(0).out())
+        .contains("Removing service shop_db", "skep volume rm shop_db-data-");
+    assertThat(skep("volume ls").out()).contains("shop_db-data-");
+  }
+
+  @Test
+  void orphans_stay_until_asked_for_and_other_profiles_are_no_orphans() throws IOException {
+    var start = "name: orphans\nservices:\n  a: {image: registry.test/a}\n";
+    var tool = "  tool: {image: registry.test/a, profiles: [tools]}\n";
+    project("up --profile tools", start + tool + "  b: {image: registry.test/a}").exits(0);
+
+    assertThat(project("up", start + tool).exits(0).err())
+        .contains("no longer in the files: orphans_b;");
+    assertThat(project("up --remove-orphans", start + tool).exits(2).err())
+        .contains("would also remove orphans_tool");
+    project("up --remove-orphans --profile tools", start + tool).exits(0);
+    assertThat(skep("stack services orphans").out())
+        .contains("orphans_tool")
+        .doesNotContain("orphans_b");
+  }
+
+  @Test
+  void a_service_that_has_exited_runs_again_and_one_that_fails_ends_the_wait() throws IOException {
+    var text =
+        "name: once\nservices: {a: {image: %s, restart: 'no', deploy: {update_config: {monitor: 1m}}}}";
+
+    assertThat(project("up", text.formatted("hello-world")).exits(0).out())
+        .endsWith("once is up\n");
+    assertThat(project("up", text.formatted("hello-world")).exits(0).out())
+        .contains("restarting once_a");
+    assertThat(skep("service ps -q once_a").out()).hasLineCount(2);
+    assertThat(project("up -p fails", text.formatted("crash")).exits(1).err()).contains("fails_a");
+  }
+}
