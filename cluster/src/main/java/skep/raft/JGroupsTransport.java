@@ -19,6 +19,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -124,6 +126,25 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
             new BytesMessage(target.get(), message)
                 .setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY, Message.Flag.NO_FC)
                 .setFlag(Message.TransientFlag.DONT_BLOCK));
+  }
+
+  @Override
+  public Runnable repeat(SortedMap<String, byte[]> messages, Duration period, Duration limit) {
+    var stop = new CountDownLatch(1);
+    Runnable sender =
+        () -> {
+          try {
+            long left = limit.dividedBy(period);
+            while (left-- > 0 && !stop.await(period.toNanos(), TimeUnit.NANOSECONDS)) {
+              messages.forEach(this::send);
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        };
+    // Not virtual: busy carrier threads would delay it.
+    Thread.ofPlatform().daemon().name("skep-raft-repeat").start(sender);
+    return stop::countDown;
   }
 
   @Override

@@ -3,6 +3,7 @@ package skep.raft;
 import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
+import io.microraft.RaftRole;
 import io.microraft.exception.IndeterminateStateException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.model.message.RaftMessage;
@@ -50,6 +51,7 @@ final class RaftCore implements Transport {
   private final RaftPorts ports;
   private final LoopExecutor executor;
   private final EpochFilter lives;
+  private final SnapshotPause pause;
   private final RaftNodeImpl node;
   private final AtomicInteger queued = new AtomicInteger();
 
@@ -61,6 +63,7 @@ final class RaftCore implements Transport {
     this.ports = ports;
     this.executor = new LoopExecutor(ports.loop(), config.timing().tick());
     this.lives = new EpochFilter(ports.log().epoch(), ports);
+    this.pause = new SnapshotPause(ports, clock, config.timing().tick());
     var builder =
         RaftNode.newBuilder()
             .setGroupId(MessageCodec.GROUP)
@@ -71,7 +74,7 @@ final class RaftCore implements Transport {
             .setTransport(this)
             .setStore(ports.log())
             .setModelFactory(ModelCodec.MODELS)
-            .setStateMachine(new Machine(ports, this::takeSnapshot))
+            .setStateMachine(new Machine(ports, this::takeSnapshot, this::pause))
             .setRaftNodeReportListener(listener);
     ports
         .log()
@@ -86,6 +89,11 @@ final class RaftCore implements Transport {
                   .setInitialGroupMembers(founders, founders);
             });
     this.node = (RaftNodeImpl) builder.build();
+    ports.log().beforeRewrite(this::pause);
+  }
+
+  private void pause() {
+    pause.begin(node.state().term(), node.state().role() == RaftRole.LEADER);
   }
 
   RaftNode node() {
@@ -173,7 +181,9 @@ final class RaftCore implements Transport {
   @Override
   public void send(RaftEndpoint target, RaftMessage message) {
     if (!executor.isClosed()) {
-      ports.transport().send(ModelCodec.idOf(target), lives.outgoing(MessageCodec.encode(message)));
+      var bytes = lives.outgoing(MessageCodec.encode(message));
+      pause.sent(ModelCodec.idOf(target), message, bytes);
+      ports.transport().send(ModelCodec.idOf(target), bytes);
     }
   }
 
@@ -218,10 +228,12 @@ final class RaftCore implements Transport {
     private static final byte[] NOTHING = new byte[0];
     private final RaftPorts ports;
     private final Runnable onLongLog;
+    private final Runnable beforeSnapshot;
     private long bytesSinceSnapshot;
     private boolean isBroken;
 
-    Machine(RaftPorts ports, Runnable onLongLog) {
+    Machine(RaftPorts ports, Runnable onLongLog, Runnable beforeSnapshot) {
+      this.beforeSnapshot = beforeSnapshot;
       this.ports = ports;
       this.onLongLog = onLongLog;
     }
@@ -252,6 +264,7 @@ final class RaftCore implements Transport {
     @Override
     public void takeSnapshot(long index, Consumer<Object> chunks) {
       bytesSinceSnapshot = 0;
+      beforeSnapshot.run();
       var taken = ports.machine().snapshot();
       if (taken.isEmpty()) {
         chunks.accept(NOTHING);

@@ -44,6 +44,7 @@ public final class RaftLog implements RaftStore, Closeable {
   private boolean isRewriteDue;
   private Optional<IOException> failure = Optional.empty();
   private Consumer<IOException> failureListener = _ -> {};
+  private Runnable rewriteListener = () -> {};
 
   private RaftLog(LogStorage storage, LogState state, LogRecords records, AckRecord acks) {
     this.storage = storage;
@@ -260,6 +261,11 @@ public final class RaftLog implements RaftStore, Closeable {
     failureListener = listener;
   }
 
+  /// The listener is called before the whole file is written again.
+  void beforeRewrite(Runnable listener) {
+    rewriteListener = listener;
+  }
+
   /// Fails this log like a failed write, for a manager that must stop.
   void fail(IOException cause) {
     if (failure.isEmpty()) {
@@ -411,6 +417,7 @@ public final class RaftLog implements RaftStore, Closeable {
   }
 
   private void rewrite(int level) throws IOException {
+    rewriteListener.run();
     guarded(
         () -> {
           LogFile created = storage.create();

@@ -16,6 +16,14 @@ public interface RaftTransport {
   /// target.
   void send(String targetId, byte[] message);
 
+  /// Sends `messages` (by target) after each `period`, from a thread of the transport, for at most
+  /// `limit`. A transport in simulated time needs nothing, since no work takes time there.
+  ///
+  /// @return stops it
+  default Runnable repeat(SortedMap<String, byte[]> messages, Duration period, Duration limit) {
+    return () -> {};
+  }
+
   /// Sets the receiver of incoming messages, called on a thread of the transport. Earlier messages
   /// are dropped.
   void receive(Consumer<byte[]> receiver);

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.OptionalLong;
 import skep.loop.EventLoop;
 
 /// A clock that shows MicroRaft one second for each tick of ours, because MicroRaft counts
@@ -16,6 +17,8 @@ final class TickClock extends Clock {
 
   private final EventLoop loop;
   private final long tickNanos;
+  private OptionalLong pausedAt = OptionalLong.empty();
+  private long pausedNanos;
 
   TickClock(EventLoop loop, Duration tick) {
     this.loop = loop;
@@ -24,10 +27,20 @@ final class TickClock extends Clock {
 
   @Override
   public long millis() {
-    long nanos = loop.nanoTime();
+    long nanos = pausedAt.orElseGet(loop::nanoTime) - pausedNanos;
     return ORIGIN_MS
         + nanos / tickNanos * 1000
         + Math.floorDiv(nanos % tickNanos * 1000, tickNanos);
+  }
+
+  /// Stops the clock until {@link #resume}. Loop thread only.
+  void pause() {
+    pausedAt = OptionalLong.of(loop.nanoTime());
+  }
+
+  void resume() {
+    pausedAt.ifPresent(at -> pausedNanos += loop.nanoTime() - at);
+    pausedAt = OptionalLong.empty();
   }
 
   /// Converts a time span of this clock to real time.

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.TCP;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.Await;
 import skep.model.Epoch;
 import skep.raft.JGroupsTransport.JGroupsConfig;
@@ -64,6 +68,32 @@ class RaftGroupTest {
     assertThat(leader().read("a")).contains("2");
     assertThat(leader().group.status().voters()).containsExactly("n1", "n2", "n3");
     until(() -> leader().group.status().reachable().size() == 3);
+  }
+
+  /// The heartbeat timeout is 750 ms.
+  @ParameterizedTest
+  @CsvSource({"2000, 0", "0, 2000"})
+  void a_slow_snapshot_causes_no_election(int leaderMillis, int followerMillis) throws IOException {
+    startAll(FOUNDERS);
+    var leader = leader();
+    leader.write("a=1");
+    until(() -> managers.values().stream().allMatch(each -> each.state.containsKey("a")));
+    managers
+        .values()
+        .forEach(
+            each ->
+                each.snapshotTime =
+                    Duration.ofMillis(each == leader ? leaderMillis : followerMillis));
+    var term = leader.group.status().term();
+
+    IntStream.range(0, RaftGroupConfig.DEFAULT_SNAPSHOT_EVERY)
+        .mapToObj(number -> leader.group.propose(("a=" + number).getBytes(UTF_8)))
+        .toList()
+        .forEach(TestManager::await);
+    until(() -> managers.values().stream().allMatch(each -> each.hasTakenSnapshot));
+    leader.write("a=last");
+
+    assertThat(managers.values()).allMatch(each -> each.group.status().term() == term);
   }
 
   @Test

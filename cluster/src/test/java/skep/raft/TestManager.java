@@ -7,6 +7,7 @@ import static skep.Await.LIMIT_SECONDS;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,6 +35,8 @@ final class TestManager implements AutoCloseable {
   final JGroupsTransport transport;
   final RaftGroup group;
   volatile Optional<Epoch> outdatedBy = Optional.empty();
+  volatile Duration snapshotTime = Duration.ZERO;
+  volatile boolean hasTakenSnapshot;
   private final ThreadLoop loop;
 
   /// @param founders the same for all managers of one group
@@ -115,6 +118,12 @@ final class TestManager implements AutoCloseable {
 
     @Override
     public List<byte[]> snapshot() {
+      try {
+        Thread.sleep(snapshotTime);
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      }
+      hasTakenSnapshot = true;
       return state.entrySet().stream()
           .map(entry -> (entry.getKey() + "=" + entry.getValue()).getBytes(UTF_8))
           .toList();

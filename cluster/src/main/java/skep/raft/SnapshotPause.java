@@ -1,0 +1,65 @@
+package skep.raft;
+
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.RaftMessage;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.raft.RaftGroupConfig.RaftPorts;
+
+/// Keeps a snapshot from causing an election. Writing a large state blocks the group's loop for
+/// longer than the heartbeat timeout, on all managers at about the same time. Meanwhile this
+/// manager's clock stands still, so it does not take the others for silent, and the transport
+/// repeats its last heartbeats and acknowledgements. Raft allows duplicates of any message.
+///
+/// Loop thread only.
+final class SnapshotPause {
+  /// After this the others take over: the disk may hang.
+  private static final Duration MAX = Duration.ofSeconds(10);
+
+  private final RaftPorts ports;
+  private final TickClock clock;
+  private final Duration tick;
+
+  /// By target.
+  private final TreeMap<String, Sent> lastSent = new TreeMap<>();
+
+  private Optional<Runnable> stopRepeating = Optional.empty();
+
+  private record Sent(int term, boolean isHeartbeat, ByteBuffer bytes) {}
+
+  SnapshotPause(RaftPorts ports, TickClock clock, Duration tick) {
+    this.ports = ports;
+    this.clock = clock;
+    this.tick = tick;
+  }
+
+  void sent(String target, RaftMessage message, byte[] bytes) {
+    boolean isHeartbeat =
+        message instanceof AppendEntriesRequest request && request.getLogEntries().isEmpty();
+    if (isHeartbeat || message instanceof AppendEntriesSuccessResponse) {
+      lastSent.put(target, new Sent(message.getTerm(), isHeartbeat, ByteBuffer.wrap(bytes)));
+    }
+  }
+
+  /// Call before long work; the pause ends when the loop has caught up with what arrived before.
+  void begin(int term, boolean isLeader) {
+    if (stopRepeating.isPresent()) {
+      return;
+    }
+    lastSent.values().removeIf(sent -> sent.term() != term || sent.isHeartbeat() != isLeader);
+    var messages = new TreeMap<String, byte[]>();
+    lastSent.forEach((target, sent) -> messages.put(target, sent.bytes().array()));
+    stopRepeating = Optional.of(ports.transport().repeat(messages, tick, MAX));
+    clock.pause();
+    ports.loop().execute(this::end);
+  }
+
+  private void end() {
+    stopRepeating.ifPresent(Runnable::run);
+    stopRepeating = Optional.empty();
+    clock.resume();
+  }
+}

@@ -1,0 +1,198 @@
+package skep.node;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import skep.agent.Agent;
+import skep.agent.Agent.AgentConfig;
+import skep.agent.AgentListener;
+import skep.agent.Ingress;
+import skep.ca.SwarmTls;
+import skep.client.SwarmRequests.JoinRequest;
+import skep.engine.Engine;
+import skep.engine.EngineVolumes;
+import skep.engine.MemoryVolumes;
+import skep.engine.TaskContainer;
+import skep.engine.TaskContainer.Health;
+import skep.engine.TaskContainer.Phase;
+import skep.engine.TaskNetworks;
+import skep.log.DaemonLog;
+import skep.loop.ThreadLoop;
+import skep.model.Node.NodeRole;
+import skep.model.NodeDescription;
+import skep.model.NodeDescription.Platform;
+import skep.model.NodeDescription.Resources;
+import skep.model.Task;
+import skep.overlay.Overlay;
+import skep.overlay.plan.BridgeNetwork;
+import skep.transport.WebSocketConnector;
+
+/// Many workers in one process, for `lab/capacity-bench`. Joins, certificates, sessions and agents
+/// are the real ones; containers are entries of a map.
+public final class SimulatedAgents {
+  private SimulatedAgents() {}
+
+  /// Prints a line when all have joined, and runs until its standard input ends.
+  ///
+  /// @param words the number of agents, a manager's `host:port`, and the worker token
+  public static void main(String[] words) throws IOException {
+    DaemonLog.toStandardError();
+    DaemonLog.onlyTrouble();
+    for (int number = 1; number <= Integer.parseInt(words[0]); number++) {
+      start("agent" + number, words[1], words[2]);
+    }
+    System.out.println("joined");
+    System.in.readAllBytes();
+    System.exit(0);
+  }
+
+  private static void start(String hostname, String manager, String token) throws IOException {
+    var request = new JoinRequest("0.0.0.0:2377", "", List.of(manager), token, Optional.empty());
+    var joined = Joining.join(request, Addresses.ofThisHost());
+    var identity = joined.identity();
+    var tls = new SwarmTls(identity, _ -> false, InstantSource.system());
+    var loop = new ThreadLoop(hostname, _ -> System.exit(1));
+    var connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
+    new Agent(
+            loop,
+            new Agent.Ports(
+                new InstantEngine(), connector, Ingress.NONE, Overlay.SIMULATED, (_, _) -> {}),
+            new AgentConfig(
+                identity.nodeId(),
+                hostname,
+                joined.saved().managersForAgent(),
+                joined.epoch(),
+                Optional.of(identity.tlsInfo())),
+            new Random(),
+            new AgentListener() {})
+        .start();
+  }
+
+  /// Does everything at once.
+  private static final class InstantEngine implements Engine, MemoryVolumes.Host {
+    private final Map<String, TaskContainer> containers = new ConcurrentHashMap<>();
+    private final Random random = new Random();
+
+    @Override
+    public <T> CompletableFuture<T> call(Supplier<T> effect) {
+      return CompletableFuture.supplyAsync(effect, Runnable::run);
+    }
+
+    private CompletableFuture<Void> run(Runnable effect) {
+      return CompletableFuture.runAsync(effect, Runnable::run);
+    }
+
+    @Override
+    public boolean isInUse(String name) {
+      return false;
+    }
+
+    @Override
+    public CompletableFuture<NodeDescription> describe() {
+      return call(
+          () ->
+              NodeDescription.UNKNOWN
+                  .withPlatform(new Platform("x86_64", "linux"))
+                  .withResources(new Resources(16_000_000_000L, 64L << 30)));
+    }
+
+    @Override
+    public CompletableFuture<List<TaskContainer>> containers() {
+      return call(() -> List.copyOf(containers.values()));
+    }
+
+    @Override
+    public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
+      return run(() -> {});
+    }
+
+    @Override
+    public CompletableFuture<TaskContainer> create(Task task, TaskNetworks networks) {
+      var bytes = new byte[32];
+      random.nextBytes(bytes);
+      var id = HexFormat.of().formatHex(bytes);
+      return call(() -> containers.computeIfAbsent(id, _ -> TaskContainer.created(id, task.id())));
+    }
+
+    @Override
+    public CompletableFuture<List<BridgeNetwork>> networks() {
+      return call(List::of);
+    }
+
+    @Override
+    public CompletableFuture<Void> createNetwork(BridgeNetwork network) {
+      return run(() -> {});
+    }
+
+    @Override
+    public CompletableFuture<Void> removeNetwork(BridgeNetwork network) {
+      return run(() -> {});
+    }
+
+    @Override
+    public CompletableFuture<Void> start(String containerId) {
+      return enter(containerId, Phase.RUNNING, 4711);
+    }
+
+    @Override
+    public CompletableFuture<Void> stop(String containerId, Duration grace) {
+      return enter(containerId, Phase.EXITED, 0);
+    }
+
+    private CompletableFuture<Void> enter(String containerId, Phase phase, int pid) {
+      return run(
+          () ->
+              containers.computeIfPresent(
+                  containerId,
+                  (id, old) ->
+                      new TaskContainer(
+                          id,
+                          old.taskId(),
+                          phase,
+                          Health.NONE,
+                          pid,
+                          0,
+                          "",
+                          Instant.now(),
+                          List.of(),
+                          "")));
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(String containerId) {
+      return run(() -> containers.remove(containerId));
+    }
+
+    @Override
+    public CompletableFuture<TaskContainer> inspect(String containerId) {
+      return call(
+          () ->
+              Optional.ofNullable(containers.get(containerId))
+                  .orElseThrow(
+                      () -> new EngineException(EngineException.Kind.NOT_FOUND, containerId)));
+    }
+
+    @Override
+    public AutoCloseable watch(EngineListener listener) {
+      listener.reachable(true);
+      return () -> {};
+    }
+
+    @Override
+    public EngineVolumes volumes() {
+      return new MemoryVolumes(this, new TreeMap<>());
+    }
+  }
+}

@@ -1,0 +1,313 @@
+package skep.lab;
+
+import static java.util.stream.Collectors.joining;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// Large swarms on three real managers. Run by `lab/capacity-bench`; docs/capacity.md says what the
+/// parts do. Ends with an exception when the swarm does not hold.
+public final class CapacityBenchmark {
+  private static final int AGENTS = 100;
+  private static final int REPLICAS = 10;
+  private static final int PENDING_TASKS = 10_000;
+  private static final List<Integer> MANAGERS = List.of(1, 2, 3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final String SKEP = "run/skep/skep.sock";
+  private static final String DOCKER = "run/docker.sock";
+
+  /// Longer than any time after which a new leader calls a node down.
+  private static final Duration OBSERVATION = Duration.ofSeconds(35);
+
+  private static final String ENVIRONMENT =
+      IntStream.range(0, 40)
+          .mapToObj(i -> "\"VARIABLE_%02d=%s\"".formatted(i, "v".repeat(38)))
+          .collect(joining(","));
+
+  /// Starts the daemon in a cgroup of 1 GB, below the one that the lab removes.
+  private static final String SMALL_DAEMON =
+      """
+      set -e
+      parent=$(sed -n 's/.*"cgroup-parent": *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.json)
+      group=/sys/fs/cgroup/memory$parent/small limit=memory.limit_in_bytes
+      if [ -e /sys/fs/cgroup/cgroup.procs ]; then
+        group=/sys/fs/cgroup$parent-small limit=memory.max
+        echo +memory >"${group%/*}/cgroup.subtree_control"
+      fi
+      mkdir -p "$group"
+      echo 1000000000 >"$group/$limit"
+      echo $$ >"$group/cgroup.procs"
+      setsid skep daemon >>/var/log/skep.log 2>&1 </dev/null &
+      """;
+
+  private final Skep skep = Skep.onFreshHosts();
+  private final boolean isSmall;
+
+  private CapacityBenchmark(boolean isSmall) {
+    this.isSmall = isSmall;
+  }
+
+  /// @param words `failover [TASKS]`, `small` or `compare`
+  public static void main(String[] words) throws Exception {
+    switch (words[0]) {
+      case "failover" ->
+          new CapacityBenchmark(false)
+              .failover(words.length > 1 ? Integer.parseInt(words[1]) : 20_000);
+      case "small" -> new CapacityBenchmark(true).failover(20_000);
+      case "compare" -> {
+        new CapacityBenchmark(false).pending("skep", SKEP);
+        new CapacityBenchmark(false).pending("Swarm", DOCKER);
+      }
+      default ->
+          throw new IllegalArgumentException(
+              "unknown part " + words[0] + " (valid: failover, small, compare)");
+    }
+  }
+
+  private void failover(int wanted) throws Exception {
+    if (isSmall) {
+      for (int host : MANAGERS) {
+        skep.stopDaemon(host);
+        start(host);
+      }
+    }
+    skep.form("manager", "manager");
+    MANAGERS.forEach(
+        host -> skep.ok(1, "node", "update", "--availability", "drain", "docker-node0" + host));
+    var agents = agents();
+    try {
+      Await.within(TIMEOUT, "all nodes are ready", () -> readyNodes(1) == AGENTS + MANAGERS.size());
+      long started = System.nanoTime();
+      int tasks = create(SKEP, wanted, "");
+      note("%d tasks created, s".formatted(tasks), seconds(started));
+      if (isSmall == (tasks == wanted)) {
+        throw new IllegalStateException("the swarm took %d of %d tasks".formatted(tasks, wanted));
+      }
+      Await.within(TIMEOUT, "all tasks run", () -> running(1) == tasks);
+      note("all running, s", seconds(started));
+      System.out.println(skep.ok(1, "swarm", "status"));
+      var ids = taskIds(1);
+      noteMemory("running");
+
+      int leader = skep.leader();
+      int survivor = leader % MANAGERS.size() + 1;
+      skep.killDaemon(leader);
+      started = System.nanoTime();
+      Await.within(
+          TIMEOUT,
+          "a write succeeds",
+          () -> skep.run(survivor, "node", "update", "--label-add", "a=b", "agent1").exit() == 0);
+      note("leader killed: next `node update` done, s", seconds(started));
+      Thread.sleep(OBSERVATION);
+      start(leader);
+      Await.within(
+          TIMEOUT, "all nodes are ready", () -> readyNodes(survivor) == AGENTS + MANAGERS.size());
+      check(survivor, ids);
+
+      MANAGERS.forEach(skep::killDaemon);
+      started = System.nanoTime();
+      MANAGERS.parallelStream().forEach(this::start);
+      Await.within(
+          TIMEOUT,
+          "the swarm is healthy",
+          () -> skep.run(1, "swarm", "status").stdout().contains("HEALTHY"));
+      note("all managers killed: healthy again, s", seconds(started));
+      Thread.sleep(OBSERVATION);
+      for (int host : MANAGERS) {
+        check(host, ids);
+      }
+      noteMemory("restarted");
+      System.out.println(skep.ok(1, "swarm", "status"));
+      System.out.println("No agent was down, and no task was replaced.");
+    } finally {
+      agents.destroyForcibly();
+      MANAGERS.forEach(
+          host ->
+              System.err.println(
+                  skep.shell(
+                          host,
+                          "grep -E 'WARN|ERROR|SEVERE|leading|is down' /var/log/skep.log | tail -n 25")
+                      .stdout()));
+    }
+  }
+
+  private void start(int host) {
+    if (isSmall) {
+      skep.shell(host, SMALL_DAEMON).ok();
+    } else {
+      skep.launchDaemon(host);
+    }
+    Await.within(TIMEOUT, "the daemon answers", () -> skep.isAnswering(host));
+  }
+
+  private Process agents() throws IOException {
+    var process =
+        new ProcessBuilder(
+                ProcessHandle.current().info().command().orElseThrow(),
+                "-Xmx2g",
+                "-cp",
+                Skep.jar() + ":" + Path.of("../cluster/target/test-classes"),
+                "skep.node.SimulatedAgents",
+                String.valueOf(AGENTS),
+                skep.host(1).address() + ":2377",
+                skep.ok(1, "swarm", "join-token", "-q", "worker"))
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    if (process.inputReader().readLine() == null) {
+      throw new IOException("the agents did not join");
+    }
+    return process;
+  }
+
+  /// Both the leaders' logs and the tasks would show a node that was called down.
+  private void check(int host, List<String> ids) {
+    for (int manager : MANAGERS) {
+      var down = skep.shell(manager, "grep '(agent[0-9]*) is down' /var/log/skep.log").stdout();
+      if (!down.isBlank()) {
+        throw new IllegalStateException("agents were called down:\n" + down);
+      }
+    }
+    if (readyNodes(host) != AGENTS + MANAGERS.size()
+        || running(host) != ids.size()
+        || !taskIds(host).equals(ids)) {
+      throw new IllegalStateException("nodes or tasks have changed");
+    }
+  }
+
+  /// Tasks that no node can take, so that both programs hold the same without containers.
+  private void pending(String name, String socket) throws InterruptedException {
+    if (socket.equals(SKEP)) {
+      Thread.sleep(OBSERVATION);
+      note("skep: RSS of a daemon in no swarm, MB", memory(1, Skep.DAEMON, "VmRSS"));
+      skep.form("manager", "manager");
+      Thread.sleep(OBSERVATION);
+      note("skep: RSS of an idle leader, MB", memory(1, Skep.DAEMON, "VmRSS"));
+    } else {
+      var first = skep.host(1);
+      first.exec("docker", "swarm", "init", "--advertise-addr", first.address()).ok();
+      var token = first.exec("docker", "swarm", "join-token", "-q", "manager").ok();
+      for (int host : MANAGERS.subList(1, MANAGERS.size())) {
+        skep.host(host)
+            .exec("docker", "swarm", "join", "--token", token, first.address() + ":2377")
+            .ok();
+      }
+    }
+    long started = System.nanoTime();
+    create(socket, PENDING_TASKS, "\"node.labels.absent==true\"");
+    note(name + ": services created, s", seconds(started));
+    Await.within(
+        TIMEOUT,
+        "all tasks are pending",
+        () -> count(get(1, socket, "/tasks"), "\"State\":\"pending\"") == PENDING_TASKS);
+    note(name + ": all tasks pending, s", seconds(started));
+    for (var path : List.of("/tasks", "/services?status=true")) {
+      var times = new ArrayList<Double>();
+      for (int round = 0; round < 5; round++) {
+        started = System.nanoTime();
+        get(1, socket, path);
+        times.add(seconds(started));
+      }
+      note(
+          "%s: GET %s, median of 5, s".formatted(name, path),
+          times.stream().sorted().toList().get(2));
+    }
+    Thread.sleep(OBSERVATION);
+    var process = socket.equals(SKEP) ? Skep.DAEMON : "$(pgrep -x dockerd)";
+    note(name + ": RSS of the leader, MB", memory(1, process, "VmRSS"));
+    note(name + ": RSS of a follower, MB", memory(2, process, "VmRSS"));
+    if (socket.equals(DOCKER)) {
+      MANAGERS.forEach(
+          host -> skep.host(host).exec(TIMEOUT, "docker", "swarm", "leave", "--force"));
+    }
+  }
+
+  /// @return the tasks that were accepted before the swarm was full
+  private int create(String socket, int tasks, String constraint) {
+    for (int made = 0; made < tasks; made += REPLICAS) {
+      var body =
+          """
+          {"Name":"s%d","Mode":{"Replicated":{"Replicas":%d}},"TaskTemplate":{
+          "ContainerSpec":{"Image":"%s@sha256:%s","Env":[%s]},"Placement":{"Constraints":[%s]}}}
+          """
+              .formatted(
+                  made, REPLICAS, skep.image("nginx"), "0".repeat(64), ENVIRONMENT, constraint);
+      var response =
+          send(1, socket, new UnixHttp.Request("POST", "/v1.41/services/create", body, ""));
+      if (response.body().contains("SKEP_HEAP")) {
+        System.out.println(response.body());
+        return made;
+      }
+      if (response.status() != 201) {
+        throw new IllegalStateException("after %d tasks: %s".formatted(made, response));
+      }
+    }
+    return tasks;
+  }
+
+  private long readyNodes(int host) {
+    return count(get(host, SKEP, "/nodes"), "\"State\":\"ready\"");
+  }
+
+  private long running(int host) {
+    return Pattern.compile("\"RunningTasks\":([0-9]+)")
+        .matcher(get(host, SKEP, "/services?status=true"))
+        .results()
+        .mapToLong(match -> Long.parseLong(match.group(1)))
+        .sum();
+  }
+
+  private List<String> taskIds(int host) {
+    long started = System.nanoTime();
+    var tasks = get(host, SKEP, "/tasks");
+    note("GET /tasks on h%d (%d MB), s".formatted(host, tasks.length() >> 20), seconds(started));
+    return Pattern.compile("\\{\"ID\":\"([0-9a-z]{25})\"")
+        .matcher(tasks)
+        .results()
+        .map(match -> match.group(1))
+        .sorted()
+        .toList();
+  }
+
+  private static long count(String text, String part) {
+    return Pattern.compile(part, Pattern.LITERAL).matcher(text).results().count();
+  }
+
+  private String get(int host, String socket, String path) {
+    return send(host, socket, UnixHttp.Request.get("/v1.41" + path)).body();
+  }
+
+  private UnixHttp.Answer send(int host, String socket, UnixHttp.Request request) {
+    try {
+      return new UnixHttp(skep.host(host).root().resolve(socket)).ask(request, TIMEOUT);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void noteMemory(String when) {
+    for (int host : MANAGERS) {
+      note("%s: RSS on h%d, MB".formatted(when, host), memory(host, Skep.DAEMON, "VmRSS"));
+      note("%s: peak RSS on h%d, MB".formatted(when, host), memory(host, Skep.DAEMON, "VmHWM"));
+    }
+  }
+
+  private double memory(int host, String process, String field) {
+    var script = "awk '/%s/ {print $2}' /proc/%s/status".formatted(field, process);
+    return Long.parseLong(skep.shell(host, script).ok()) / 1024.0;
+  }
+
+  private static double seconds(long startedNanos) {
+    return (System.nanoTime() - startedNanos) / 1e9;
+  }
+
+  private static void note(String what, double value) {
+    System.out.printf(Locale.ROOT, "%-60s %8.2f%n", what, value);
+  }
+}
