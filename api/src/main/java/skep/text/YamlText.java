@@ -2,6 +2,7 @@ package skep.text;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -15,10 +16,23 @@ public final class YamlText {
   private static final List<String> WORDS =
       List.of("true", "false", "yes", "no", "on", "off", "null", "y", "n");
 
-  private YamlText() {}
+  private final UnaryOperator<String> quoting;
+
+  private YamlText(UnaryOperator<String> quoting) {
+    this.quoting = quoting;
+  }
 
   /// Lines, each ended by a newline.
   public static String write(Value value) {
+    return write(value, YamlText::text);
+  }
+
+  /// @param quoting turns a name or a string into a scalar
+  public static String write(Value value, UnaryOperator<String> quoting) {
+    return new YamlText(quoting).document(value);
+  }
+
+  private String document(Value value) {
     var out = new StringBuilder();
     switch (value) {
       case Value.Fields(var fields) when !fields.isEmpty() -> block(out, value, 0);
@@ -53,16 +67,17 @@ public final class YamlText {
               .collect(Collectors.joining(", ", "{", "}"));
       case Value.Items(var items) ->
           items.stream().map(YamlText::line).collect(Collectors.joining(", ", "[", "]"));
-      default -> scalar(value);
+      case Value.Text(var text) -> text(text);
+      default -> JsonText.write(value);
     };
   }
 
-  private static void block(StringBuilder out, Value value, int depth) {
+  private void block(StringBuilder out, Value value, int depth) {
     switch (value) {
       case Value.Fields(var fields) ->
           fields.forEach(
               (name, field) -> {
-                out.repeat("  ", depth).append(text(name)).append(':');
+                out.repeat("  ", depth).append(quoting.apply(name)).append(':');
                 rest(out, field, depth + 1);
               });
       case Value.Items(var items) ->
@@ -83,7 +98,7 @@ public final class YamlText {
   }
 
   /// What follows a name or a dash.
-  private static void rest(StringBuilder out, Value value, int depth) {
+  private void rest(StringBuilder out, Value value, int depth) {
     boolean isBlock =
         (value instanceof Value.Fields(var fields) && !fields.isEmpty())
             || (value instanceof Value.Items(var items) && !items.isEmpty());
@@ -95,9 +110,9 @@ public final class YamlText {
     }
   }
 
-  private static String scalar(Value value) {
+  private String scalar(Value value) {
     return switch (value) {
-      case Value.Text(var text) -> text(text);
+      case Value.Text(var text) -> quoting.apply(text);
       case Value.Nothing _, Value.Bool _, Value.Num _, Value.Items _, Value.Fields _ ->
           JsonText.write(value);
     };

@@ -17,6 +17,7 @@ import skep.api.ApiResponse.Body;
 import skep.api.ApiResponse.LineSource;
 import skep.api.server.SwarmApi;
 import skep.client.ApiException.ErrorBody;
+import skep.client.HttpReader;
 import skep.engine.EngineDialer;
 import skep.engine.EngineDialer.EngineConnection;
 import skep.engine.QueueFeed;
@@ -64,8 +65,9 @@ record NodeEvents(SwarmApi swarm, EngineDialer engine, Executor executor) {
       var head = "GET %s HTTP/1.0\r\nHost: docker\r\n\r\n".formatted(EngineClient.path(request));
       connection.out().write(head.getBytes(UTF_8));
       connection.out().flush();
-      var reader = new BufferedReader(new InputStreamReader(connection.in(), UTF_8));
-      int status = status(reader);
+      var response = new HttpReader(connection.in());
+      var reader = new BufferedReader(new InputStreamReader(response.stream(), UTF_8));
+      int status = response.status();
       if (status != 200) {
         var body = Optional.ofNullable(reader.readLine()).orElse("");
         both.close();
@@ -78,18 +80,6 @@ record NodeEvents(SwarmApi swarm, EngineDialer engine, Executor executor) {
       both.close();
       return EngineClient.unreachable(e);
     }
-  }
-
-  /// Reads the head of a response.
-  private static int status(BufferedReader reader) throws IOException {
-    var first = reader.readLine();
-    if (first == null || !first.matches("HTTP/1\\.[01] [0-9]{3}.*")) {
-      throw new IOException("no HTTP answer");
-    }
-    for (var line = first; line != null && !line.isEmpty(); ) {
-      line = reader.readLine();
-    }
-    return Integer.parseInt(first.substring(9, 12));
   }
 
   /// Events of both sources in the order of their arrival. If one source ends early, so does this

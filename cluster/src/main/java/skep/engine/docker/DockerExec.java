@@ -6,16 +6,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.core.DockerClientConfig;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.QueueFeed;
 import skep.engine.TaskStreams.EngineFeed;
@@ -130,7 +128,7 @@ final class DockerExec implements ExecProcess {
   /// send bytes after the head. Docker-java cannot close only the input, without which `cat` never
   /// ends. Blocks.
   static final class ExecConnection implements AutoCloseable {
-    private static final int HEAD_BYTES_MAX = 16 << 10;
+    private static final int ERROR_BYTES_MAX = 16 << 10;
     private static final int FRAME_BYTES_MAX = 1 << 20;
     private static final int CHUNK = 16 << 10;
     private static final int ERR = 2;
@@ -164,7 +162,6 @@ final class DockerExec implements ExecProcess {
         wire.out().write((head + body).getBytes(US_ASCII));
         wire.out().flush();
         var connection = new ExecConnection(wire, isTty);
-        connection.readHead();
         isOpen = true;
         return connection;
       } finally {
@@ -176,36 +173,15 @@ final class DockerExec implements ExecProcess {
 
     private ExecConnection(DockerWire wire, boolean isTty) throws IOException {
       this.wire = wire;
-      this.in = new DataInputStream(new BufferedInputStream(wire.in(), CHUNK));
       this.isTty = isTty;
-    }
-
-    private void readHead() throws IOException {
-      var status = line();
-      int length = 0;
-      for (var header = line(); !header.isEmpty(); header = line()) {
-        if (header.regionMatches(true, 0, "Content-Length:", 0, 15)) {
-          length = Integer.parseInt(header.substring(15).strip());
-        }
-      }
-      if (!status.contains(" 101 ") && !status.contains(" 200 ")) {
-        var body = new String(in.readNBytes(Math.min(length, HEAD_BYTES_MAX)), UTF_8);
+      var response = new HttpReader(wire.in());
+      if (response.status() != 101 && response.status() != 200) {
+        var body = new String(response.stream().readNBytes(ERROR_BYTES_MAX), UTF_8);
         throw new IOException(
-            DockerErrors.words(new IllegalStateException("Status " + status + ": " + body)));
+            DockerErrors.words(
+                new IllegalStateException("Status " + response.status() + ": " + body)));
       }
-    }
-
-    private String line() throws IOException {
-      var line = new ByteArrayOutputStream();
-      for (int c = in.read(); c != '\n'; c = in.read()) {
-        if (c < 0 || line.size() > HEAD_BYTES_MAX) {
-          throw new EOFException("the engine hung up");
-        }
-        if (c != '\r') {
-          line.write(c);
-        }
-      }
-      return line.toString(US_ASCII);
+      this.in = new DataInputStream(response.stream());
     }
 
     /// Reads the output to its end.

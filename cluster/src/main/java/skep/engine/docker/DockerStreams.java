@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.QueueFeed;
 import skep.engine.TaskStreams;
@@ -217,11 +218,10 @@ record DockerStreams(
                 .formatted(containerId);
         wire.out().write(request.getBytes(US_ASCII));
         wire.out().flush();
-        var answer = new String(wire.in().readNBytes(ANSWER_BYTES_MAX), UTF_8);
-        int body = answer.indexOf("\r\n\r\n");
-        return body < 0 || !answer.startsWith(" 200 ", "HTTP/1.0".length())
-            ? Optional.empty()
-            : parsed(answer.substring(body), taskId);
+        var response = new HttpReader(wire.in());
+        return response.status() == 200
+            ? parsed(new String(response.stream().readNBytes(ANSWER_BYTES_MAX), UTF_8), taskId)
+            : Optional.empty();
       } catch (IOException silent) {
         return Optional.empty();
       }
