@@ -2,30 +2,24 @@ package skep.dispatcher;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.model.Certificate;
 import skep.model.Cluster;
-import skep.model.Node;
-import skep.model.Node.NodeState;
+import skep.model.Feature;
 import skep.session.AgentMessage.Certificates;
 import skep.session.SessionLink;
 import skep.store.Batch;
 import skep.store.ClusterState;
 
-/// The leader's side of web certificates: sends them to every node with their keys, and tracks what
-/// each node serves. Runs on the dispatcher's loop.
-final class CertificatePublisher {
+/// Publishes the web certificates, with their keys. Its versions are revisions of the state.
+final class CertificatePublisher extends TablePublisher<CertificatePublisher.NodeCertificates> {
   /// Certificates in one message, each about 6 kB.
   private static final int MESSAGE_MAX = 20;
 
-  private static final int FIRST_LEVEL = 1;
-
-  private final TreeMap<String, NodeCertificates> nodes = new TreeMap<>();
   private final TreeSet<String> touched = new TreeSet<>();
   private boolean isAllTouched;
 
-  private static final class NodeCertificates {
+  static final class NodeCertificates {
     private final SessionLink link;
     private long served;
 
@@ -34,26 +28,24 @@ final class CertificatePublisher {
     }
   }
 
-  /// This manager has become the leader, or is no longer the leader.
-  void restart() {
-    nodes.clear();
+  CertificatePublisher() {
+    super(Feature.CERTIFICATES.level());
+  }
+
+  @Override
+  void reset(ClusterState state) {
     touched.clear();
     isAllTouched = false;
   }
 
-  /// @param level of the node, see {@link skep.model.Feature}
-  void opened(SessionLink link, int level, ClusterState state) {
-    if (level >= FIRST_LEVEL) {
-      nodes.put(link.peerNodeId(), new NodeCertificates(link));
-      tell(link, state, true, state.all(Certificate.KIND).keySet());
-    }
+  @Override
+  NodeCertificates subscribe(SessionLink link, int level, ClusterState state) {
+    tell(link, state, true, state.all(Certificate.KIND).keySet());
+    return new NodeCertificates(link);
   }
 
-  void closed(String nodeId) {
-    nodes.remove(nodeId);
-  }
-
-  void applied(Batch batch) {
+  @Override
+  void applied(ClusterState before, ClusterState after, Batch batch) {
     isAllTouched |= batch.actions().isEmpty();
     for (var action : batch.actions()) {
       if (action.kind().equals(Certificate.KIND)) {
@@ -62,7 +54,7 @@ final class CertificatePublisher {
     }
   }
 
-  /// Sends the changes since the last call to the nodes.
+  @Override
   void flush(ClusterState state) {
     if (isAllTouched || !touched.isEmpty()) {
       var changed = isAllTouched ? state.all(Certificate.KIND).keySet() : touched;
@@ -92,28 +84,16 @@ final class CertificatePublisher {
   }
 
   void served(String nodeId, long revision) {
-    var node = nodes.get(nodeId);
-    if (node != null) {
-      node.served = revision;
-    }
+    node(nodeId).ifPresent(node -> node.served = revision);
   }
 
-  /// The revision whose certificates every node that answers serves at least. A node that is ready
-  /// but has no session, as all have just after a change of leader, may serve anything.
-  long servedEverywhere(ClusterState state) {
-    long least = state.revision();
-    for (var node : state.nodes().values()) {
-      var known = nodes.get(node.id());
-      if (known != null) {
-        least = Math.min(least, known.served);
-      } else if (node.status().state() == NodeState.READY && isAble(node)) {
-        return 0;
-      }
-    }
-    return least;
+  @Override
+  long version(ClusterState state) {
+    return state.revision();
   }
 
-  private static boolean isAble(Node node) {
-    return node.description().level() >= FIRST_LEVEL;
+  @Override
+  long served(NodeCertificates node) {
+    return node.served;
   }
 }

@@ -51,7 +51,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private final EventLoop loop;
   private final Store store;
   private final LeaderLoop leader;
-  private final IngressPublisher ingress;
+  private final NodeTables tables;
   private final Epoch epoch;
 
   /// By node id.
@@ -74,7 +74,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     this.loop = loop;
     this.store = store;
     this.leader = leader;
-    this.ingress = new IngressPublisher(loop, store, this::touch);
+    this.tables = new NodeTables(loop, store, this::touch);
     this.epoch = epoch;
     this.liveness = new Liveness(loop, store, this::heartbeat, true);
     store.addListener(this);
@@ -151,19 +151,20 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       }
       case AgentMessage.Goodbye _ -> {
         sessions.remove(nodeId);
-        ingress.closed(nodeId);
+        tables.closed(nodeId);
         leader.nodeSeen(nodeId, NodeState.DOWN, LostContact.NODE_LEFT, "");
         link.close();
       }
-      case AgentMessage.IngressServed version -> ingress.served(nodeId, version);
+      case AgentMessage.IngressServed version -> tables.served(nodeId, version);
       case AgentMessage.Volumes report -> {
         if (session.accept(report)) {
           leader.volumesSeen(nodeId, report.copies());
         }
       }
-      case AgentMessage.CertificatesServed served -> ingress.certificates(nodeId, served);
-      case AgentMessage.OverlayServed served -> ingress.overlay(nodeId, served);
-      case AgentMessage.IngressTraffic traffic -> ingress.traffic(nodeId, traffic);
+      case AgentMessage.CertificatesServed served ->
+          tables.certificates.served(nodeId, served.revision());
+      case AgentMessage.OverlayServed served -> tables.served(nodeId, served);
+      case AgentMessage.IngressTraffic traffic -> tables.ingress.traffic(nodeId, traffic);
       case AgentMessage.Report(var number, var statuses) ->
           leader.report(nodeId, statuses, () -> link.send(new AgentMessage.ReportTaken(number)));
     }
@@ -189,7 +190,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     var session = sessions.get(nodeId);
     if (session != null && session.link().equals(link)) {
       sessions.remove(nodeId);
-      ingress.closed(nodeId);
+      tables.closed(nodeId);
       liveness.closed(nodeId);
       leader.nodeSeen(nodeId, NodeState.DISCONNECTED, "the node's session broke", "");
     }
@@ -200,7 +201,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     if (!isLeading) {
       return;
     }
-    ingress.applied(before, after, batch);
+    tables.applied(before, after, batch);
     if (batch.isAbout(Volume.KIND)) {
       sessions.forEach((id, session) -> session.sendClaims(NodeOrders.claims(after, id)));
     }
@@ -226,12 +227,12 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   public void groupChanged(GroupView group) {
     if (group.isLeader() && !isLeading) {
       isLeading = true;
-      ingress.restart();
+      tables.restart();
       liveness = new Liveness(loop, store, this::heartbeat, !hasSeenLeader);
       check = loop.schedule(CHECK_EVERY, this::checkLiveness);
     } else if (!group.isLeader() && isLeading) {
       isLeading = false;
-      ingress.restart();
+      tables.restart();
       if (check != null) {
         check.cancel();
       }
@@ -245,20 +246,20 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// The nodes' ingress reports; empty unless this manager leads. Callable from any thread.
   public CompletableFuture<IngressFacts> ingress() {
     var facts = new CompletableFuture<IngressFacts>();
-    loop.execute(() -> facts.complete(ingress.facts()));
+    loop.execute(() -> facts.complete(tables.ingress.facts()));
     return facts;
   }
 
   /// The revision whose web certificates every node serves at least. On the loop only.
   public long certificatesServed() {
-    return ingress.certificatesServed();
+    return tables.certificates.servedEverywhere(store.state());
   }
 
   /// Problems of overlay networks by node id and network id, as nodes report them; empty unless
   /// this manager leads. Callable from any thread.
   public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
     var problems = new CompletableFuture<SortedMap<String, SortedMap<String, String>>>();
-    loop.execute(() -> problems.complete(ingress.networkProblems()));
+    loop.execute(() -> problems.complete(tables.overlay.problems()));
     return problems;
   }
 
@@ -301,7 +302,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     leader.nodeDescribed(nodeId, description);
     link.send(welcome());
     entrust(session);
-    ingress.opened(link, description.level());
+    tables.opened(link, description.level());
     session.sendClaims(NodeOrders.claims(store.state(), nodeId));
     session.sendWhole(store.state().tasksOfNode(nodeId).values(), this::shown);
     link.send(AgentMessage.Role.of(node.get()));
@@ -314,9 +315,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         .service(task.serviceId())
         .map(
             service ->
-                NodeOrders.withVolumeSettings(state, ingress.shown(task))
+                NodeOrders.withVolumeSettings(state, tables.shown(task))
                     .withServiceLabels(state.socketAccess().labelsFor(service.spec())))
-        .orElseGet(() -> ingress.shown(task));
+        .orElseGet(() -> tables.shown(task));
   }
 
   private AgentMessage.Welcome welcome() {
@@ -347,7 +348,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
 
   private void removed(String nodeId) {
     var session = sessions.remove(nodeId);
-    ingress.closed(nodeId);
+    tables.closed(nodeId);
     if (session != null) {
       session.link().send(new AgentMessage.NodeRemoved());
       session.link().close();
@@ -369,7 +370,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       loop.execute(
           () -> {
             isFlushPlanned = false;
-            ingress.flush();
+            tables.flush();
             sessions.forEach(
                 (nodeId, session) ->
                     session.sendChanges(store.state().tasksOfNode(nodeId), this::shown));
@@ -434,7 +435,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private void down(Node node) {
     LOG.log(Level.INFO, () -> "node " + node.id() + " (" + node.hostname() + ") is down");
     sessions.remove(node.id());
-    ingress.closed(node.id());
+    tables.closed(node.id());
     leader.nodeSeen(node.id(), NodeState.DOWN, "heartbeat failure", "");
   }
 

@@ -1,8 +1,8 @@
 package skep.dispatcher;
 
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.model.Feature;
 import skep.overlay.table.OverlayChange;
 import skep.overlay.table.OverlayTable;
 import skep.session.AgentMessage.OverlayNetworks;
@@ -11,17 +11,16 @@ import skep.session.SessionLink;
 import skep.store.Batch;
 import skep.store.ClusterState;
 
-/// The leader's side of overlay networks: sends each node the table of its networks, and tracks the
-/// version that the node serves. Runs on the dispatcher's loop.
-final class OverlayPublisher {
-  /// Earlier versions end a session when they receive networks.
-  private static final int FIRST_LEVEL = 1;
-
+/// Publishes to each node the table of its overlay networks.
+final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay> {
   private final OverlayFeed feed = new OverlayFeed();
-  private final Map<String, NodeOverlay> nodes = new TreeMap<>();
+
+  OverlayPublisher() {
+    super(Feature.NETWORKS.level());
+  }
 
   /// The table that was sent to a node, and the version that it serves.
-  private static final class NodeOverlay {
+  static final class NodeOverlay {
     private final SessionLink link;
     private OverlayTable told = OverlayTable.EMPTY;
     private long served;
@@ -45,32 +44,25 @@ final class OverlayPublisher {
     }
   }
 
-  /// This manager has become the leader, or is no longer the leader. Versions continue to rise.
-  void restart(ClusterState state) {
-    nodes.clear();
+  @Override
+  void reset(ClusterState state) {
     feed.restart(state);
   }
 
-  /// @param level of the node, see {@link skep.model.Feature}
-  void opened(SessionLink link, int level) {
-    if (level >= FIRST_LEVEL) {
-      var node = new NodeOverlay(link);
-      nodes.put(link.peerNodeId(), node);
-      node.tell(feed.table().of(link.peerNodeId()));
-    }
+  @Override
+  NodeOverlay subscribe(SessionLink link, int level, ClusterState state) {
+    var node = new NodeOverlay(link);
+    node.tell(feed.table().of(link.peerNodeId()));
+    return node;
   }
 
-  void closed(String nodeId) {
-    nodes.remove(nodeId);
-  }
-
-  /// Marks what `batch` may have changed.
+  @Override
   void applied(ClusterState before, ClusterState after, Batch batch) {
     feed.touch(before, after, batch);
   }
 
-  /// Sends the changes since the last call to the nodes.
-  void update(ClusterState state) {
+  @Override
+  void flush(ClusterState state) {
     feed.update(state)
         .ifPresent(
             change -> {
@@ -98,14 +90,14 @@ final class OverlayPublisher {
     return problems;
   }
 
-  long version() {
+  @Override
+  long version(ClusterState state) {
     return feed.table().version();
   }
 
-  /// The version that a node serves. A node that has everything about its own networks counts as up
-  /// to date.
-  long servedBy(String nodeId) {
-    var node = nodes.get(nodeId);
-    return node == null || node.isCurrent() ? version() : node.served;
+  /// A node that has everything about its own networks counts as up to date.
+  @Override
+  long served(NodeOverlay node) {
+    return node.isCurrent() ? feed.table().version() : node.served;
   }
 }

@@ -42,7 +42,7 @@ final class OverlayPublisherBenchmark {
     world.onCommit(publisher::applied);
     publisher.restart(world.state());
     var nodes = world.state().nodes().keySet().stream().map(NodeSide::new).toList();
-    nodes.forEach(node -> publisher.opened(node, 1));
+    nodes.forEach(node -> publisher.opened(node, 1, world.state()));
 
     var millis = new ArrayList<Double>();
     for (int i = 0; i < CHANGES; i++) {
@@ -51,7 +51,7 @@ final class OverlayPublisherBenchmark {
       world.report(task, TaskState.FAILED, "killed");
       int before = nodes.stream().mapToInt(node -> node.received).sum();
       long begun = System.nanoTime();
-      publisher.update(world.state());
+      publisher.flush(world.state());
       millis.add((System.nanoTime() - begun) / 1e6);
       assertThat(nodes.stream().mapToInt(node -> node.received).sum()).isGreaterThan(before);
     }

@@ -34,7 +34,7 @@ class OverlayPublisherTest {
             new SessionLink.SessionHandler() {
               @Override
               public void opened(SessionLink opened) {
-                publisher.opened(opened, level);
+                publisher.opened(opened, level, cluster.state());
               }
 
               @Override
@@ -49,7 +49,7 @@ class OverlayPublisherTest {
 
   private void addService(String name) {
     cluster.service(World.in("app", name, 0));
-    publisher.update(cluster.state());
+    publisher.flush(cluster.state());
   }
 
   private static List<OverlayNetworks> told(FakeLink link) {
@@ -79,15 +79,19 @@ class OverlayPublisherTest {
     joined("n1", 1);
     joined("n2", 1);
     for (var node : List.of("n1", "n2")) {
-      publisher.served(node, new OverlayServed(publisher.version(), new TreeMap<>()));
+      publisher.served(
+          node, new OverlayServed(publisher.version(cluster.state()), new TreeMap<>()));
     }
 
     addService("shop");
 
-    assertThat(publisher.servedBy("n1")).isLessThan(publisher.version());
-    assertThat(publisher.servedBy("n2")).isEqualTo(publisher.version());
-    publisher.served("n1", new OverlayServed(publisher.version(), new TreeMap<>()));
-    assertThat(publisher.servedBy("n1")).isEqualTo(publisher.version());
+    assertThat(publisher.served(publisher.node("n1").orElseThrow()))
+        .isLessThan(publisher.version(cluster.state()));
+    assertThat(publisher.served(publisher.node("n2").orElseThrow()))
+        .isEqualTo(publisher.version(cluster.state()));
+    publisher.served("n1", new OverlayServed(publisher.version(cluster.state()), new TreeMap<>()));
+    assertThat(publisher.served(publisher.node("n1").orElseThrow()))
+        .isEqualTo(publisher.version(cluster.state()));
   }
 
   @Test
@@ -95,10 +99,10 @@ class OverlayPublisherTest {
     joined("n1", 1);
     var problems = new TreeMap<>(Map.of("", "nft is missing", "net1", "no bridge"));
 
-    publisher.served("n1", new OverlayServed(publisher.version(), problems));
+    publisher.served("n1", new OverlayServed(publisher.version(cluster.state()), problems));
     assertThat(publisher.problems()).containsExactly(entry("n1", problems));
 
-    publisher.served("n1", new OverlayServed(publisher.version(), new TreeMap<>()));
+    publisher.served("n1", new OverlayServed(publisher.version(cluster.state()), new TreeMap<>()));
     assertThat(publisher.problems()).containsExactly(entry("n1", new TreeMap<>()));
   }
 }
