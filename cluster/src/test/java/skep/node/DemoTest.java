@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,10 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.Await;
 import skep.agent.Ingress;
 import skep.api.CommandHandler;
+import skep.api.JsonList;
 import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.api.SampleSwarm;
 import skep.client.ApiClient;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.compose.ComposeFaults.ComposeException;
@@ -32,10 +36,12 @@ import skep.compose.ComposeProject.Source;
 import skep.compose.StackSpecs;
 import skep.engine.embedded.EmbeddedEngine;
 import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.text.JsonText;
 import skep.watch.SwarmWatch;
@@ -89,6 +95,41 @@ final class DemoTest {
     return state.tasksOfService(state.serviceIds().getOrDefault(name, "")).values().stream()
         .filter(task -> task.state() == TaskState.RUNNING)
         .count();
+  }
+
+  @Test
+  void a_long_list_is_streamed_through_a_worker_and_large_specs_do_not_fill_a_session() {
+    var variables =
+        IntStream.range(0, 16).mapToObj(i -> "\"V%d=%s\"".formatted(i, "x".repeat(30_000)));
+    var spec =
+        """
+        {"Name":"large","Mode":{"Replicated":{"Replicas":18}},"TaskTemplate":{
+        "ContainerSpec":{"Image":"nginx","Env":[%s]},"Placement":{"Constraints":["node.hostname==node4"]}}}
+        """
+            .formatted(variables.collect(Collectors.joining(",")));
+    assertThat(api(1).post("/services/create", spec, "create-large").status()).isEqualTo(201);
+    try {
+      await("the node has 8 MB of specs", () -> running("large") == 16);
+
+      var list = api(LAST_WORKER).get(ApiPath.of("tasks").filter("service", "large").toString());
+
+      assertThat(list.header(JsonList.STREAM)).isPresent();
+      assertThat(ModelJson.readList(Task.class, list.body()))
+          .hasSize(18)
+          .allMatch(task -> task.spec().containerSpec().env().size() == 16)
+          .filteredOn(task -> task.status().err().contains("limit of 8 MB of task specs"))
+          .hasSize(2);
+      assertThat(daemon(2).node().manager().orElseThrow().state().level())
+          .isGreaterThanOrEqualTo(Feature.LARGE_SWARMS.level());
+    } finally {
+      api(1).delete("/services/large", "remove-large");
+      var manager = daemon(1).node().manager().orElseThrow();
+      await(
+          "its tasks are gone",
+          () ->
+              manager.state().tasks().values().stream()
+                  .noneMatch(task -> task.serviceName().equals("large")));
+    }
   }
 
   @Test

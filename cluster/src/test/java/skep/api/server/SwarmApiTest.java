@@ -17,16 +17,22 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
+import skep.api.CommandHandler;
 import skep.api.FakeManager;
 import skep.api.FakeNode;
 import skep.api.NodeControl.NodeInfo;
 import skep.api.SampleSwarm;
+import skep.api.local.NodeApi;
 import skep.client.ManagerReport;
+import skep.client.SwarmStatus;
 import skep.engine.Engine.Connection;
 import skep.engine.Engine.EngineException;
+import skep.engine.EngineDialer;
 import skep.engine.TaskNetworks;
 import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
@@ -44,6 +50,7 @@ import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.overlay.Overlay;
 import skep.overlay.table.OverlayTable;
+import skep.text.JsonText;
 
 /// The API in one thread against a manager that does as told.
 class SwarmApiTest {
@@ -171,6 +178,44 @@ class SwarmApiTest {
     assertThat(get("/v1.23/nodes").text())
         .contains("client version 1.23 is too old. Minimum supported API version is 1.24,");
     assertThat(get("/v1.44/nodes").status()).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6000, false", "7000, true"})
+  void the_status_shows_the_capacity_and_warns_at_80_percent(int replicas, boolean isWarning) {
+    manager.write(draft -> draft.put(SampleSwarm.service("big", "big", replicas)));
+
+    var status = ModelJson.read(SwarmStatus.class, get("/skep/status").text());
+
+    assertThat(status.capacity().orElseThrow().tasks()).isGreaterThanOrEqualTo(replicas);
+    assertThat(status.capacity().orElseThrow().possibleTasks()).isBetween(8_300L, 8_400L);
+    assertThat(status.warnings().stream().anyMatch(text -> text.contains("SKEP_HEAP")))
+        .isEqualTo(isWarning);
+  }
+
+  @Test
+  void a_streamed_list_has_no_values_of_variables_on_the_socket_for_reading() throws Exception {
+    var service = SampleSwarm.service("big", "big", 0);
+    var template = service.spec().taskTemplate();
+    var container = template.containerSpec().withEnv(List.of("KEY=" + "hunter2".repeat(200_000)));
+    manager.write(
+        draft ->
+            draft.put(
+                service.withSpec(
+                    service.spec().withTaskTemplate(template.withContainerSpec(container)))));
+    var socket = new NodeApi(api, EngineDialer.NONE, Runnable::run, CommandHandler.NONE);
+
+    var body = (ApiResponse.Body.Bytes) socket.read(request("GET", "/services", "")).join().body();
+
+    var text = new StringBuilder();
+    for (var lines = body.source().next(Duration.ZERO);
+        lines.isPresent();
+        lines = body.source().next(Duration.ZERO)) {
+      lines.get().forEach(line -> text.append(new String(body.bytes().apply(line), UTF_8)));
+    }
+    assertThat(text).contains("\"KEY=\"").doesNotContain("hunter2");
+    assertThat(JsonText.read(text.toString()).items())
+        .hasSameSizeAs(manager.state().services().values());
   }
 
   @Test
