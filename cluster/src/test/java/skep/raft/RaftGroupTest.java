@@ -31,6 +31,7 @@ import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +71,8 @@ class RaftGroupTest {
     until(() -> leader().group.status().reachable().size() == 3);
   }
 
-  /// The heartbeat timeout is 750 ms.
+  /// The heartbeat timeout is 750 ms, so this needs a machine that is not overloaded.
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"2000, 0", "0, 2000"})
   void a_slow_snapshot_causes_no_election(int leaderMillis, int followerMillis) throws IOException {

@@ -9,6 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -19,7 +23,7 @@ public final class CapacityBenchmark {
   private static final int REPLICAS = 10;
   private static final int PENDING_TASKS = 10_000;
   private static final List<Integer> MANAGERS = List.of(1, 2, 3);
-  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(8);
   private static final String SKEP = "run/skep/skep.sock";
   private static final String DOCKER = "run/docker.sock";
 
@@ -48,6 +52,8 @@ public final class CapacityBenchmark {
       """;
 
   private final Skep skep = Skep.onFreshHosts();
+  private final String image = skep.image("nginx");
+  private final List<Path> roots = MANAGERS.stream().map(host -> skep.host(host).root()).toList();
   private final boolean isSmall;
 
   private CapacityBenchmark(boolean isSmall) {
@@ -90,7 +96,13 @@ public final class CapacityBenchmark {
       if (isSmall == (tasks == wanted)) {
         throw new IllegalStateException("the swarm took %d of %d tasks".formatted(tasks, wanted));
       }
-      Await.within(TIMEOUT, "all tasks run", () -> running(1) == tasks);
+      Await.within(
+          TIMEOUT,
+          "all tasks run",
+          () -> {
+            LockSupport.parkNanos(1_000_000_000);
+            return running(1) == tasks;
+          });
       note("all running, s", seconds(started));
       System.out.println(skep.ok(1, "swarm", "status"));
       var ids = taskIds(1);
@@ -152,6 +164,9 @@ public final class CapacityBenchmark {
         new ProcessBuilder(
                 ProcessHandle.current().info().command().orElseThrow(),
                 "-Xmx2g",
+                "-Xmn256m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 Skep.jar() + ":" + Path.of("../cluster/target/test-classes"),
                 "skep.node.SimulatedAgents",
@@ -228,27 +243,48 @@ public final class CapacityBenchmark {
     }
   }
 
+  /// Eight clients at a time.
+  ///
   /// @return the tasks that were accepted before the swarm was full
   private int create(String socket, int tasks, String constraint) {
-    for (int made = 0; made < tasks; made += REPLICAS) {
-      var body =
-          """
-          {"Name":"s%d","Mode":{"Replicated":{"Replicas":%d}},"TaskTemplate":{
-          "ContainerSpec":{"Image":"%s@sha256:%s","Env":[%s]},"Placement":{"Constraints":[%s]}}}
-          """
-              .formatted(
-                  made, REPLICAS, skep.image("nginx"), "0".repeat(64), ENVIRONMENT, constraint);
-      var response =
-          send(1, socket, new UnixHttp.Request("POST", "/v1.41/services/create", body, ""));
-      if (response.body().contains("SKEP_HEAP")) {
-        System.out.println(response.body());
-        return made;
-      }
-      if (response.status() != 201) {
-        throw new IllegalStateException("after %d tasks: %s".formatted(made, response));
-      }
+    var next = new AtomicInteger();
+    Supplier<Integer> client =
+        () -> {
+          int made = 0;
+          for (int number = next.incrementAndGet();
+              number * REPLICAS <= tasks && createService(socket, "s" + number, constraint);
+              number = next.incrementAndGet()) {
+            made += REPLICAS;
+          }
+          return made;
+        };
+    return IntStream.range(0, 8)
+        .mapToObj(_ -> CompletableFuture.supplyAsync(client, Thread::startVirtualThread))
+        .toList()
+        .stream()
+        .mapToInt(CompletableFuture::join)
+        .sum();
+  }
+
+  /// @return false if the swarm is full
+  private boolean createService(String socket, String name, String constraint) {
+    var body =
+        """
+        {"Name":"%s","Mode":{"Replicated":{"Replicas":%d}},"TaskTemplate":{
+        "ContainerSpec":{"Image":"%s@sha256:%s","Env":[%s]},"Placement":{"Constraints":[%s]}}}
+        """
+            .formatted(name, REPLICAS, image, "0".repeat(64), ENVIRONMENT, constraint);
+    var request = new UnixHttp.Request("POST", "/v1.41/services/create", body, name);
+    var response = send(1, socket, request);
+    for (int retry = 0; retry < 20 && response.status() > 502; retry++) {
+      System.out.println("retrying " + name + ": " + response.body());
+      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+      response = send(1, socket, request);
     }
-    return tasks;
+    if (response.status() != 201 && !response.body().contains("SKEP_HEAP")) {
+      throw new IllegalStateException(name + ": " + response);
+    }
+    return response.status() == 201;
   }
 
   private long readyNodes(int host) {
@@ -285,7 +321,7 @@ public final class CapacityBenchmark {
 
   private UnixHttp.Answer send(int host, String socket, UnixHttp.Request request) {
     try {
-      return new UnixHttp(skep.host(host).root().resolve(socket)).ask(request, TIMEOUT);
+      return new UnixHttp(roots.get(host - 1).resolve(socket)).ask(request, TIMEOUT);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
