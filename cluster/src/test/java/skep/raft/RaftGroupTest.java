@@ -88,10 +88,12 @@ class RaftGroupTest {
                     Duration.ofMillis(each == leader ? leaderMillis : followerMillis));
     var term = leader.group.status().term();
 
-    IntStream.range(0, RaftGroupConfig.DEFAULT_SNAPSHOT_EVERY)
-        .mapToObj(number -> leader.group.propose(("a=" + number).getBytes(UTF_8)))
-        .toList()
-        .forEach(TestManager::await);
+    for (int round = 0; round < RaftGroupConfig.DEFAULT_SNAPSHOT_EVERY / 20; round++) {
+      IntStream.range(0, 20)
+          .mapToObj(number -> leader.group.propose(("a=" + number).getBytes(UTF_8)))
+          .toList()
+          .forEach(TestManager::await);
+    }
     until(() -> managers.values().stream().allMatch(each -> each.hasTakenSnapshot));
     leader.write("a=last");
 
