@@ -13,10 +13,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.avaje</groupId>
       <artifactId>avaje-json-core</artifactId>
     </dependency>

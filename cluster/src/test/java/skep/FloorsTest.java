@@ -148,7 +148,6 @@ class FloorsTest {
           "are codecs",
           type ->
               outermost(type).getFullName().equals("skep.store.StoreCodec")
-                  || outermost(type).getFullName().equals("skep.text.JsonText")
                   || (type.getPackageName().equals("skep.model")
                       && outermost(type).getSimpleName().endsWith("Json")));
 
@@ -283,7 +282,7 @@ class FloorsTest {
   @Test
   void a_library_stays_behind_its_adapter() {
     onlyIn("com.github.dockerjava..", "skep.engine.docker..");
-    onlyIn("com.fasterxml.jackson..", "skep.engine.docker..", "skep.text");
+    onlyIn("com.fasterxml.jackson..", "skep.engine.docker..");
     onlyIn("org.jgroups..", "skep.raft..", "skep.transport..");
     onlyIn("io.microraft..", "skep.raft..");
     onlyIn("org.bouncycastle..", "skep.ca..", "skep.backup..", "skep.ingress.password..");

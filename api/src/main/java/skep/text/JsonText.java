@@ -1,84 +1,33 @@
 package skep.text;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.JsonTokenId;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.TreeMap;
 
 /// JSON text of values: reading, one-line writing, and Docker's four-space layout.
+///
+/// It has its own parser because loading Jackson's adds about 25 ms to each command, even with an
+/// AOT cache.
 public final class JsonText {
   private static final int MAX_DEPTH = 200;
 
-  private JsonText() {}
+  private final String text;
+  private int at;
+
+  private JsonText(String text) {
+    this.text = text;
+  }
 
   /// @throws IllegalArgumentException saying at which character the text stops being JSON
   public static Value read(String json) {
-    try (var parser = ParserHolder.FACTORY.createParser(json)) {
-      parser.nextToken();
-      var value = value(parser);
-      if (parser.nextToken() != null) {
-        throw new JsonParseException(parser, "text after the value");
-      }
-      return value;
-    } catch (StreamConstraintsException e) {
-      throw new IllegalArgumentException("JSON is nested more than " + MAX_DEPTH + " levels", e);
-    } catch (IOException e) {
-      long at = e instanceof JsonParseException wrong ? wrong.getLocation().getCharOffset() : 0;
-      throw new IllegalArgumentException("not JSON at character " + at, e);
+    var reader = new JsonText(json);
+    var value = reader.value(0);
+    reader.skipSpace();
+    if (reader.at < json.length()) {
+      throw reader.wrong();
     }
-  }
-
-  /// Loaded at the first read, so that writing does not pay for it.
-  private static final class ParserHolder {
-    static final JsonFactory FACTORY =
-        new JsonFactoryBuilder()
-            .enable(
-                JsonReadFeature.ALLOW_TRAILING_COMMA, JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(
-                StreamReadConstraints.builder()
-                    .maxNestingDepth(MAX_DEPTH)
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .maxNameLength(Integer.MAX_VALUE)
-                    .maxNumberLength(Integer.MAX_VALUE)
-                    .build())
-            .build();
-  }
-
-  private static Value value(JsonParser parser) throws IOException {
-    return switch (parser.currentTokenId()) {
-      case JsonTokenId.ID_START_OBJECT -> {
-        var fields = new LinkedHashMap<String, Value>();
-        for (var name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-          parser.nextToken();
-          fields.put(name, value(parser));
-        }
-        yield new Value.Fields(fields);
-      }
-      case JsonTokenId.ID_START_ARRAY -> {
-        var items = new ArrayList<Value>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-          items.add(value(parser));
-        }
-        yield new Value.Items(items);
-      }
-      case JsonTokenId.ID_STRING -> new Value.Text(parser.getText());
-      case JsonTokenId.ID_NUMBER_INT, JsonTokenId.ID_NUMBER_FLOAT ->
-          new Value.Num(parser.getText());
-      case JsonTokenId.ID_TRUE, JsonTokenId.ID_FALSE -> Value.of(parser.getBooleanValue());
-      case JsonTokenId.ID_NULL -> Value.nothing();
-      default -> throw new JsonParseException(parser, "no value");
-    };
+    return value;
   }
 
   /// On one line, fields in their order.
@@ -173,5 +122,143 @@ public final class JsonText {
       }
     }
     out.append('"');
+  }
+
+  private Value value(int depth) {
+    if (depth > MAX_DEPTH) {
+      throw new IllegalArgumentException("JSON is nested more than " + MAX_DEPTH + " levels");
+    }
+    skipSpace();
+    return switch (peek()) {
+      case '{' -> object(depth);
+      case '[' -> array(depth);
+      case '"' -> new Value.Text(string());
+      case 't' -> word("true", Value.of(true));
+      case 'f' -> word("false", Value.of(false));
+      case 'n' -> word("null", Value.nothing());
+      default -> number();
+    };
+  }
+
+  private Value object(int depth) {
+    var fields = new LinkedHashMap<String, Value>();
+    at++;
+    skipSpace();
+    while (peek() != '}') {
+      var name = string();
+      skipSpace();
+      expect(':');
+      fields.put(name, value(depth + 1));
+      skipSpace();
+      if (peek() == ',') {
+        at++;
+        skipSpace();
+      } else if (peek() != '}') {
+        throw wrong();
+      }
+    }
+    at++;
+    return new Value.Fields(fields);
+  }
+
+  private Value array(int depth) {
+    var items = new ArrayList<Value>();
+    at++;
+    skipSpace();
+    while (peek() != ']') {
+      items.add(value(depth + 1));
+      skipSpace();
+      if (peek() == ',') {
+        at++;
+      } else if (peek() != ']') {
+        throw wrong();
+      }
+    }
+    at++;
+    return new Value.Items(items);
+  }
+
+  private String string() {
+    expect('"');
+    var out = new StringBuilder();
+    while (peek() != '"') {
+      char c = text.charAt(at++);
+      out.append(c == '\\' ? escaped() : c);
+    }
+    at++;
+    return out.toString();
+  }
+
+  private char escaped() {
+    char c = peek();
+    at++;
+    return switch (c) {
+      case 'n' -> '\n';
+      case 't' -> '\t';
+      case 'r' -> '\r';
+      case 'b' -> '\b';
+      case 'f' -> '\f';
+      case 'u' -> unicode();
+      case '"', '\\', '/' -> c;
+      default -> throw wrong();
+    };
+  }
+
+  private char unicode() {
+    if (at + 4 > text.length()) {
+      throw wrong();
+    }
+    at += 4;
+    try {
+      return (char) Integer.parseInt(text, at - 4, at, 16);
+    } catch (NumberFormatException _) {
+      throw wrong();
+    }
+  }
+
+  private Value number() {
+    int start = at;
+    while (at < text.length() && "+-.eE0123456789".indexOf(text.charAt(at)) >= 0) {
+      at++;
+    }
+    var digits = text.substring(start, at);
+    try {
+      Double.parseDouble(digits);
+    } catch (NumberFormatException _) {
+      throw wrong();
+    }
+    return new Value.Num(digits);
+  }
+
+  private Value word(String word, Value value) {
+    if (!text.startsWith(word, at)) {
+      throw wrong();
+    }
+    at += word.length();
+    return value;
+  }
+
+  private void expect(char c) {
+    if (peek() != c) {
+      throw wrong();
+    }
+    at++;
+  }
+
+  private char peek() {
+    if (at >= text.length()) {
+      throw wrong();
+    }
+    return text.charAt(at);
+  }
+
+  private void skipSpace() {
+    while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
+      at++;
+    }
+  }
+
+  private IllegalArgumentException wrong() {
+    return new IllegalArgumentException("not JSON at character " + at);
   }
 }
