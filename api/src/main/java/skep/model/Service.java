@@ -257,7 +257,8 @@ public record Service(
   ///
   /// @param state one of the constants here, as in Swarm
   /// @param message for people
-  /// @param slots to replace when the update began; the failure ratio is relative to them
+  /// @param slots to replace when the update began, without those that had no node; the failure
+  ///   ratio is relative to them
   /// @param revision of the state in which the progress last changed; 0: not recorded
   @Json
   @RecordBuilder

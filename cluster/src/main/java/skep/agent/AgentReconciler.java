@@ -186,7 +186,15 @@ public final class AgentReconciler {
   private static TaskStep start(TaskContainer container, Observation seen, Instant now) {
     var message =
         seen.busyMount()
-            .map(source -> "starting: waiting for the previous writer of " + source + " to stop");
+            .map(source -> "starting: waiting for the previous writer of " + source + " to stop")
+            .or(
+                () ->
+                    seen.busyPort()
+                        .map(
+                            port ->
+                                "starting: waiting for the previous task on port "
+                                    + port
+                                    + " to stop"));
     if (message.isEmpty()) {
       return TaskStep.run(new EngineOperation.Start(container.containerId()));
     }

@@ -2,6 +2,7 @@ package skep.agent;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,6 +16,7 @@ import skep.engine.TaskMounts;
 import skep.loop.EventLoop;
 import skep.model.ContainerSpec;
 import skep.model.NodeDescription;
+import skep.model.PortConfig;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -91,6 +93,23 @@ final class AssignedTask {
   boolean writes(String source) {
     return mounts.written().contains(source)
         || seen.container().filter(found -> found.written().contains(source)).isPresent();
+  }
+
+  /// A host port of this task that the container of one of `all` still has. The scheduler counts a
+  /// port as free once its task is told to stop.
+  Optional<String> busyPort(Collection<AssignedTask> all) {
+    return task.stream()
+        .flatMap(known -> known.endpoint().ports().stream())
+        .filter(port -> port.isHostMode() && port.publishedPort() != 0)
+        .map(PortConfig::published)
+        .filter(port -> all.stream().anyMatch(other -> other != this && other.hasHostPort(port)))
+        .findFirst();
+  }
+
+  private boolean hasHostPort(String published) {
+    return isIn(Phase.RUNNING)
+        && seen.container().orElseThrow().ports().stream()
+            .anyMatch(port -> port.isHostMode() && port.published().equals(published));
   }
 
   boolean allowsManyWriters() {

@@ -17,6 +17,7 @@ import skep.model.Task.TaskStatus;
 ///   Docker reports every stopped container with a health check as unhealthy
 /// @param isEngineReachable false: nothing can be done or learned
 /// @param busyMount a volume or host path of the task that a stopping container still writes
+/// @param busyPort a host port of the task that another task's container still has
 /// @param volumeProblem why the last check of its volumes failed; empty if it did not
 @RecordBuilder
 public record Observation(
@@ -29,6 +30,7 @@ public record Observation(
     boolean isUnhealthy,
     boolean isEngineReachable,
     Optional<String> busyMount,
+    Optional<String> busyPort,
     String volumeProblem)
     implements ObservationBuilder.With {
 
@@ -48,6 +50,7 @@ public record Observation(
         false,
         false,
         true,
+        Optional.empty(),
         Optional.empty(),
         "");
   }

@@ -281,7 +281,7 @@ final class TaskRunner {
 
   private void advanceWaitingWriters() {
     tasks.values().stream()
-        .filter(task -> task.seen().busyMount().isPresent())
+        .filter(task -> task.seen().busyMount().isPresent() || task.seen().busyPort().isPresent())
         .toList()
         .forEach(this::advance);
   }
@@ -298,7 +298,9 @@ final class TaskRunner {
               .withBusyMount(
                   task.isAboutToStart()
                       ? OneWriter.busyMount(task, tasks.values())
-                      : Optional.empty()));
+                      : Optional.empty())
+              .withBusyPort(
+                  task.isAboutToStart() ? task.busyPort(tasks.values()) : Optional.empty()));
       var step = task.next(loop.now(), isAssigned);
       if (step.report().isPresent()) {
         report(task, step.report().get());

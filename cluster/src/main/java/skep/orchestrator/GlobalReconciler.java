@@ -14,6 +14,11 @@ import skep.orchestrator.Reconciler.Inputs;
 /// constraints. Such a task never moves: when its node is drained or Down it is shut down; when its
 /// node is paused it stays.
 public final class GlobalReconciler implements Reconciler {
+  private final Room room;
+
+  public GlobalReconciler(Room room) {
+    this.room = room;
+  }
 
   @Override
   public Plan reconcile(Inputs inputs) {
@@ -28,7 +33,7 @@ public final class GlobalReconciler implements Reconciler {
     return plan.plan();
   }
 
-  private static void reconcile(Inputs inputs, Service before, PlanBuilder plan) {
+  private void reconcile(Inputs inputs, Service before, PlanBuilder plan) {
     var slots = Slot.byNode(inputs.state().tasksOfService(before.id()).values());
     var held = slots.values().stream().filter(GlobalReconciler::isHeld).toList();
     var service = new UpdateProgress(inputs, plan).advance(before, held);
@@ -46,7 +51,7 @@ public final class GlobalReconciler implements Reconciler {
         }
       }
     }
-    new Rollout(inputs, service, plan).keep(wanted);
+    new Rollout(inputs, service, plan, room).keep(wanted);
     for (var node : inputs.state().nodes().values()) {
       var slot = slots.getOrDefault(node.id(), new Slot(0, Optional.of(node.id()), List.of()));
       if (!isHeld(slot) && NodeFitness.isEligible(service, node)) {

@@ -19,6 +19,11 @@ import skep.volumes.VolumeFacts;
 /// Keeps each dirty replicated service at its number of replicas. New slots get the lowest free
 /// number, from 1.
 public final class ReplicatedReconciler implements Reconciler {
+  private final Room room;
+
+  public ReplicatedReconciler(Room room) {
+    this.room = room;
+  }
 
   @Override
   public Plan reconcile(Inputs inputs) {
@@ -33,7 +38,7 @@ public final class ReplicatedReconciler implements Reconciler {
     return plan.plan();
   }
 
-  private static void reconcile(Inputs inputs, Service before, PlanBuilder plan) {
+  private void reconcile(Inputs inputs, Service before, PlanBuilder plan) {
     var slots = Slot.byNumber(inputs.state().tasksOfService(before.id()).values());
     var occupied = new ArrayList<Slot>();
     for (var slot : slots.values()) {
@@ -53,7 +58,7 @@ public final class ReplicatedReconciler implements Reconciler {
       }
       occupied.removeIf(slot -> gone.contains(slot.number()));
     }
-    new Rollout(inputs, service, plan).keep(occupied);
+    new Rollout(inputs, service, plan, room).keep(occupied);
     fillFree(keeper, slots, replicas - occupied.size());
   }
 

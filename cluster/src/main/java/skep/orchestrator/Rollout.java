@@ -1,6 +1,7 @@
 package skep.orchestrator;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -8,19 +9,26 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.spec.DataMounts;
 
 /// Updates a service's slots to its current template, stop-first or start-first. A slot without a
 /// running task is replaced at once. The others are replaced in groups of the update's parallelism,
 /// each after the previous group is running. {@link UpdateProgress} handles failures; a paused
 /// update replaces nothing.
+///
+/// A new task without a node holds the update back, since the template may fit nowhere. That does
+/// not apply to an old task whose node would accept the new template: replacing it loses no
+/// replica.
 final class Rollout {
   private static final String CAUSE = "new template";
 
   private final Inputs inputs;
   private final Service service;
   private final PlanBuilder plan;
+  private final Room room;
 
-  Rollout(Inputs inputs, Service service, PlanBuilder plan) {
+  Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
+    this.room = room;
     this.inputs = inputs;
     this.service = service;
     this.plan = plan;
@@ -34,10 +42,19 @@ final class Rollout {
       return;
     }
     long inFlight = 0;
+    var unplaced = new ArrayList<Task>();
     for (var slot : slots) {
       var task = slot.newest().orElseThrow();
       if (!isUpdatable(slot, task)) {
-        inFlight += isInFlight(slot, keeper.keep(slot)) ? 1 : 0;
+        var kept = keeper.keep(slot);
+        boolean isStuck = Slot.lacksNode(kept) && !makeRoom(keeper, slot, kept);
+        if (isInFlight(slot, kept)) {
+          if (isStuck) {
+            unplaced.add(kept);
+          } else {
+            inFlight++;
+          }
+        }
       } else if (!isRunning(task)) {
         inFlight += isInFlight(slot, keeper.replace(slot, CAUSE)) ? 1 : 0;
       } else {
@@ -50,10 +67,48 @@ final class Rollout {
       var task = slot.newest().orElseThrow();
       boolean isNext = parallelism == 0 || inFlight < parallelism;
       if (isNext && isRunning(task) && isUpdatable(slot, task)) {
-        keeper.replace(slot, CAUSE);
-        inFlight++;
+        boolean isHeldBack = parallelism > 0 && inFlight + unplaced.size() >= parallelism;
+        if (!isHeldBack || losesNoReplica(task, unplaced)) {
+          keeper.replace(slot, CAUSE);
+          inFlight++;
+        }
       }
     }
+  }
+
+  /// In a start-first update, stops the old task if it is all that keeps `waiting` from a node: by
+  /// its host port, its reservations or the limit of replicas per node.
+  ///
+  /// @return whether it did
+  private boolean makeRoom(SlotKeeper keeper, Slot slot, Task waiting) {
+    var old =
+        slot.tasks().stream()
+            .filter(task -> isRunning(task) && !isHeldByVolume(waiting))
+            .filter(task -> room.fitsInPlaceOf(inputs.state(), waiting, task))
+            .findFirst();
+    old.ifPresent(task -> keeper.stop(task, "its replacement needs its place"));
+    return old.isPresent();
+  }
+
+  /// Whether the replacement of `old` gets a node, although `unplaced` of the same template have
+  /// none.
+  private boolean losesNoReplica(Task old, List<Task> unplaced) {
+    return room.fitsInPlaceOf(inputs.state(), unplaced.getFirst(), old)
+        && (unplaced.stream().noneMatch(Rollout::isHeldByVolume) || keepsOwnVolumes(old));
+  }
+
+  private static boolean isHeldByVolume(Task task) {
+    return task.status().err().startsWith("volume ");
+  }
+
+  /// Whether `old` has the template's volumes already, and shares none with other slots.
+  private boolean keepsOwnVolumes(Task old) {
+    var mounts = service.spec().taskTemplate().containerSpec().mounts();
+    return mounts.equals(old.spec().containerSpec().mounts())
+        && (old.slot() == 0
+            || mounts.stream()
+                .filter(DataMounts::isNamedVolume)
+                .allMatch(mount -> mount.source().contains(".Task.Slot")));
   }
 
   /// Whether `task` needs the current template and can be replaced in its slot. A task that loses

@@ -65,4 +65,15 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
   boolean isRunning() {
     return newest().filter(task -> task.isLive() && task.state() == TaskState.RUNNING).isPresent();
   }
+
+  /// Whether the scheduler has looked for a node for `task` and found none.
+  static boolean lacksNode(Task task) {
+    return task.isLive() && task.state() == TaskState.PENDING && !task.status().err().isEmpty();
+  }
+
+  /// Whether the slot's task has no node, and no older task runs in its place.
+  boolean isUnplaced() {
+    return newest().filter(Slot::lacksNode).isPresent()
+        && tasks.stream().noneMatch(task -> task.isLive() && task.state() == TaskState.RUNNING);
+  }
 }

@@ -50,18 +50,34 @@ final class UpdateProgress {
     if (status.filter(UpdateStatus::isActive).isEmpty()) {
       return outdated == 0
           ? service
-          : service.withUpdateStatus(Optional.of(UpdateStatus.updating(inputs.now(), outdated)));
+          : service.withUpdateStatus(
+              Optional.of(UpdateStatus.updating(inputs.now(), placed(service, slots))));
     }
     var active = status.get();
     if (active.slots() == 0 && outdated > 0) {
-      return service.withUpdateStatus(Optional.of(active.withSlots(outdated)));
+      return service.withUpdateStatus(Optional.of(active.withSlots(placed(service, slots))));
     }
     var failed = slots.stream().flatMap(slot -> failure(service, slot).stream()).toList();
     if (!failed.isEmpty() && isTooMany(failed.size(), active, service.updateRules())) {
       return failed(service, active, failed.getFirst());
     }
-    boolean isDone = outdated == 0 && areSettled(service, slots);
+    boolean isDone = outdated == 0 && areSettled(service, active, slots);
     return isDone ? service.withUpdateStatus(Optional.of(active.completed(inputs.now()))) : service;
+  }
+
+  /// The number of outdated slots that have a node, and at least one: so many must have one after
+  /// the update.
+  private long placed(Service service, List<Slot> slots) {
+    return Math.max(
+        1,
+        slots.stream()
+            .filter(slot -> isOutdated(service, slot) && !slot.isUnplaced() && !isStranded(slot))
+            .count());
+  }
+
+  private boolean isStranded(Slot slot) {
+    return slot.isRunning()
+        && slot.newest().filter(task -> NodeFitness.isRunning(inputs.state(), task)).isEmpty();
   }
 
   private static boolean isTooMany(int failed, UpdateStatus status, UpdateConfig rules) {
@@ -106,14 +122,28 @@ final class UpdateProgress {
     return Restarts.endedByItself(task) && (task.state() != TaskState.COMPLETE || isMeantToLast);
   }
 
-  /// Whether every slot has run for the monitor time, or has a tolerated failure.
-  private boolean areSettled(Service service, List<Slot> slots) {
+  /// Whether every slot has run for the monitor time, or has a tolerated failure. Slots without a
+  /// node do not count, unless fewer have one than before the update.
+  private boolean areSettled(Service service, UpdateStatus status, List<Slot> slots) {
+    long replaced =
+        slots.stream()
+            .filter(
+                slot ->
+                    slot.newest()
+                        .filter(
+                            task ->
+                                task.specVersion().equals(service.specVersion())
+                                    && !Slot.lacksNode(task))
+                        .isPresent())
+            .count();
+    boolean hasLostNone = replaced >= Math.max(1, status.slots());
     var monitor = service.updateRules().monitorOrDefault();
     var latest = Instant.EPOCH;
     for (var slot : slots) {
       var task = slot.newest().orElseThrow();
       if (task.desiredState().compareTo(TaskState.RUNNING) > 0
-          || failure(service, slot).isPresent()) {
+          || failure(service, slot).isPresent()
+          || (hasLostNone && slot.isUnplaced())) {
         continue;
       }
       if (!slot.isRunning()) {

@@ -43,8 +43,8 @@ public final class Pass {
           new RemovalReconciler(),
           new VolumeReconciler(),
           new SlotNodesReconciler(),
-          new ReplicatedReconciler(),
-          new GlobalReconciler(),
+          new ReplicatedReconciler(Scheduler::fitsInPlaceOf),
+          new GlobalReconciler(Scheduler::fitsInPlaceOf),
           new JobReconciler(),
           // Again: scaling down to one replica has only now chosen the task that stays.
           new VolumeReconciler(),

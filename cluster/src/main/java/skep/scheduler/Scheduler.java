@@ -19,6 +19,7 @@ import skep.orchestrator.Plan;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.store.ClusterState;
 import skep.store.NodeReservations;
 
 /// Assigns pending tasks to nodes, or writes into their status why no node is suitable. Tasks of
@@ -53,6 +54,26 @@ public final class Scheduler implements Reconciler {
           });
     }
     return plan.plan();
+  }
+
+  /// See {@link skep.orchestrator.Room}.
+  public static boolean fitsInPlaceOf(ClusterState state, Task waiting, Task old) {
+    var node = old.nodeId().flatMap(state::node);
+    if (node.isEmpty()) {
+      return false;
+    }
+    var others = NodeReservations.NONE;
+    for (var task : state.tasksOfNode(node.get().id()).values()) {
+      boolean isAssigned = task.state().compareTo(TaskState.ASSIGNED) >= 0;
+      if (task.isLive() && isAssigned && !task.id().equals(old.id())) {
+        others = others.plus(task);
+      }
+    }
+    var load = new NodeLoad(node.get(), others);
+    for (int i = others.tasksOf(old.serviceId()); i > 0; i--) {
+      load.addServiceTask();
+    }
+    return NodeFilter.of(state, waiting).stream().allMatch(filter -> filter.check(load));
   }
 
   /// Pending tasks by service, then spec version, in slot order.

@@ -3,17 +3,30 @@ package skep.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
+import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
+import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task.TaskState;
+import skep.model.TaskSpec.ResourceLimits;
+import skep.model.TaskSpec.ResourceRequirements;
 
 /// Updates of a service's template from their beginning to their end, good or bad.
 final class RolloutTest {
@@ -222,6 +235,91 @@ final class RolloutTest {
 
     assertThat(running()).isEqualTo("web web:2, web web:2, web web:2");
     assertThat(status().state()).isEqualTo(UpdateStatus.COMPLETED);
+  }
+
+  private void service(ServiceMode mode, String order, UnaryOperator<ServiceSpec> change) {
+    world.service(change.apply(spec(mode, order, "pause", 0))).run();
+  }
+
+  private static ServiceSpec onePerNode(ServiceSpec spec) {
+    var template = spec.taskTemplate();
+    return spec.withTaskTemplate(template.withPlacement(template.placement().withMaxReplicas(1)));
+  }
+
+  private static ServiceSpec withHostPort(ServiceSpec spec) {
+    return spec.withEndpointSpec(
+        new EndpointSpec("vip", List.of(PortConfig.of("tcp", 80, 80, "host"))));
+  }
+
+  private static ServiceSpec reservingMostOfANode(ServiceSpec spec) {
+    var most =
+        new ResourceRequirements(ResourceLimits.NONE, new ResourceLimits(3_000_000_000L, 0, 0));
+    return spec.withTaskTemplate(spec.taskTemplate().withResources(most));
+  }
+
+  static Stream<Arguments> withoutRoom() {
+    var limits =
+        List.<Named<UnaryOperator<ServiceSpec>>>of(
+            Named.of("one per node", RolloutTest::onePerNode),
+            Named.of("a host port", RolloutTest::withHostPort),
+            Named.of("reservations", RolloutTest::reservingMostOfANode));
+    var modes = List.of(ServiceMode.replicated(3), ServiceMode.replicated(5), World.global());
+    return modes.stream()
+        .flatMap(
+            mode ->
+                limits.stream()
+                    .flatMap(
+                        limit ->
+                            Stream.of("stop-first", "start-first")
+                                .map(order -> Arguments.of(mode, order, limit))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("withoutRoom")
+  void an_update_ends_when_no_node_has_room_for_another_task(
+      ServiceMode mode, String order, UnaryOperator<ServiceSpec> limit) {
+    service(mode, order, limit);
+    world.onCommit((_, _, _) -> assertThat(running().split(", ")).hasSizeGreaterThanOrEqualTo(2));
+
+    world.image("web", "web:2");
+    world.run().pass(MONITOR);
+    world.run();
+
+    assertThat(running().split(", ")).hasSize(3).allMatch(task -> task.endsWith("web:2"));
+    assertThat(status().state()).isEqualTo(UpdateStatus.COMPLETED);
+    assertThat(world.lookAtEverything()).isEmpty();
+  }
+
+  @Test
+  void an_update_goes_past_the_slot_of_a_node_that_is_down() {
+    service(ServiceMode.replicated(3), "stop-first", RolloutTest::onePerNode);
+    world.nodeState("n1", NodeState.DOWN);
+    world.run();
+
+    world.image("web", "web:2");
+    world.run().pass(MONITOR);
+    world.run();
+
+    assertThat(running().replace("web.1 web:1", ""))
+        .doesNotContain("web:1")
+        .containsPattern("web:2.*web:2");
+    assertThat(status().state()).isEqualTo(UpdateStatus.COMPLETED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stop-first, 3, 2", "stop-first, 4, 3", "start-first, 3, 3", "start-first, 4, 3"})
+  void a_template_that_fits_no_node_stops_no_more_tasks_and_does_not_complete(
+      String order, int replicas, int left) {
+    service(ServiceMode.replicated(replicas), order, RolloutTest::onePerNode);
+
+    world.template(
+        "web",
+        task -> task.withPlacement(task.placement().withConstraints(List.of("node.id==none"))));
+    world.run().pass(MONITOR);
+    world.run();
+
+    assertThat(running().split(", ")).hasSize(left);
+    assertThat(status().state()).isEqualTo(UpdateStatus.UPDATING);
   }
 
   private void service(String order, String failureAction, double ratio) {

@@ -63,6 +63,10 @@ public final class ConvergenceWait {
   private Optional<String> takenBack = Optional.empty();
 
   private boolean sawDrop;
+  private boolean sawUpdate;
+
+  /// Whether the wait goes on for tasks that had no node before an update either.
+  private boolean needsAllTasks;
 
   /// The wait for one service, alone or among others.
   ///
@@ -86,8 +90,15 @@ public final class ConvergenceWait {
   ///
   /// @throws UserError when the update fails or the time is up
   public static Exit run(CommandContext session, Arguments arguments, String id, String name) {
+    return run(session, arguments, id, name, false);
+  }
+
+  /// @param needsAllTasks whether the end of an update is not enough
+  static Exit run(
+      CommandContext session, Arguments arguments, String id, String name, boolean needsAllTasks) {
     var screen = new ProgressScreen(session.console(), arguments.isOn("--quiet"));
     var wait = new ConvergenceWait(session, id, screen);
+    wait.needsAllTasks = needsAllTasks;
     var farewell =
         "Operation continuing in background.\nUse `skep service ps " + id + "` to check progress.";
     var exit =
@@ -108,6 +119,13 @@ public final class ConvergenceWait {
                 images.lines().stream()
                     .map(SafeText::line)
                     .forEach(images.isDoubtful() ? session::warn : screen::say));
+    last.filter(this::hasEndedShort)
+        .ifPresent(
+            health ->
+                session.warn(
+                    "warning: %s is updated, but as before only %d of its %d tasks run: %s"
+                        .formatted(
+                            health.name(), health.running(), health.desired(), health.reason())));
     var volumes = new VolumeClient(session);
     volumes.warn(volumes.warnings(id));
   }
@@ -149,6 +167,7 @@ public final class ConvergenceWait {
     var service = session.get(Service.class, ApiPath.of("services", id));
     var update = service.updateStatus();
     var message = update.map(UpdateStatus::message).orElse("");
+    sawUpdate |= update.filter(UpdateStatus::isActive).isPresent();
     boolean isRollback = update.filter(UpdateStatus::isRollback).isPresent();
     if (isRollback && update.get().isActive() && !saidRollback) {
       screen.say("rollback: " + message);
@@ -202,6 +221,10 @@ public final class ConvergenceWait {
           "the service failed and is not restarted: " + health.reason(),
           "see `skep service why %s`".formatted(health.name()));
     }
+    if (hasEndedShort(health)) {
+      screen.show(health, overall, "verify: Service " + id + " updated");
+      return finish(health);
+    }
     if (health.running() != health.desired() || (isGlobal && health.desired() == 0)) {
       sawDrop = sawDrop || convergedAt.isPresent();
       convergedAt = Optional.empty();
@@ -227,6 +250,30 @@ public final class ConvergenceWait {
       return false;
     }
     screen.show(health, overall, "verify: Service " + id + " converged");
+    return finish(health);
+  }
+
+  /// Whether the update has ended, and the tasks that do not run had no node before it either.
+  private boolean hasEndedShort(ServiceHealth health) {
+    var service = health.service();
+    var mode = service.spec().mode();
+    boolean hasGrown =
+        mode.isReplicated()
+            && service
+                .previousSpec()
+                .filter(before -> before.mode().replicas() < mode.replicas())
+                .isPresent();
+    return sawUpdate
+        && !needsAllTasks
+        && !hasGrown
+        && service.updateStatus().flatMap(UpdateStatus::completedAt).isPresent()
+        && health.state() == ServiceState.PENDING
+        && health.running() > 0
+        && current(health).stream()
+            .allMatch(row -> row.isRunning() || (row.isWaiting() && !row.error().isEmpty()));
+  }
+
+  private boolean finish(ServiceHealth health) {
     if (takenBack.isPresent()) {
       throw new UserError(
           Exit.FAILED,

@@ -237,7 +237,7 @@ public final class ServiceCommands {
   private static Exit runWait(CommandContext session, Arguments arguments) {
     for (var name : arguments.positionals()) {
       var service = session.get("services", name);
-      var exit = ConvergenceWait.run(session, arguments, service.get("ID").text(), name);
+      var exit = ConvergenceWait.run(session, arguments, service.get("ID").text(), name, true);
       if (exit != Exit.OK) {
         return exit;
       }

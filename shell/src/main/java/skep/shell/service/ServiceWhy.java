@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -90,10 +91,17 @@ public final class ServiceWhy {
             .filter(slot -> !slot.getFirst().task().desiredState().isTerminal())
             .toList();
     slots.forEach(this::slot);
-    if (health.desired() > slots.size() && !isJob) {
-      line((health.desired() - slots.size()) + " tasks are not made yet; the leader makes them");
+    var ended = health.slots().stream().map(List::getFirst).filter(this::keepsSlotEmpty).toList();
+    ended.forEach(this::ended);
+    if (ended.stream().anyMatch(row -> whyNotRestarted(row.task()).isPresent())) {
+      line("start it again with: skep service update --force " + health.name());
     }
-    boolean fitsNoNode = health.desired() == 0 && !service.spec().mode().isReplicated();
+    long missing = health.desired() - slots.size() - ended.size();
+    if (missing > 0 && !isJob) {
+      line(missing + " tasks are not made yet; the leader makes them");
+    }
+    boolean fitsNoNode =
+        health.desired() == 0 && ended.isEmpty() && !service.spec().mode().isReplicated();
     if (fitsNoNode) {
       line("it runs once on each node that fits, and no node does");
       constraints();
@@ -133,6 +141,58 @@ public final class ServiceWhy {
     warnings.forEach(warning -> line("warning: " + warning));
   }
 
+  /// Whether the slot's last task was told to stop or has ended, and the service lacks it. A global
+  /// service wants no task on a node that it was taken from.
+  private boolean keepsSlotEmpty(TaskHealth last) {
+    var task = last.task();
+    var mode = health.service().spec().mode();
+    boolean isComplete = task.state() == TaskState.COMPLETE;
+    return task.desiredState() == TaskState.SHUTDOWN
+        && !(mode.isJob() && isComplete)
+        && (mode.isReplicated() || isComplete || last.isFailed());
+  }
+
+  private void ended(TaskHealth last) {
+    var task = last.task();
+    var when = "%s ago%s".formatted(since(task), last.node().isEmpty() ? "" : " on " + last.node());
+    var what =
+        switch (task.state()) {
+          case COMPLETE -> "completed " + when;
+          case FAILED -> "failed " + when;
+          case REJECTED -> "was rejected " + when;
+          case SHUTDOWN, REMOVE -> "was stopped " + when;
+          case ORPHANED -> "was lost with its node " + last.node();
+          case NEW, PENDING -> "was stopped before it had a node";
+          case ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING ->
+              (last.isLost() ? "was lost with its node " : "is stopping on ") + last.node();
+        };
+    line(last.name() + "  " + what + (last.isFailed() ? ": " + why(task) : ""));
+    if (last.isFailed()) {
+      lastWords(task.id());
+    }
+    line(
+        whyNotRestarted(task)
+            .map(why -> "    not restarted: " + why)
+            .orElse("    the leader is about to replace it"));
+  }
+
+  /// The leader replaces a task in the step in which it gives it up, if the restart policy allows.
+  private static Optional<String> whyNotRestarted(Task task) {
+    var policy = task.spec().restartPolicy();
+    boolean isExcluded =
+        switch (policy.condition()) {
+          case NONE -> true;
+          case ON_FAILURE -> task.state() == TaskState.COMPLETE;
+          case ANY -> false;
+        };
+    if (isExcluded) {
+      return Optional.of("its restart condition is " + policy.condition().wire());
+    }
+    return policy.maxAttempts() > 0
+        ? Optional.of("it has used its %d restart attempts".formatted(policy.maxAttempts()))
+        : Optional.empty();
+  }
+
   private void slot(List<TaskHealth> slot) {
     var current = slot.getFirst();
     var task = current.task();
@@ -159,8 +219,22 @@ public final class ServiceWhy {
         .ifPresent(
             left ->
                 line(
-                    "    held back for %s more: the delay doubles with each failure in a row"
-                        .formatted(HumanTime.of(left).toLowerCase(Locale.ROOT))));
+                    "    held back for %s more: %s"
+                        .formatted(
+                            HumanTime.of(left).toLowerCase(Locale.ROOT),
+                            failed.isEmpty() && task.attempt() == 0
+                                ? "the restart delay after the last task ended"
+                                : "the delay doubles with each failure in a row")));
+    slot.stream()
+        .skip(1)
+        .filter(
+            old ->
+                task.desiredState() == TaskState.READY
+                    && !old.isLost()
+                    && old.task().state() == TaskState.RUNNING)
+        .findFirst()
+        .ifPresent(
+            old -> line("    it starts when the task before it has stopped on " + old.node()));
     if (task.state() == TaskState.PENDING) {
       constraints();
     }

@@ -241,4 +241,25 @@ class ConvergenceWaitTest {
     assertThat(Run.of(api, CREATE).exits(5).out())
         .isEqualTo("s1\noverall progress: 0 out of 3 tasks\n");
   }
+
+  @Test
+  void an_update_ends_with_a_warning_when_a_task_had_no_node_before_either() {
+    var api =
+        new FakeApi()
+            .on("GET /services/web", service(""))
+            .on("POST /services/s1/update", "{}")
+            .on("GET /services/s1", service(",\"UpdateStatus\":{\"State\":\"updating\"}"))
+            .on(
+                "GET /services/s1",
+                service(
+                    ",\"UpdateStatus\":{\"State\":\"completed\",\"CompletedAt\":\"2026-01-01T12:00:00Z\"}"))
+            .on("GET /nodes", "[{\"ID\":\"n1\",\"Spec\":{},\"Status\":{\"State\":\"ready\"}}]")
+            .on("GET /tasks", tasks("running", "running", "pending:no suitable node"));
+
+    Run.of(api, "service update --force web")
+        .exits(0)
+        .complains(
+            "warning: web is updated, but as before only 2 of its 3 tasks run: no suitable node\n");
+    Run.of(api, "service wait --timeout 2s web").exits(5);
+  }
 }
