@@ -152,6 +152,10 @@ final class RaftCore implements Transport {
       LOG.log(Level.WARNING, "dropped a message of another manager: {0}", e.getMessage());
       return;
     }
+    if (pause.isActive()) {
+      // Otherwise the status would call the sender unreachable during every long snapshot.
+      heardNanos.put(ModelCodec.idOf(message.getSender()), ports.loop().nanoTime());
+    }
     if (queued.incrementAndGet() > MAX_QUEUED_MESSAGES) {
       queued.decrementAndGet();
       return;

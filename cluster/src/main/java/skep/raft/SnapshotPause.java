@@ -14,7 +14,7 @@ import skep.raft.RaftGroupConfig.RaftPorts;
 /// manager's clock stands still, so it does not take the others for silent, and the transport
 /// repeats its last heartbeats and acknowledgements. Raft allows duplicates of any message.
 ///
-/// Loop thread only.
+/// Loop thread only, except for {@link #isActive}.
 final class SnapshotPause {
   /// After this the others take over: the disk may hang.
   private static final Duration MAX = Duration.ofSeconds(10);
@@ -26,7 +26,7 @@ final class SnapshotPause {
   /// By target.
   private final TreeMap<String, Sent> lastSent = new TreeMap<>();
 
-  private Optional<Runnable> stopRepeating = Optional.empty();
+  private volatile Optional<Runnable> stopRepeating = Optional.empty();
 
   private record Sent(int term, boolean isHeartbeat, ByteBuffer bytes) {}
 
@@ -46,7 +46,7 @@ final class SnapshotPause {
 
   /// Call before long work; the pause ends when the loop has caught up with what arrived before.
   void begin(int term, boolean isLeader) {
-    if (stopRepeating.isPresent()) {
+    if (isActive()) {
       return;
     }
     lastSent.values().removeIf(sent -> sent.term() != term || sent.isHeartbeat() != isLeader);
@@ -55,6 +55,10 @@ final class SnapshotPause {
     stopRepeating = Optional.of(ports.transport().repeat(messages, tick, MAX));
     clock.pause();
     ports.loop().execute(this::end);
+  }
+
+  boolean isActive() {
+    return stopRepeating.isPresent();
   }
 
   private void end() {

@@ -51,7 +51,7 @@ public final class CapacityBenchmark {
       setsid skep daemon >>/var/log/skep.log 2>&1 </dev/null &
       """;
 
-  private final Skep skep = Skep.onFreshHosts();
+  private final Skep skep = Skep.onFreshHosts(3, "--disk", "1G");
   private final String image = skep.image("nginx");
   private final List<Path> roots = MANAGERS.stream().map(host -> skep.host(host).root()).toList();
   private final boolean isSmall;

@@ -47,8 +47,13 @@ record Skep(Lab lab) {
 
   /// @param count of hosts; there may be more, which have forgotten their swarm too
   static Skep onFreshHosts(int count) {
+    return onFreshHosts(count, LAB_OPTIONS);
+  }
+
+  /// @param options of `lab up`; they have no effect on hosts that exist
+  static Skep onFreshHosts(int count, String... options) {
     var jar = jar();
-    var skep = new Skep(Lab.up(Math.max(count, INSTALLED.size()), LAB_OPTIONS));
+    var skep = new Skep(Lab.up(Math.max(count, INSTALLED.size()), options));
     skep.lab.hosts().parallelStream().forEach(host -> skep.prepare(host, jar));
     return skep;
   }

@@ -37,7 +37,7 @@ final class FloorsTest {
                 "skep.client..",
                 "skep.view..",
                 "skep.watch..",
-                "skep.heap",
+                "skep.text",
                 "skep.model..",
                 "java..",
                 "org.jspecify..",
