@@ -22,9 +22,8 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import skep.client.HttpReader;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.jdktls.JdkTls;
@@ -100,10 +99,18 @@ class TraefikProtectionsTest extends DataPathFixture {
     return new LinuxDataPath(settings.withCertificates(certificates));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void no_request_passes_a_protection_that_traefik_enforces(boolean isTlsOfEntryPoint)
-      throws Exception {
+  @Test
+  void no_request_passes_a_protection_that_traefik_enforces() throws Exception {
+    compare(false);
+  }
+
+  /// Labels do not show this setting, which gives TLS to routers that do not ask for it.
+  @Test
+  void nor_when_the_entry_point_adds_tls() throws Exception {
+    compare(true);
+  }
+
+  private void compare(boolean isTlsOfEntryPoint) throws Exception {
     var program = System.getProperty("skep.traefik", "");
     assumeTrue(!program.isEmpty(), "-Dskep.traefik=PATH names the program of Traefik 3");
     var task =
