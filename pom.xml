@@ -199,6 +199,17 @@
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <!-- tar and gzip; docker-java needs both anyway -->
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>1.28.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.21.0</version>
+      </dependency>
+      <dependency>
         <!-- hashes of passwords as htpasswd writes them; docker-java needs it anyway -->
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>

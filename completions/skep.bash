@@ -65,7 +65,7 @@ _skep() {
     command=${words[1]}
     next=2
     case $command in
-    bootstrap | certificate | config | context | ingress | middleware | network | node | route | secret | service | stack | swarm | volume)
+    bootstrap | certificate | config | context | image | ingress | middleware | network | node | route | secret | service | stack | swarm | volume)
       if ((count > 3)); then
         command+=" ${words[2]}"
         next=3
@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context ingress middleware network node route secret service stack swarm volume completion daemon dash demo dial-stdio doctor down events exec info install logs ps restart run scale stop top up version'
+    choices='bootstrap certificate config context image ingress middleware network node route secret service stack swarm volume completion daemon dash demo dial-stdio doctor down events exec info install logs ps restart run scale stop top up version'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -89,6 +89,9 @@ _skep() {
     ;;
   context)
     choices='create ls rm show use'
+    ;;
+  image)
+    choices='ls prune push rm'
     ;;
   ingress)
     choices='inspect ls test'
@@ -222,6 +225,21 @@ _skep() {
     ;;
   'context use')
     flags='--help'
+    ;;
+  'image ls')
+    flags='--format --quiet -q --help'
+    takes=' --format --filter '
+    ;;
+  'image prune')
+    flags='--dry-run --force -f --help'
+    takes=' --filter '
+    ;;
+  'image push')
+    flags='--dry-run --input -i --help'
+    takes=' --input -i --platform '
+    ;;
+  'image rm')
+    flags='--dry-run --force -f --help'
     ;;
   'ingress inspect')
     flags='--format -f --pretty --help'

@@ -60,7 +60,7 @@ public record StackSpecs(
   }
 
   /// The name of a service in the swarm, where a dot would start the number of a task.
-  static String serviceName(String stack, String key) {
+  public static String serviceName(String stack, String key) {
     return stack + "_" + key.replace('.', '-');
   }
 

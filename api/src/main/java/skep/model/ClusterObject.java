@@ -190,6 +190,7 @@ final class KnownKinds {
           Volume.KIND,
           NodeVolumes.KIND,
           SlotNodes.KIND,
+          PushedImage.KIND,
           Service.KIND,
           Task.KIND);
 

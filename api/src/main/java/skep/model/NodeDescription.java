@@ -3,6 +3,7 @@ package skep.model;
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -218,6 +219,18 @@ public record NodeDescription(
     public Platform {
       architecture = Fields.text(architecture);
       os = Fields.text(os);
+    }
+
+    /// The architecture as Go and images name it.
+    public String goArchitecture() {
+      var lower = architecture.toLowerCase(Locale.ROOT);
+      return switch (lower) {
+        case "x86_64", "x86-64" -> "amd64";
+        case "aarch64" -> "arm64";
+        case "armhf", "armel", "armv6l", "armv7l", "armv8l" -> "arm";
+        case "i386", "i686" -> "386";
+        default -> lower;
+      };
     }
   }
 

@@ -59,6 +59,10 @@ public record TaskSpec(
   public Feature feature() {
     return (networks.isEmpty() ? Feature.NONE : Feature.NETWORKS)
         .and(resources.isNew() ? Feature.CONTAINER_OPTIONS : Feature.NONE)
+        .and(
+            PushedImage.idIn(containerSpec.image()).isEmpty()
+                ? Feature.NONE
+                : Feature.PUSHED_IMAGES)
         .and(containerSpec.feature());
   }
 

@@ -7,7 +7,9 @@ import skep.api.json.DockerJson;
 import skep.client.ApiClient;
 import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
+import skep.manager.Lookup;
 import skep.model.Limits;
+import skep.model.Node;
 
 /// A request with the variable part of its route.
 ///
@@ -21,6 +23,14 @@ public record Call(ApiRequest request, String id) {
       case "", "0", "no", "false", "none" -> false;
       default -> true;
     };
+  }
+
+  /// The node whose daemon or operator sent the request to this manager.
+  public Node sender(ManagerAccess manager) {
+    var state = manager.state();
+    return request.origin() instanceof ApiRequest.Origin.Forwarded from
+        ? Lookup.node(state, from.nodeId())
+        : state.manager(manager.group().self()).orElseThrow(ControlException::noLeader);
   }
 
   /// Whether the client is one of Docker's.

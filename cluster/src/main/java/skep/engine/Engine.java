@@ -122,6 +122,11 @@ public interface Engine {
     return Optional.empty();
   }
 
+  /// Empty for an engine that stores no images.
+  default Optional<EngineImages> images() {
+    return Optional.empty();
+  }
+
   /// Logs, commands and usage of the containers.
   default TaskStreams streams() {
     return TaskStreams.NONE;

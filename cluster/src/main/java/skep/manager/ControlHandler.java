@@ -29,6 +29,7 @@ import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
 import skep.model.NodeDescription.AttachedContainer;
+import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec;
@@ -94,6 +95,11 @@ final class ControlHandler {
       case ControlRequest.UpdateVolume update -> volumes().update(update);
       case ControlRequest.SetVolumeHome home -> volumes().setHome(home);
       case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
+      case ControlRequest.PushImage(var image) -> pushImage(image);
+      case ControlRequest.UntagImage(var name, var force) ->
+          new ImageRules(draft, now).untag(name, force);
+      case ControlRequest.ReportImages(var node, var held) ->
+          new ImageRules(draft, now).report(node, held);
       case ControlRequest.Remove(var kind, var name) -> remove(kind, name);
       case ControlRequest.AddNode(var node) -> addNode(node);
       case ControlRequest.AppointManager(var id, var manager) -> roles().appoint(id, manager, now);
@@ -215,6 +221,12 @@ final class ControlHandler {
     return task.id();
   }
 
+  private String pushImage(PushedImage image) {
+    cluster();
+    allManagersKnow(image.feature());
+    return new ImageRules(draft, now).push(image);
+  }
+
   /// @param services that are about to join the network
   String createNetwork(NetworkSpec spec, List<ServiceSpec> services) {
     cluster();
@@ -322,7 +334,7 @@ final class ControlHandler {
 
   private String createService(ServiceSpec asked) {
     cluster();
-    var given = withReferences(asked, VersionChoice.CREATED);
+    var given = withReferences(ImageRules.pinned(draft.state(), asked), VersionChoice.CREATED);
     ServiceSpecCheck.check(given);
     if (draft.state().serviceIds().containsKey(given.name())) {
       throw ControlException.rpc(
@@ -395,7 +407,8 @@ final class ControlHandler {
 
   /// The spec as it is to be stored in place of the service's own.
   ServiceSpec replacing(Service service, ServiceSpec asked) {
-    return replacing(service, asked, VersionChoice.updated(service.spec()));
+    return replacing(
+        service, ImageRules.pinned(draft.state(), asked), VersionChoice.updated(service.spec()));
   }
 
   private ServiceSpec replacing(Service service, ServiceSpec asked, VersionChoice choice) {

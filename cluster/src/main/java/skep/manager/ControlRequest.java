@@ -15,6 +15,7 @@ import skep.model.Network.NetworkSpec;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeSpec;
+import skep.model.PushedImage;
 import skep.model.RootKey;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile;
@@ -120,6 +121,17 @@ public sealed interface ControlRequest {
 
   /// Removes an object that only needs to be unused.
   record Remove(ObjectKind<?> kind, String name) implements ControlRequest {}
+
+  /// Stores an image that its nodes have loaded, and moves its name to it.
+  record PushImage(PushedImage image) implements ControlRequest {}
+
+  /// Removes a name of a pushed image.
+  ///
+  /// @param isForced even if a service runs the image
+  record UntagImage(String name, boolean isForced) implements ControlRequest {}
+
+  /// Records the ids of the pushed images that a node has.
+  record ReportImages(String nodeId, List<String> imageIds) implements ControlRequest {}
 
   /// Adds a node whose certificate has just been signed.
   record AddNode(Node node) implements ControlRequest {}

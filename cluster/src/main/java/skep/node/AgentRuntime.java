@@ -22,10 +22,12 @@ import skep.api.nodes.ProbeStream;
 import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;
 import skep.client.MountSources;
+import skep.client.PushedImages;
 import skep.client.TransferGrant;
 import skep.containers.ContainerCalls;
 import skep.containers.MountCalls;
 import skep.containers.VolumeCalls;
+import skep.delivery.NodeImages;
 import skep.engine.Engine;
 import skep.files.NodeFiles;
 import skep.loop.ThreadLoop;
@@ -52,6 +54,7 @@ final class AgentRuntime implements AutoCloseable {
   private final ReverseCallClient answers;
   private final Transfers transfers;
   private final NodeFiles files;
+  private final Optional<NodeImages> images;
 
   /// Tools of the agent on its node; closed with it, if it can be.
   record Means(Engine engine, Ingress ingress, Overlay overlay) implements AutoCloseable {
@@ -80,6 +83,7 @@ final class AgentRuntime implements AutoCloseable {
   AgentRuntime(
       SwarmTls tls,
       SwarmApi api,
+      Path imageDirectory,
       Means means,
       NodeFiles.Settings fileSettings,
       String hostname,
@@ -103,6 +107,18 @@ final class AgentRuntime implements AutoCloseable {
     this.transfers = NodeTransfers.create(tls, api, dialled);
     this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
     transfers.register(MountSources.PULL, new MountCalls(means.engine())::pull);
+    this.images =
+        means
+            .engine()
+            .images()
+            .map(
+                engine ->
+                    new NodeImages(
+                        engine,
+                        imageDirectory,
+                        new LeaderCalls(api),
+                        transfers,
+                        InstantSource.system()));
     this.desk =
         new ContainerCalls(
             means.engine().streams(),
@@ -139,6 +155,7 @@ final class AgentRuntime implements AutoCloseable {
   }
 
   void start() {
+    images.ifPresent(NodeImages::start);
     agent.start();
     files.start();
   }
@@ -168,6 +185,10 @@ final class AgentRuntime implements AutoCloseable {
       case ProbeStream.PATH -> NodeProbes.run(call.body(), means);
       case TransferGrant.ANNOUNCE_PATH -> NodeTransfers.announced(transfers, call);
       case MountCalls.PATH -> new MountCalls(means.engine()).respond(call.body());
+      case PushedImages.SYNC_PATH -> {
+        images.ifPresent(NodeImages::requestReport);
+        yield ApiResponse.empty(204);
+      }
       default -> desk.answer(call);
     };
   }
@@ -217,6 +238,7 @@ final class AgentRuntime implements AutoCloseable {
   @Override
   public void close() {
     agent.stop();
+    images.ifPresent(NodeImages::close);
     transfers.close();
     files.close();
     desk.close();

@@ -372,6 +372,7 @@ final class Membership {
         new AgentRuntime(
             tls,
             api(),
+            settings.state().resolve("images"),
             means,
             new NodeFiles.Settings(
                 directory.path().resolve("files"),

@@ -2,16 +2,11 @@ package skep.node;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import skep.api.ApiRequest;
-import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;
-import skep.client.ApiException;
 import skep.client.TransferGrant;
-import skep.client.TransferRequest;
 import skep.model.ModelJson;
 import skep.session.AgentMessage;
 import skep.transfer.TransferDialer;
@@ -25,33 +20,13 @@ final class NodeTransfers {
   static Transfers create(SwarmTls tls, SwarmApi api, UnaryOperator<String> dialled) {
     return new Transfers(
         tls.identity().nodeId(),
-        request -> grant(api, request),
+        new LeaderCalls(api),
         new TransferDialer(
             tls,
             address -> {
               var parsed = HostPort.parse(dialled.apply(address), Addresses.SWARM_PORT);
               return new InetSocketAddress(parsed.host(), parsed.port());
             }));
-  }
-
-  private static TransferGrant grant(SwarmApi api, TransferRequest request) {
-    var response =
-        api.handle(
-                new ApiRequest(
-                    "POST",
-                    TransferGrant.PATH,
-                    new TreeMap<>(),
-                    new TreeMap<>(),
-                    ModelJson.write(request),
-                    new Origin.Local()))
-            .join();
-    if (response.status() == 200) {
-      return ModelJson.read(TransferGrant.class, response.text());
-    }
-    var refusal = ApiException.of(response.status(), response.text());
-    throw refusal.status() == 404 && refusal.kind().isEmpty()
-        ? new ApiException(501, "transfers need a newer version of skep on the managers", "", "")
-        : refusal;
   }
 
   /// Responds to the leader's announcement of a grant.

@@ -2,7 +2,6 @@ package skep.scheduler;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import skep.model.Constraint;
 import skep.model.Feature;
@@ -167,7 +166,7 @@ sealed interface NodeFilter {
       var actual = load.node().description().platform();
       for (var platform : any) {
         if (isMatch(platform.os(), actual.os())
-            && isMatch(canonical(platform.architecture()), canonical(actual.architecture()))) {
+            && isMatch(platform.goArchitecture(), actual.goArchitecture())) {
           return true;
         }
       }
@@ -176,18 +175,6 @@ sealed interface NodeFilter {
 
     private static boolean isMatch(String wanted, String actual) {
       return wanted.isEmpty() || actual.isEmpty() || wanted.equalsIgnoreCase(actual);
-    }
-
-    /// Converts an architecture from the name of `uname -m` to Go's.
-    private static String canonical(String architecture) {
-      var lower = architecture.toLowerCase(Locale.ROOT);
-      return switch (lower) {
-        case "x86_64", "x86-64" -> "amd64";
-        case "aarch64" -> "arm64";
-        case "armhf", "armel", "armv6l", "armv7l", "armv8l" -> "arm";
-        case "i386", "i686" -> "386";
-        default -> lower;
-      };
     }
 
     @Override

@@ -3,9 +3,12 @@ package skep.transfer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import skep.client.PushedImages;
 import skep.client.TransferRequest;
+import skep.images.ImageCopies;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.PushedImage;
 import skep.store.ClusterState;
 import skep.tree.TreeExchange;
 import skep.volumes.UsedTrees;
@@ -20,6 +23,10 @@ public final class TransferRules {
     return switch (request.kind()) {
       case TreeExchange.GET ->
           UsedTrees.isNeededOn(state, nodeId, request.param(TreeExchange.TREE));
+      case PushedImages.SEND ->
+          PushedImage.idIn(request.param(PushedImages.IMAGE))
+              .filter(id -> ImageCopies.isNeededOn(state, nodeId, id))
+              .isPresent();
       default -> false;
     };
   }

@@ -1,5 +1,6 @@
 package skep.shell;
 
+import skep.shell.image.ImageCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,6 +72,7 @@ public final class Commands {
     nouns.put("certificate", "Manage certificates of HTTPS hosts");
     nouns.put("config", "Manage configs: files for services");
     nouns.put("context", "Manage contexts: swarms by name");
+    nouns.put("image", "Manage images that nodes get without a registry");
     nouns.put("ingress", "Show the ports that every node answers");
     nouns.put("middleware", "Manage middlewares from Traefik's files");
     nouns.put("network", "Manage networks of services");
@@ -90,6 +92,7 @@ public final class Commands {
       case "certificate" -> CertificateCommands.all();
       case "config", "secret" -> new FileCommands(noun).all();
       case "context" -> ContextCommands.all();
+      case "image" -> ImageCommands.all();
       case "ingress" -> IngressCommands.all();
       case "middleware" -> MiddlewareCommands.all();
       case "route" -> RouteCommands.all();

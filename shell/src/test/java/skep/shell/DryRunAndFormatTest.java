@@ -2,6 +2,7 @@ package skep.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import skep.shell.image.SampleImages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,8 @@ final class DryRunAndFormatTest {
       certificate inspect, route inspect | web.test
       config inspect, secret inspect | settings
       config update, secret update | settings DIR/stack.yml
+      image push | --input DIR/image.tar app:2
+      image rm | app:1
       ingress inspect, ingress test | 18471
       middleware inspect | gzip
       down | -p shop
@@ -77,6 +80,7 @@ final class DryRunAndFormatTest {
     demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
     Files.writeString(directory.resolve("stack.yml"), "services: {db: {image: registry.test/db}}");
     Files.writeString(directory.resolve("traefik.toml"), "[http.middlewares.gzip.compress]");
+    SampleImages.write(directory.resolve("image.tar"), "layer");
     Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
     """
     node wait node1 node2 node3 node4 node5
@@ -84,6 +88,7 @@ final class DryRunAndFormatTest {
     swarm update --autolock
     service create -d --name site -p web.test:80/https registry.test/web:1
     middleware import DIR/traefik.toml
+    image push --input DIR/image.tar app:1
     network create spare
     config create settings DIR/key
     secret create settings DIR/key
@@ -148,6 +153,7 @@ final class DryRunAndFormatTest {
     return """
         service ls -q
         network ls -q
+        image ls -q
         service inspect -f {{.Spec}} web
         node inspect -f {{.Spec}} node1 node2 node3 node4 node5
         config inspect settings
@@ -171,7 +177,7 @@ final class DryRunAndFormatTest {
     var run = run(command, "--dry-run");
 
     assertThat(run.out() + run.err())
-        .containsPattern("(?i)would|error|nothing to delete|prefix/bin/skep");
+        .containsPattern("(?i)would|error|nothing to delete|no unused|prefix/bin/skep");
     assertThat(state()).isEqualTo(before);
     assertThat(directory.resolve("prefix")).doesNotExist();
   }

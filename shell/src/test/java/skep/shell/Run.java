@@ -63,6 +63,11 @@ public final class Run implements Pacer, NodeEntry {
     return of(api, line, true, new FakeKeyboard(typed), Map.of("EDITOR", editor));
   }
 
+  /// The same with an environment.
+  public static Run live(Map<String, String> environment, ApiClient client, String line) {
+    return of(new ClientApi(client), line, false, FakeKeyboard.NOBODY, environment);
+  }
+
   private static Run of(FakeApi api, String line, boolean isTerminal, FakeKeyboard keyboard) {
     return of(api, line, isTerminal, keyboard, Map.of("HOME", "/nowhere"));
   }

@@ -68,6 +68,7 @@ class ShellTest {
               certificate   Manage certificates of HTTPS hosts
               config        Manage configs: files for services
               context       Manage contexts: swarms by name
+              image         Manage images that nodes get without a registry
               ingress       Show the ports that every node answers
               middleware    Manage middlewares from Traefik's files
               network       Manage networks of services
@@ -140,17 +141,6 @@ class ShellTest {
             """
             error: unknown command: skep service lss
             hint:  did you mean skep service ls? see 'skep service --help'
-            """);
-  }
-
-  @Test
-  void what_docker_has_and_skep_has_not_is_said_to_be_missing() {
-    Run.of(new FakeApi(), "image ls")
-        .exits(2)
-        .complains(
-            """
-            error: skep image is not supported by skep yet
-            hint:  see 'skep --help' for what there is
             """);
   }
 

@@ -94,6 +94,9 @@ class TranscriptsTest {
       List.of(
           "config update",
           "down",
+          "image prune",
+          "image push",
+          "image rm",
           "install",
           "secret update",
           "stack deploy",
@@ -109,6 +112,7 @@ class TranscriptsTest {
           "config inspect",
           "config ls",
           "events",
+          "image ls",
           "ingress test",
           "logs",
           "middleware inspect",

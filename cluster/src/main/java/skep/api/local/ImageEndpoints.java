@@ -42,11 +42,13 @@ final class ImageEndpoints {
 
   private final EngineDialer dialer;
   private final Executor executor;
+  private final PushedNames pushed;
 
   private final RegistryLimits limits = new RegistryLimits();
 
   /// @param executor runs calls to the engine, each on its own thread
-  ImageEndpoints(EngineDialer dialer, Executor executor) {
+  ImageEndpoints(EngineDialer dialer, Executor executor, PushedNames pushed) {
+    this.pushed = pushed;
     this.dialer = dialer;
     this.executor = executor;
   }
@@ -57,7 +59,8 @@ final class ImageEndpoints {
   CompletableFuture<ApiResponse> distribution(ApiRequest request, List<String> path) {
     var image = String.join("/", path.subList(1, Math.max(1, path.size() - 1)));
     var auth = request.header(ApiClient.REGISTRY_AUTH).orElse("");
-    return CompletableFuture.supplyAsync(() -> ask(image, auth), executor);
+    return CompletableFuture.supplyAsync(
+        () -> pushed.distribution(image).orElseGet(() -> ask(image, auth)), executor);
   }
 
   /// `POST /skep/images/resolve`: all images at once.
@@ -167,6 +170,10 @@ final class ImageEndpoints {
 
   private ResolvedImage resolved(TaggedImage tagged) {
     var image = tagged.image();
+    var own = pushed.find(image);
+    if (own.isPresent()) {
+      return new ResolvedImage(image, own.get().digest(), own.get().platforms(), false, "");
+    }
     if (dialer.equals(EngineDialer.NONE)) {
       return new ResolvedImage(image, "", List.of(), false, "");
     }

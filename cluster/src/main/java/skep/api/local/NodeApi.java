@@ -56,7 +56,7 @@ public final class NodeApi {
     this.engine = new EngineClient(engine, executor);
     this.networks = new HostNetworks(swarm, this.engine);
     this.events = new NodeEvents(swarm, engine, executor);
-    this.images = new ImageEndpoints(engine, executor);
+    this.images = new ImageEndpoints(engine, executor, new PushedNames(swarm));
   }
 
   /// Connections to the engine.

@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import skep.api.NodeControl;
 import skep.api.PeerCalls;
 import skep.api.Route;
+import skep.api.images.PushedImageEndpoints;
 import skep.api.ingress.CertificateEndpoints;
 import skep.api.ingress.IngressEndpoints;
 import skep.api.ingress.MiddlewareEndpoints;
@@ -51,6 +52,7 @@ final class RouteList {
     routes.addAll(NetworkEndpoints.routes(node));
     routes.addAll(NodeEndpoints.routes());
     routes.add(new OutgoingEndpoint(peers, executor).route());
+    routes.addAll(PushedImageEndpoints.routes());
     routes.addAll(SecretEndpoints.routes());
     routes.addAll(ServiceEndpoints.routes());
     routes.addAll(StackEndpoints.routes());

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ManagerAccess;
@@ -54,13 +53,11 @@ public final class TransferEndpoints {
     var group = manager.group();
     var leader = state.manager(group.self()).orElseThrow(ControlException::noLeader);
     var request = call.body(TransferRequest.class);
-    var sourceId =
-        call.request().origin() instanceof Origin.Forwarded from ? from.nodeId() : leader.id();
+    var source = call.sender(manager);
     var access = WorkerRules.accessOf(call, state);
-    if (access != WorkerAccess.FULL && !TransferRules.isOwnNeed(state, sourceId, request)) {
+    if (access != WorkerAccess.FULL && !TransferRules.isOwnNeed(state, source.id(), request)) {
       throw WorkerRules.refused(access, state);
     }
-    var source = Lookup.node(state, sourceId);
     var target =
         switch (request.node()) {
           case "" -> source;

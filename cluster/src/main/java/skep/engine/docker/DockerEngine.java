@@ -1,5 +1,7 @@
 package skep.engine.docker;
 
+import skep.model.PushedImage;
+import skep.engine.EngineImages;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -63,6 +65,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private final DockerNetworks networks;
   private final DockerVolumes volumes;
   private final DockerMounts mounts;
+  private final DockerImageStore store;
 
   private final TaskFiles files;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -83,7 +86,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
     this.client =
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)));
     this.patient = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
-    this.images = new DockerImages(client, threads);
+    this.store = new DockerImageStore(client, config, clusterId);
+    this.images = new DockerImages(client, threads, store::pulled);
     this.exits = new DockerExits(client);
     this.networks = new DockerNetworks(client, clusterId);
     this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"), isShared);
@@ -92,7 +96,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
             client,
             new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)),
             clusterId,
-            () -> firstUserId);
+            () -> firstUserId,
+            store.localTags()::of);
     this.streams = new DockerStreams(client, patient, config, clusterId, threads);
   }
 
@@ -204,6 +209,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
+    var image = task.spec().containerSpec().image();
+    var supply = store.supply().filter(_ -> PushedImage.idIn(image).isPresent());
+    if (supply.isPresent()) {
+      return supply.get().provide(image, progress);
+    }
     return asyncRun(() -> images.pull(task.spec().containerSpec(), progress));
   }
 
@@ -233,8 +243,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
     var socket = SwarmSocketMount.of(task, RUNTIME);
     var mounted = socket.map(mount -> mount.in(task)).orElse(task);
     var request = new ContainerRequest(mounted, clusterId, node, hasSelinux);
-    var command = request.fill(client.createContainerCmd(task.spec().containerSpec().image()));
-    images.label(command);
+    var image = task.spec().containerSpec().image();
+    var command = request.fill(client.createContainerCmd(store.localTags().of(image)));
+    if (PushedImage.idIn(image).isEmpty()) {
+      images.label(command);
+    }
     DockerNetworks.fill(command, task.spec(), given, isPublished);
     try {
       var id = command.exec().getId();
@@ -348,6 +361,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public Optional<EngineMounts> mounts() {
     return Optional.of(mounts);
+  }
+
+  @Override
+  public Optional<EngineImages> images() {
+    return Optional.of(store);
   }
 
   @Override

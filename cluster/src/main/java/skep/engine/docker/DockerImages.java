@@ -1,5 +1,6 @@
 package skep.engine.docker;
 
+import java.util.function.BiConsumer;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectImageResponse;
@@ -39,13 +40,16 @@ import skep.text.ImageName;
 final class DockerImages {
   private final DockerClient client;
   private final Executor threads;
+  private final BiConsumer<String, Boolean> onPulled;
   private final RegistryLimits limits = new RegistryLimits();
   private final Map<String, DockerPull> pulls = new ConcurrentHashMap<>();
 
   /// Why the last pull of each cached tag failed.
   private final Map<String, String> pullErrors = new ConcurrentHashMap<>();
 
-  DockerImages(DockerClient client, Executor threads) {
+  /// @param onPulled told each pulled image, and whether the Engine had none of that name before
+  DockerImages(DockerClient client, Executor threads, BiConsumer<String, Boolean> onPulled) {
+    this.onPulled = onPulled;
     this.client = client;
     this.threads = threads;
   }
@@ -182,7 +186,9 @@ final class DockerImages {
     try {
       while (true) {
         try {
+          boolean isNew = inspect(image).isEmpty();
           download(image, auth, pull);
+          onPulled.accept(image, isNew);
           return;
         } catch (RuntimeException error) { // docker-java's exceptions have no other common type
           var typed = DockerErrors.of(client, error);

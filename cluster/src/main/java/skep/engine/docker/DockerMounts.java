@@ -1,5 +1,6 @@
 package skep.engine.docker;
 
+import java.util.function.UnaryOperator;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Bind;
@@ -43,7 +44,11 @@ final class DockerMounts implements EngineMounts {
   private final String clusterId;
   private final IntSupplier firstUserId;
 
-  DockerMounts(DockerClient client, EngineHttp http, String clusterId, IntSupplier firstUserId) {
+  /// The Engine's name for the image of a spec.
+  private final UnaryOperator<String> localName;
+
+  DockerMounts(DockerClient client, EngineHttp http, String clusterId, IntSupplier firstUserId, UnaryOperator<String> localName) {
+    this.localName = localName;
     this.client = client;
     this.http = http;
     this.clusterId = clusterId;
@@ -93,7 +98,7 @@ final class DockerMounts implements EngineMounts {
     var target = "/skep-directory";
     var id =
         client
-            .createContainerCmd(task.spec().containerSpec().image())
+            .createContainerCmd(localName.apply(task.spec().containerSpec().image()))
             .withEntrypoint("never-started")
             .withNetworkDisabled(true)
             .withHostConfig(new HostConfig().withBinds(new Bind(path, new Volume(target))))
@@ -140,7 +145,7 @@ final class DockerMounts implements EngineMounts {
     return typed(
         () -> {
           try {
-            var path = ApiPath.of(("images/" + image + "/json").split("/", -1)).toString();
+            var path = ApiPath.of(("images/" + localName.apply(image) + "/json").split("/", -1)).toString();
             var volumes = http.get(path, InspectedImage.class).config().volumes();
             return Optional.of(volumes.keySet().stream().sorted().toList());
           } catch (NotFoundException absent) {

@@ -44,7 +44,7 @@ final class EngineConfig extends DockerClientConfigDelegate {
   @JsonIgnoreProperties({"HostConfig", "Volumes", "VolumesRW", "Node", "GraphDriver"})
   private interface ContainerRules {}
 
-  @JsonIgnoreProperties({"Config", "ContainerConfig", "GraphDriver", "RootFS"})
+  @JsonIgnoreProperties({"Config", "ContainerConfig", "GraphDriver"})
   private interface ImageRules {}
 
   /// The Engine's description with its `node-generic-resources`, which docker-java does not know.

@@ -7,9 +7,12 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.transport.DockerHttpClient;
+import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -20,7 +23,9 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import skep.client.ApiException.ErrorBody;
 import skep.client.HttpReader;
+import skep.engine.EngineImages.ArchiveSource;
 import skep.model.ModelJson;
 
 /// HTTP transport of docker-java's client, with a connection for each request. docker-java's own
@@ -61,6 +66,73 @@ record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
       };
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
+    }
+  }
+
+  /// Posts an archive of unknown length, and returns the response's body.
+  ///
+  /// @param timeout for all of it
+  String upload(String path, ArchiveSource archive, Duration timeout) throws IOException {
+    try (var wire = DockerWire.dial(config)) {
+      var timer =
+          ForkJoinPool.commonPool()
+              .schedule(() -> cut(wire), timeout.toSeconds(), TimeUnit.SECONDS);
+      try {
+        var head =
+            "POST "
+                + path
+                + " HTTP/1.1\r\nHost: docker\r\nConnection: close\r\nContent-Type: application/x-tar\r\nTransfer-Encoding: chunked\r\n\r\n";
+        wire.out().write(head.getBytes(ISO_8859_1));
+        Optional<IOException> broken = Optional.empty();
+        try {
+          var body = new BufferedOutputStream(new ChunkedBody(wire.out()), 256 << 10);
+          archive.writeTo(body);
+          body.close();
+        } catch (IOException e) {
+          // An Engine that stops reading says why in its response.
+          broken = Optional.of(e);
+          wire.endOutput();
+        }
+        var response = new HttpReader(wire.in());
+        if (response.status() != 200) {
+          throw new IOException(message(response.stream()));
+        }
+        var text = new String(response.stream().readAllBytes(), UTF_8);
+        if (broken.isPresent() && !text.contains("errorDetail")) {
+          throw broken.get();
+        }
+        return text;
+      } finally {
+        timer.cancel(false);
+      }
+    }
+  }
+
+  private static boolean cut(DockerWire wire) throws IOException {
+    wire.close();
+    return true;
+  }
+
+  /// The text of an error response.
+  static String message(InputStream body) throws IOException {
+    return ErrorBody.parse(500, new String(body.readAllBytes(), UTF_8)).message();
+  }
+
+  private static final class ChunkedBody extends FilterOutputStream {
+    ChunkedBody(OutputStream out) {
+      super(out);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      out.write((Integer.toHexString(length) + "\r\n").getBytes(ISO_8859_1));
+      out.write(bytes, offset, length);
+      out.write("\r\n".getBytes(ISO_8859_1));
+    }
+
+    @Override
+    public void close() throws IOException {
+      write(new byte[0], 0, 0);
     }
   }
 

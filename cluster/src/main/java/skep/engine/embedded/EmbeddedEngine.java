@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
+import skep.engine.EngineImages;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.QueueFeed;
@@ -53,6 +54,7 @@ import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
 import skep.model.PortConfig;
+import skep.model.PushedImage;
 import skep.model.Task;
 import skep.overlay.Overlay;
 import skep.overlay.plan.BridgeNetwork;
@@ -77,6 +79,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   private final Map<String, Integer> ports;
 
   private final EmbeddedOverlay overlay;
+  private final EmbeddedImages images;
   private final MemoryVolumes volumes = new MemoryVolumes(new VolumeHost(), new TreeMap<>());
   private final Random random = new Random();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -96,6 +99,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     this.node = node;
     this.version = version;
     this.ports = ports;
+    this.images = new EmbeddedImages(node);
     this.overlay = new EmbeddedOverlay(ports);
   }
 
@@ -115,6 +119,12 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
       containers.clear();
     }
     threads.shutdownNow();
+    images.close();
+  }
+
+  @Override
+  public Optional<EngineImages> images() {
+    return Optional.of(images);
   }
 
   @Override
@@ -138,6 +148,9 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   @Override
   public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
     var image = task.spec().containerSpec().image();
+    if (PushedImage.idIn(image).isPresent() && images.supply().isPresent()) {
+      return images.supply().get().provide(image, progress);
+    }
     if (image.contains("missing") || image.contains("nosuch")) {
       return CompletableFuture.failedFuture(
           new EngineException(

@@ -91,7 +91,11 @@ class WorkerAccessTest {
 
   private static final List<String> ALWAYS =
       List.of(
-          "GET /skep/manager", "GET /skep/status", "GET /nodes/w1", "POST /skep/nodes/w1/await");
+          "GET /skep/manager",
+          "POST /skep/image-reports",
+          "GET /skep/status",
+          "GET /nodes/w1",
+          "POST /skep/nodes/w1/await");
 
   private static final List<String> READS =
       List.of(
@@ -104,6 +108,8 @@ class WorkerAccessTest {
           "GET /tasks/t1",
           "GET /skep/events",
           "GET /skep/ingress",
+          "GET /skep/images",
+          "GET /skep/image-sources/0123456789ab",
           "GET /skep/networks",
           "GET /skep/networks/problems",
           "GET /skep/probes",
@@ -127,6 +133,8 @@ class WorkerAccessTest {
           "POST /swarm/update",
           "POST /skep/transfer-leader",
           "POST /skep/transfers",
+          "POST /skep/images",
+          "DELETE /skep/images",
           "POST /nodes/w1/update",
           "DELETE /nodes/w1",
           "POST /skep/nodes/n1/await",

@@ -25,9 +25,6 @@ public final class Shell {
           Option.flag("--keep-going", "", "With -c and -f: go on after a line that failed"),
           Option.flag("--ascii", "", "Use only ASCII in the interactive shell"));
 
-  /// What Docker has under these is not there yet.
-  private static final List<String> DOCKERS_NOUNS = List.of("image");
-
   private final CommandTable table;
   private final CommandContext session;
 
@@ -136,10 +133,6 @@ public final class Shell {
     if (path.getFirst().startsWith("-")) {
       throw UserError.usage(
           "unknown flag: " + path.getFirst(), "put a command's flags after it; see 'skep --help'");
-    }
-    if (!isNested && DOCKERS_NOUNS.contains(path.getFirst())) {
-      throw UserError.usage(
-          name + " is not supported by skep yet", "see 'skep --help' for what there is");
     }
     var near =
         ClosestWord.of(path.getLast(), candidates)

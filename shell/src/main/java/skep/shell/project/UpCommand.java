@@ -2,6 +2,8 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
+import skep.shell.image.ProjectImages;
+import java.util.function.UnaryOperator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -94,8 +96,7 @@ public final class UpCommand {
     ComposeFlags.warn(context, app.specs().warnings());
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     checkOrphans(deployed);
-    var specs = built(app.specs());
-    specs = StackDeploy.pinned(context, arguments, specs, resolve);
+    var specs = withImages(resolve);
     var options = new FileOptions(isDry, arguments.isOn("--yes"));
     var files = ProjectFiles.plan(context, app.directory(), specs, deployed, options);
     specs = files.specs();
@@ -136,13 +137,14 @@ public final class UpCommand {
     };
   }
 
-  /// The specs with the images of `build:`.
-  private StackSpecs built(StackSpecs specs) {
-    // BUILD: build and push app.builds() here, unless isDry or --no-build.
-    if (!app.builds().isEmpty() && !arguments.isOn("--no-build")) {
-      throw new UserError(Exit.FAILED, "build: is not supported yet", "use --no-build");
-    }
-    return specs;
+  /// The specs with pinned images: those of `build:` are built and pushed, the others resolved.
+  private StackSpecs withImages(Resolve resolve) {
+    UnaryOperator<StackSpecs> resolved =
+        specs -> StackDeploy.pinned(context, arguments, specs, resolve);
+    return arguments.isOn("--no-build")
+        ? resolved.apply(app.specs())
+        : new ProjectImages(context, app, arguments.isOn("--quiet"))
+            .pinned(app.specs(), isDry, resolved);
   }
 
   private void checkOrphans(List<Service> deployed) {

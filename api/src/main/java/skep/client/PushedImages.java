@@ -1,0 +1,74 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import skep.model.PushedImage;
+
+/// Paths, kinds of transfers and documents of pushed images.
+public final class PushedImages {
+  /// `GET` lists {@link ImageUse}s; `POST` stores a {@link PushedImage}; `DELETE ?name=` untags.
+  public static final String PATH = "/skep/images";
+
+  /// A node posts its report here, and gets its orders: {@link skep.model.ImageSync}.
+  public static final String REPORT_PATH = "/skep/image-reports";
+
+  /// Followed by `/ID`: {@link ImageSources}.
+  public static final String SOURCES_PATH = "/skep/image-sources";
+
+  /// The leader asks a node here, in its session, to report now.
+  public static final String SYNC_PATH = "/local/images";
+
+  /// The target takes the image of the parameter {@link #IMAGE}.
+  public static final String RECEIVE = "image.receive";
+
+  /// The target gives the image of the parameter {@link #IMAGE}.
+  public static final String SEND = "image.send";
+
+  /// The target removes what nothing needs, and responds with {@link PrunedImages}.
+  public static final String PRUNE = "image.prune";
+
+  /// Parameter: a pinned reference.
+  public static final String IMAGE = "image";
+
+  /// Parameter of {@link #PRUNE}: not empty to remove nothing.
+  public static final String DRY_RUN = "dryRun";
+
+  private PushedImages() {}
+
+  /// @param services names of the services that run the image
+  /// @param isNamed whether a service, a task or a kept revision names it
+  @Json
+  public record ImageUse(
+      @Json.Property("Image") PushedImage image,
+      @Json.Property("Services") List<String> services,
+      @Json.Property("Named") boolean isNamed) {
+    public ImageUse {
+      services = JsonDefaults.list(services);
+    }
+  }
+
+  /// Where the node that asks can get an image.
+  ///
+  /// @param config digest of the config for its platform
+  /// @param nodes ids of other nodes that have it and are Ready
+  @Json
+  public record ImageSources(
+      @Json.Property("Config") String config, @Json.Property("Nodes") List<String> nodes) {
+    public ImageSources {
+      config = JsonDefaults.text(config);
+      nodes = JsonDefaults.list(nodes);
+    }
+  }
+
+  /// @param removed names in the node's Engine
+  /// @param failures why others were not removed
+  @Json
+  public record PrunedImages(
+      @Json.Property("Removed") List<String> removed,
+      @Json.Property("Failures") List<String> failures) {
+    public PrunedImages {
+      removed = JsonDefaults.list(removed);
+      failures = JsonDefaults.list(failures);
+    }
+  }
+}

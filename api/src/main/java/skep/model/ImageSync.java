@@ -1,0 +1,38 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+
+/// What a node tells the leader of its images, and the response. Neither is stored.
+public final class ImageSync {
+  private ImageSync() {}
+
+  /// @param pushed ids of the pushed images that the node has
+  /// @param pulled all names of the images that skep pulled on it
+  @Json
+  public record ImageReport(
+      @Json.Property("Pushed") List<String> pushed, @Json.Property("Pulled") List<String> pulled) {
+    public ImageReport {
+      pushed = Fields.list(pushed);
+      pulled = Fields.list(pulled);
+    }
+  }
+
+  /// @param fetch references of the pushed images of which the node is to get a copy
+  /// @param remove ids of its pushed images that it need not keep
+  /// @param unknown those of `remove` that the swarm does not know, or not yet
+  /// @param unnamed its pulled names that nothing names
+  @Json
+  public record ImageOrders(
+      @Json.Property("Fetch") List<String> fetch,
+      @Json.Property("Remove") List<String> remove,
+      @Json.Property("Unknown") List<String> unknown,
+      @Json.Property("Unnamed") List<String> unnamed) {
+    public ImageOrders {
+      fetch = Fields.list(fetch);
+      remove = Fields.list(remove);
+      unknown = Fields.list(unknown);
+      unnamed = Fields.list(unnamed);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package skep.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import skep.model.NodeDescription.Platform;
+import skep.text.ImageName;
+import skep.text.Sha256;
+
+/// An image that was pushed to the swarm. Its layers are in the nodes' Engines, never in the log.
+///
+/// @param id the first 12 digits of its digest
+/// @param name under which it was last pushed
+/// @param tags the names that mean this image now, such as `app:1`
+/// @param variants one for each platform
+@Json
+@RecordBuilder
+public record PushedImage(
+    @Json.Property("ID") String id,
+    @Json.Property("Version") Version version,
+    @Json.Property("UpdatedAt") Instant updatedAt,
+    @Json.Property("Name") String name,
+    @Json.Property("Tags") List<String> tags,
+    @Json.Property("Variants") List<ImageVariant> variants)
+    implements ClusterObject, PushedImageBuilder.With {
+  public static final ObjectKind<PushedImage> KIND =
+      new ObjectKind<>("PushedImage", "PUSHED_IMAGE", PushedImage.class, Access.NONE);
+
+  /// "skep-img" in ASCII. It replaces the end of the digest, so that a reference alone shows that
+  /// no registry has the image.
+  private static final String DIGEST_SUFFIX = "736b65702d696d67";
+
+  private static final int ID_DIGITS = 12;
+
+  public PushedImage {
+    id = Fields.need(id, "ID");
+    version = Fields.or(version, Version.NONE);
+    updatedAt = Fields.or(updatedAt, Instant.EPOCH);
+    name = Fields.text(name);
+    tags = Fields.list(tags);
+    variants = Fields.list(variants);
+  }
+
+  /// An image that is not stored yet.
+  public static PushedImage of(String name, List<ImageVariant> variants) {
+    var sorted =
+        variants.stream().sorted(Comparator.comparing(ImageVariant::platformName)).toList();
+    return new PushedImage(
+        hash(sorted).substring(0, ID_DIGITS),
+        Version.NONE,
+        Instant.EPOCH,
+        name,
+        List.of(name),
+        sorted);
+  }
+
+  private static String hash(List<ImageVariant> variants) {
+    var configs = variants.stream().map(ImageVariant::config).collect(Collectors.joining("\n"));
+    return Sha256.hex(configs.getBytes(UTF_8));
+  }
+
+  /// Depends only on the variants' configs, which include the digests of their layers.
+  public String digest() {
+    var hash = hash(variants);
+    return "sha256:" + hash.substring(0, hash.length() - DIGEST_SUFFIX.length()) + DIGEST_SUFFIX;
+  }
+
+  /// `app:1@sha256:...`, for a service's spec.
+  public String reference() {
+    return name + "@" + digest();
+  }
+
+  /// The id of the pushed image that a reference pins; empty for any other reference.
+  public static Optional<String> idIn(String reference) {
+    int digest = reference.length() - 64;
+    return reference.endsWith(DIGEST_SUFFIX) && reference.startsWith("@sha256:", digest - 8)
+        ? Optional.of(reference.substring(digest, digest + ID_DIGITS))
+        : Optional.empty();
+  }
+
+  /// Whether a name without a digest means this image.
+  public boolean hasTag(String image) {
+    return tags.contains(ImageName.complete(image));
+  }
+
+  public List<Platform> platforms() {
+    return variants.stream().map(ImageVariant::platform).toList();
+  }
+
+  /// The variant that runs on a node.
+  public Optional<ImageVariant> variantFor(Node node) {
+    return variants.stream().filter(variant -> variant.runsOn(node)).findFirst();
+  }
+
+  @Override
+  public ObjectKind<PushedImage> kind() {
+    return KIND;
+  }
+
+  @Override
+  public Feature feature() {
+    return Feature.PUSHED_IMAGES;
+  }
+
+  @Override
+  public PushedImage withVersion(Version version) {
+    return new PushedImage(id, version, updatedAt, name, tags, variants);
+  }
+
+  /// The image for one platform.
+  ///
+  /// @param platform with Go's name of the architecture
+  /// @param config digest of the image's config
+  /// @param layers diff ids: digests of the uncompressed layers, base first
+  /// @param size of the layers in the archive that was pushed, in bytes
+  /// @param nodes ids of the nodes that have it, sorted
+  @Json
+  public record ImageVariant(
+      @Json.Property("Platform") Platform platform,
+      @Json.Property("Config") String config,
+      @Json.Property("Layers") List<String> layers,
+      @Json.Property("Size") long size,
+      @Json.Property("Nodes") List<String> nodes) {
+
+    public ImageVariant {
+      platform = Fields.need(platform, "Platform");
+      config = Fields.need(config, "Config");
+      layers = Fields.list(layers);
+      nodes = Fields.list(nodes).stream().distinct().sorted().toList();
+    }
+
+    /// `linux/amd64`
+    public String platformName() {
+      return platform.os() + "/" + platform.architecture();
+    }
+
+    public boolean runsOn(Node node) {
+      var actual = node.description().platform();
+      return platform.os().equals(actual.os())
+          && platform.architecture().equals(actual.goArchitecture());
+    }
+
+    public ImageVariant withNodes(List<String> others) {
+      return new ImageVariant(platform, config, layers, size, others);
+    }
+  }
+}

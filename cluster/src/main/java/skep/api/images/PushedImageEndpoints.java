@@ -1,0 +1,154 @@
+package skep.api.images;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import skep.api.ApiResponse;
+import skep.api.Call;
+import skep.api.ClusterReads;
+import skep.api.ClusterWrites;
+import skep.api.ManagerAccess;
+import skep.api.NodeRequests;
+import skep.api.Route;
+import skep.api.Route.Answerer;
+import skep.api.WorkerRules;
+import skep.client.PushedImages;
+import skep.client.PushedImages.ImageSources;
+import skep.client.PushedImages.ImageUse;
+import skep.images.ImageCopies;
+import skep.images.NamedImages;
+import skep.manager.ControlException;
+import skep.manager.ControlException.Kind;
+import skep.manager.ControlRequest;
+import skep.manager.ImageRules;
+import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.ImageSync.ImageReport;
+import skep.model.Node;
+import skep.model.PushedImage;
+import skep.store.ClusterState;
+
+/// The swarm's pushed images, under `/skep/`. Docker's `/images` belongs to each node's Engine.
+public final class PushedImageEndpoints {
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(3);
+
+  private PushedImageEndpoints() {}
+
+  /// The last two are open to every worker, and tell it only what it needs.
+  public static List<Route> routes() {
+    return List.of(
+        Route.read(PushedImages.PATH, PushedImageEndpoints::list),
+        Route.write("POST", PushedImages.PATH, PushedImageEndpoints::push),
+        Route.write("DELETE", PushedImages.PATH, PushedImageEndpoints::untag),
+        Route.of(
+            "POST",
+            PushedImages.REPORT_PATH,
+            WorkerAccess.NONE,
+            new Answerer.Leader(PushedImageEndpoints::report)),
+        Route.of(
+            "GET",
+            PushedImages.SOURCES_PATH + "/{id}",
+            WorkerAccess.NONE,
+            new Answerer.Leader(PushedImageEndpoints::sources)));
+  }
+
+  private static ApiResponse list(ClusterReads reads, Call call) {
+    var state = reads.state();
+    var images = state.all(PushedImage.KIND).values();
+    var named = NamedImages.of(images.isEmpty() ? ClusterState.EMPTY : state);
+    return ApiResponse.json(
+        200,
+        images.stream()
+            .filter(image -> !ImageCopies.isGarbage(image, named))
+            .map(
+                image ->
+                    new ImageUse(image, ImageRules.services(state, image), named.contains(image)))
+            .toList());
+  }
+
+  private static CompletableFuture<ApiResponse> push(ClusterWrites writes, Call call) {
+    var image = call.body(PushedImage.class);
+    return writes.submit(
+        call,
+        new ControlRequest.PushImage(image),
+        _ -> {
+          var nodes = new TreeSet<>(ImageCopies.fetchers(writes.manager().state()));
+          image.variants().forEach(variant -> nodes.addAll(variant.nodes()));
+          askToReport(writes.manager(), nodes);
+          return ApiResponse.empty(201);
+        });
+  }
+
+  private static CompletableFuture<ApiResponse> untag(ClusterWrites writes, Call call) {
+    var name = call.request().query("name").orElse("");
+    return writes.submit(
+        call, new ControlRequest.UntagImage(name, call.flag("force")), _ -> ApiResponse.empty(204));
+  }
+
+  /// A node without images does not report by itself.
+  private static void askToReport(ManagerAccess manager, Collection<String> nodeIds) {
+    var request = NodeRequests.post(PushedImages.SYNC_PATH, new TreeMap<>(), "");
+    for (var id : nodeIds) {
+      var _ = manager.nodeCalls().call(id, request, SYNC_TIMEOUT);
+    }
+  }
+
+  /// Orders are decided after a read barrier: a deposed leader might have a node remove an image
+  /// that it never heard of.
+  private static CompletableFuture<ApiResponse> report(ManagerAccess manager, Call call) {
+    var report = call.body(ImageReport.class);
+    var node = call.sender(manager);
+    var recorded =
+        changesNothing(manager.state(), node, report)
+            ? CompletableFuture.completedFuture("")
+            : manager.submit(
+                UUID.randomUUID().toString(),
+                new ControlRequest.ReportImages(node.id(), report.pushed()));
+    return ClusterWrites.limited(recorded.thenCompose(_ -> manager.readBarrier()))
+        .thenApplyAsync(
+            state -> {
+              var others = ImageCopies.fetchers(state);
+              // Only holders ask others, or two nodes that both fail to fetch would ask in turn.
+              if (!others.contains(node.id())) {
+                askToReport(manager, others);
+              }
+              return ApiResponse.json(200, ImageCopies.orders(state, node, report));
+            },
+            Thread::startVirtualThread);
+  }
+
+  private static boolean changesNothing(ClusterState state, Node node, ImageReport report) {
+    var named = NamedImages.of(state);
+    return state.all(PushedImage.KIND).values().stream()
+        .allMatch(
+            image ->
+                !ImageCopies.isGarbage(image, named)
+                    && ImageCopies.reported(state, image, node, report.pushed()).equals(image));
+  }
+
+  private static CompletableFuture<ApiResponse> sources(ManagerAccess manager, Call call) {
+    var state = manager.state();
+    var node = call.sender(manager);
+    var access = WorkerRules.accessOf(call, state);
+    if (access == WorkerAccess.NONE && !ImageCopies.isNeededOn(state, node.id(), call.id())) {
+      throw WorkerRules.refused(access, state);
+    }
+    var variant =
+        state
+            .object(PushedImage.KIND, call.id())
+            .flatMap(image -> image.variantFor(node))
+            .orElseThrow(
+                () ->
+                    new ControlException(
+                        Kind.NOT_FOUND, "it was not pushed for this node's platform"));
+    var holders =
+        ImageCopies.readyHolders(state, variant).stream()
+            .filter(id -> !id.equals(node.id()))
+            .toList();
+    return CompletableFuture.completedFuture(
+        ApiResponse.json(200, new ImageSources(variant.config(), holders)));
+  }
+}

@@ -1,0 +1,128 @@
+package skep.delivery;
+
+import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import skep.engine.EngineImages.ArchiveSource;
+import skep.oci.LayerExchange;
+import skep.seal.PrivateFiles;
+import skep.text.ByteSize;
+import skep.text.Sha256;
+
+/// Files that a node recently received or exported, so that it passes them on without another
+/// `docker save`. A file appears only when it is complete. Thread-safe.
+final class LayerCache {
+  private static final Duration LIFETIME = Duration.ofMinutes(10);
+
+  /// The log of a manager is on the same disk.
+  private static final long RESERVE_BYTES = 256L << 20;
+
+  /// With less free space, nothing is kept for later.
+  private static final long AMPLE_BYTES = 4L << 30;
+
+  private static final int CHECK_EVERY_BYTES = 4 << 20;
+
+  private final Path directory;
+  private final InstantSource clock;
+
+  LayerCache(Path directory, InstantSource clock) {
+    this.directory = directory;
+    this.clock = clock;
+  }
+
+  /// A file, whose lifetime starts again.
+  Optional<Path> find(String name) throws IOException {
+    var file = directory.resolve(name);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    return Optional.of(Files.setLastModifiedTime(file, FileTime.from(clock.instant())));
+  }
+
+  Optional<Path> findLayer(String diffId) throws IOException {
+    return find(Sha256.digits(diffId));
+  }
+
+  /// Stores a layer uncompressed, if its content matches its diff id.
+  Path putLayer(String diffId, InputStream layer) throws IOException {
+    return put(Sha256.digits(diffId), out -> LayerExchange.unpack(layer, diffId, out));
+  }
+
+  Path put(String name, ArchiveSource content) throws IOException {
+    PrivateFiles.createDirectory(directory);
+    var partial = Files.createTempFile(directory, "partial-", "");
+    try {
+      try (var out =
+          new BufferedOutputStream(new Guarded(Files.newOutputStream(partial)), 64 << 10)) {
+        content.writeTo(out);
+      }
+      // The page cache is enough: a damaged file is never loaded, and a restart clears them all.
+      return Files.move(partial, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  /// Call these two only while no file is in use.
+  void expire() throws IOException {
+    var oldest = clock.instant().minus(LIFETIME);
+    for (var file : files()) {
+      if (freeBytes() < AMPLE_BYTES
+          || Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  void clear() throws IOException {
+    for (var file : files()) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private List<Path> files() throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (var files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
+
+  private long freeBytes() {
+    return directory.toFile().getUsableSpace();
+  }
+
+  private final class Guarded extends FilterOutputStream {
+    private long unchecked = CHECK_EVERY_BYTES;
+
+    Guarded(OutputStream out) {
+      super(out);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      unchecked += length;
+      if (unchecked >= CHECK_EVERY_BYTES) {
+        unchecked = 0;
+        long reserve = Math.min(RESERVE_BYTES, directory.toFile().getTotalSpace() / 4);
+        if (freeBytes() < reserve) {
+          throw new IOException(
+              "less than %s is free in %s; free disk space on that node"
+                  .formatted(ByteSize.format(reserve), directory));
+        }
+      }
+      out.write(bytes, offset, length);
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package skep.delivery;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
+import skep.client.ApiException;
+import skep.client.PushedImages;
+import skep.client.PushedImages.ImageSources;
+import skep.client.PushedImages.PrunedImages;
+import skep.client.TransferGrant;
+import skep.client.TransferStream;
+import skep.delivery.ImageSweeper.NodeImageList;
+import skep.engine.Engine.EngineException;
+import skep.engine.EngineImages;
+import skep.engine.EngineImages.ImageSupply;
+import skep.model.ImageSync.ImageOrders;
+import skep.model.ImageSync.ImageReport;
+import skep.model.ModelJson;
+import skep.oci.LayerExchange;
+import skep.seal.PrivateFiles;
+import skep.text.ImageName;
+import skep.transfer.Transfers;
+
+/// Serves a node's transfers of images, supplies its tasks with pushed ones, and reports its images
+/// to the leader, which responds with what to fetch and remove. Thread-safe.
+public final class NodeImages implements ImageSupply, AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(NodeImages.class.getName());
+  private static final Duration PERIOD = Duration.ofSeconds(30);
+
+  /// A node that has only pulled images reports once in this many periods.
+  private static final int PERIODS_FOR_PULLED = 20;
+
+  private static final int READERS_MAX = 3;
+
+  private final Path directory;
+  private final ImageLeader leader;
+  private final LayerCache cache;
+  private final ImageStore store;
+  private final PulledImages pulled;
+  private final ImageFetcher fetcher;
+  private final ImageSweeper sweeper;
+  private final Map<String, Fetch> fetches = new ConcurrentHashMap<>();
+  private final Semaphore readers = new Semaphore(READERS_MAX);
+  private final Semaphore reportRequests = new Semaphore(0);
+  private final Lock reporting = new ReentrantLock();
+
+  /// Transfers share it; removing images or cached files needs it alone.
+  private final ReadWriteLock use = new ReentrantReadWriteLock();
+
+  private final ExecutorService threads =
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofPlatform().daemon().name("skep-images").factory());
+
+  /// Calls to the leader. They block, and throw {@link ApiException} when refused.
+  public interface ImageLeader {
+    ImageOrders report(ImageReport report);
+
+    ImageSources sources(String imageId);
+  }
+
+  private record Fetch(CompletableFuture<Void> done, List<Consumer<String>> listeners) {}
+
+  @FunctionalInterface
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  /// @param directory for this class's files; created when it is first needed
+  public NodeImages(
+      EngineImages engine,
+      Path directory,
+      ImageLeader leader,
+      Transfers transfers,
+      InstantSource clock) {
+    this.directory = directory;
+    this.leader = leader;
+    this.cache = new LayerCache(directory.resolve("cache"), clock);
+    this.store = new ImageStore(engine, cache, new LayerSizes(directory.resolve("layer-sizes")));
+    this.pulled = new PulledImages(engine, directory.resolve("pulled"));
+    this.fetcher = new ImageFetcher(leader, transfers, store);
+    this.sweeper = new ImageSweeper(engine, clock);
+    transfers.register(PushedImages.RECEIVE, this::receive);
+    transfers.register(PushedImages.SEND, this::send);
+    transfers.register(PushedImages.PRUNE, this::prune);
+    engine.supplyWith(this);
+  }
+
+  /// Call it before any task or transfer can start.
+  public void start() {
+    logged("clearing the layer cache", cache::clear);
+    threads.execute(this::reportPeriodically);
+  }
+
+  /// Reports to the leader soon; does not block.
+  public void requestReport() {
+    reportRequests.release();
+  }
+
+  private void receive(TransferGrant grant, TransferStream stream) throws IOException {
+    var reference = reference(grant);
+    var id = ImageStore.id(reference);
+    var exchange = new LayerExchange(stream);
+    using(
+        () -> {
+          if (store.has(reference)) {
+            var _ = exchange.readOffer();
+            exchange.want(List.of());
+          } else {
+            store.receive(reference, Optional.empty(), exchange, _ -> {});
+          }
+          sweeper.received(id);
+        });
+  }
+
+  private void send(TransferGrant grant, TransferStream stream) throws IOException {
+    var reference = reference(grant);
+    if (!readers.tryAcquire()) {
+      throw new IOException(ImageFetcher.BUSY);
+    }
+    try {
+      using(() -> store.send(reference, new LayerExchange(stream)));
+    } finally {
+      readers.release();
+    }
+  }
+
+  private static String reference(TransferGrant grant) throws IOException {
+    var reference = grant.param(PushedImages.IMAGE);
+    if (!ImageName.isValid(reference)) {
+      throw new IOException("invalid image name \"%s\"".formatted(reference));
+    }
+    return reference;
+  }
+
+  private void using(Work work) throws IOException {
+    ImageStore.lock(use.readLock());
+    try {
+      PrivateFiles.createDirectory(directory);
+      work.run();
+    } finally {
+      use.readLock().unlock();
+    }
+  }
+
+  /// Tasks that need the same image share one fetch.
+  @Override
+  public CompletableFuture<Void> provide(String reference, Consumer<String> progress) {
+    var fresh = new Fetch(new CompletableFuture<>(), new CopyOnWriteArrayList<>());
+    var fetch = fetches.computeIfAbsent(reference, _ -> fresh);
+    fetch.listeners().add(progress);
+    if (fetch.equals(fresh)) {
+      threads.execute(() -> run(reference, fresh));
+    }
+    return fetch.done().copy();
+  }
+
+  private void run(String reference, Fetch fetch) {
+    try {
+      using(
+          () -> {
+            if (!store.has(reference)) {
+              fetcher.fetch(
+                  reference, text -> fetch.listeners().forEach(each -> each.accept(text)));
+              requestReport();
+            }
+          });
+      fetches.remove(reference);
+      fetch.done().complete(null);
+    } catch (IOException | RuntimeException e) {
+      fetches.remove(reference);
+      var message =
+          "cannot get the pushed image %s: %s"
+              .formatted(reference.substring(0, reference.indexOf('@')), e.getMessage());
+      fetch.done().completeExceptionally(new EngineException(kindOf(e), message));
+    }
+  }
+
+  /// A task waits for a leader and for its engine; any other failure rejects it.
+  private static EngineException.Kind kindOf(Exception failure) {
+    if (failure.getCause() instanceof EngineException cause) {
+      return cause.kind();
+    }
+    return failure instanceof ApiException refusal && refusal.status() >= 503
+        ? EngineException.Kind.UNREACHABLE
+        : EngineException.Kind.REFUSED;
+  }
+
+  @Override
+  public void pulled(String reference, boolean isNew) {
+    logged("recording a pulled image", () -> pulled.add(reference, isNew));
+  }
+
+  private void reportPeriodically() {
+    try {
+      for (long period = 1; ; period++) {
+        boolean isRequested = reportRequests.tryAcquire(PERIOD.toSeconds(), TimeUnit.SECONDS);
+        reportRequests.drainPermits();
+        boolean hadPushed = Files.isDirectory(directory.resolve("cache"));
+        if (isRequested || hadPushed || (period % PERIODS_FOR_PULLED == 0 && !pulled.isEmpty())) {
+          logged("reporting images", () -> sweep(false, false));
+        }
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void prune(TransferGrant grant, TransferStream stream) throws IOException {
+    try {
+      stream.writeText(ModelJson.write(sweep(true, !grant.param(PushedImages.DRY_RUN).isEmpty())));
+    } catch (ApiException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// Reports, and carries out the leader's orders.
+  ///
+  /// @param isPrune whether an operator asked, which also clears the cache
+  private PrunedImages sweep(boolean isPrune, boolean isDryRun) throws IOException {
+    ImageStore.lock(reporting);
+    try {
+      var images = new NodeImageList(store.held(), pulled.current());
+      var orders = leader.report(images.report());
+      try {
+        return removeUnneeded(images, orders, isPrune, isDryRun);
+      } finally {
+        orders.fetch().forEach(this::copy);
+      }
+    } finally {
+      reporting.unlock();
+    }
+  }
+
+  private PrunedImages removeUnneeded(
+      NodeImageList images, ImageOrders orders, boolean isPrune, boolean isDryRun)
+      throws IOException {
+    // Never waits: a waiting writer would hold up new transfers behind a slow one.
+    boolean isIdle = use.writeLock().tryLock();
+    try {
+      var names = sweeper.unneeded(images, orders, isPrune);
+      if (isDryRun) {
+        return new PrunedImages(names, List.of());
+      }
+      if (!isIdle) {
+        var busy = List.of("an image is being transferred; try again later");
+        return new PrunedImages(List.of(), names.isEmpty() ? List.of() : busy);
+      }
+      if (isPrune) {
+        cache.clear();
+      } else {
+        cache.expire();
+      }
+      var result = sweeper.remove(names);
+      if (!result.removed().isEmpty()) {
+        LOG.log(Level.INFO, () -> "removed unused images: " + String.join(", ", result.removed()));
+        requestReport();
+      }
+      return result;
+    } finally {
+      if (isIdle) {
+        use.writeLock().unlock();
+      }
+    }
+  }
+
+  private void copy(String reference) {
+    var _ =
+        provide(reference, _ -> {})
+            .exceptionally(
+                failure -> {
+                  LOG.log(Level.WARNING, () -> "no second copy: " + failure.getMessage());
+                  return null;
+                });
+  }
+
+  /// The next period tries again.
+  private static void logged(String what, Work work) {
+    try {
+      work.run();
+    } catch (IOException | ApiException e) {
+      LOG.log(Level.DEBUG, () -> what + ": " + e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, what, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,161 @@
+package skep.engine.docker;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.core.DockerClientConfig;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import skep.engine.Engine.EngineException;
+import skep.engine.EngineImages;
+import skep.model.Fields;
+import skep.text.JsonText;
+
+/// The images of a Docker Engine.
+final class DockerImageStore implements EngineImages {
+  /// An Engine is silent while it copies an image, which may have many gigabytes.
+  private static final Duration COPY_TIMEOUT = Duration.ofMinutes(30);
+
+  private final DockerClient client;
+  private final EngineHttp http;
+  private final LocalTags tags;
+  private volatile Optional<ImageSupply> supply = Optional.empty();
+
+  DockerImageStore(DockerClient client, DockerClientConfig config, String clusterId) {
+    this.client = client;
+    this.http = new EngineHttp(config, Optional.of(COPY_TIMEOUT));
+    this.tags = new LocalTags(clusterId);
+  }
+
+  @Override
+  public LocalTags localTags() {
+    return tags;
+  }
+
+  @Override
+  public void supplyWith(ImageSupply given) {
+    supply = Optional.of(given);
+  }
+
+  Optional<ImageSupply> supply() {
+    return supply;
+  }
+
+  void pulled(String image, boolean isNew) {
+    supply.ifPresent(each -> each.pulled(image, isNew));
+  }
+
+  private <T> T call(Supplier<T> call) throws IOException {
+    try {
+      return DockerErrors.typed(client, call).get();
+    } catch (EngineException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public boolean isContainerdStore() throws IOException {
+    return call(() -> Fields.list(client.infoCmd().exec().getDriverStatuses())).stream()
+        .anyMatch(status -> status.contains("io.containerd.snapshotter.v1"));
+  }
+
+  @Override
+  public List<EngineImage> list() throws IOException {
+    return call(() -> client.listImagesCmd().exec()).stream()
+        .map(
+            image ->
+                new EngineImage(
+                    image.getId(), names(image.getRepoTags()), names(image.getRepoDigests())))
+        .toList();
+  }
+
+  private static List<String> names(String @Nullable [] given) {
+    return given == null
+        ? List.of()
+        : List.of(given).stream().filter(name -> !name.startsWith("<none>")).toList();
+  }
+
+  private Optional<InspectImageResponse> inspect(String name) throws IOException {
+    return call(
+        () -> {
+          try {
+            return Optional.of(client.inspectImageCmd(name).exec());
+          } catch (NotFoundException absent) {
+            return Optional.empty();
+          }
+        });
+  }
+
+  @Override
+  public Optional<EngineImage> find(String name) throws IOException {
+    return inspect(name)
+        .map(
+            image ->
+                new EngineImage(
+                    Fields.text(image.getId()),
+                    Fields.list(image.getRepoTags()),
+                    Fields.list(image.getRepoDigests())));
+  }
+
+  @Override
+  public List<String> layers(String id) throws IOException {
+    return inspect(id)
+        .map(InspectImageResponse::getRootFS)
+        .map(rootfs -> Fields.list(rootfs.getLayers()))
+        .orElse(List.of());
+  }
+
+  @Override
+  public void load(ArchiveSource archive) throws IOException {
+    var response = http.upload("/images/load?quiet=1", archive, COPY_TIMEOUT);
+    // The status is sent before the work begins, so failures are lines of the body.
+    for (var line : response.lines().filter(text -> text.startsWith("{")).toList()) {
+      var message = JsonText.read(line);
+      var error = message.at("errorDetail.message").text();
+      var text = message.get("stream").text();
+      if (!error.isEmpty() || text.startsWith("Error unpacking")) {
+        throw new IOException("docker load: " + (error + text).strip());
+      }
+    }
+  }
+
+  @Override
+  public void save(String name, OutputStream to) throws IOException {
+    var request = Request.builder().method(Request.Method.GET).path("/images/" + name + "/get");
+    try (var response = call(() -> http.execute(request.build()))) {
+      if (response.getStatusCode() != 200) {
+        throw new IOException("docker save: " + EngineHttp.message(response.getBody()));
+      }
+      response.getBody().transferTo(to);
+    }
+  }
+
+  @Override
+  public void tag(String name, String newTag) throws IOException {
+    int colon = newTag.lastIndexOf(':');
+    var command = client.tagImageCmd(name, newTag.substring(0, colon), newTag.substring(colon + 1));
+    var _ = call(() -> Optional.ofNullable(command.exec()));
+  }
+
+  @Override
+  public boolean remove(String name) throws IOException {
+    return call(
+        () -> {
+          try {
+            client.removeImageCmd(name).exec();
+            return true;
+          } catch (NotFoundException gone) {
+            return true;
+          } catch (ConflictException inUse) {
+            return false;
+          }
+        });
+  }
+}

@@ -1,0 +1,66 @@
+package skep.shell.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import skep.compose.ComposeBuild;
+
+class BuildLineTest {
+  @Test
+  void every_key_becomes_a_flag_and_secrets_stay_out_of_the_arguments() {
+    var proxy = "http://me:hidden@proxy";
+    var build =
+        new ComposeBuild(
+            "app",
+            "/src",
+            "",
+            "",
+            "prod",
+            new TreeMap<>(Map.of("TOKEN", "hidden", "HTTP_PROXY", proxy, "HOME", "/app")),
+            new TreeMap<>(Map.of("a", "b")),
+            List.of(
+                new ComposeBuild.BuildSecret("file", "/a,b", ""),
+                new ComposeBuild.BuildSecret("text", "", "hidden too")),
+            List.of("default"),
+            new TreeMap<>(),
+            List.of("app:cache"),
+            List.of("type=inline"),
+            true,
+            true,
+            "host",
+            List.of("db:10.0.0.1"),
+            "64m",
+            List.of("app:2"),
+            List.of());
+
+    var line =
+        BuildLine.of(
+            build, "linux/arm64", "/src/D", Map.of("lib", "/lib"), Map.of("HTTP_PROXY", proxy));
+
+    assertThat(String.join(" ", line.arguments()))
+        .isEqualTo(
+            """
+            build --platform=linux/arm64 --tag=app --tag=app:2 --file=/src/D --target=prod \
+            --build-arg=HOME=/app --build-arg=HTTP_PROXY --build-arg=TOKEN --label=a=b \
+            --secret=id=file,"src=/a,b" --secret=id=text,env=SKEP_BUILD_SECRET_2 --ssh=default \
+            --build-context=lib=/lib --cache-from=app:cache --cache-to=type=inline \
+            --add-host=db:10.0.0.1 --network=host --shm-size=64m --no-cache --pull -- /src\
+            """);
+    assertThat(line.variables())
+        .isEqualTo(
+            Map.of("TOKEN", "hidden", "HTTP_PROXY", proxy, "SKEP_BUILD_SECRET_2", "hidden too"));
+  }
+
+  @Test
+  void a_service_limits_the_nodes_platforms() {
+    var nodes = List.of("linux/amd64", "linux/arm64");
+
+    assertThat(BuildPlatforms.chosen(nodes, List.of())).isEqualTo(nodes);
+    assertThat(BuildPlatforms.chosen(nodes, List.of("linux/arm64/v8", "linux/s390x")))
+        .containsExactly("linux/arm64/v8");
+    assertThat(BuildPlatforms.chosen(nodes, List.of("x86_64"))).containsExactly("x86_64");
+  }
+}

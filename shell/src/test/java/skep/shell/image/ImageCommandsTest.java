@@ -1,0 +1,190 @@
+package skep.shell.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.api.CommandHandler;
+import skep.client.ApiClient;
+import skep.model.PushedImage;
+import skep.node.Demo;
+import skep.shell.Run;
+
+/// Pushed images in the demo's swarm, whose workers have no access to the API. A script stands in
+/// for `docker`.
+final class ImageCommandsTest {
+  private static final String DOCKER =
+      """
+      #!/bin/sh
+      here=${0%/*}
+      case "$1 $2" in
+        "build --help") ;;
+        build*) echo "$* TOKEN=$TOKEN" >"$here/call"; echo "step 1 says hello"; [ ! -e "$here/broken" ] ;;
+        "image inspect") echo sha256:unknown ;;
+        save*) cat "$here/built.tar" ;;
+      esac
+      """;
+
+  @TempDir static Path directory;
+  private static Optional<Demo> demo = Optional.empty();
+
+  @BeforeAll
+  static void start() throws IOException {
+    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
+    assertThat(Files.writeString(directory.resolve("docker"), DOCKER).toFile().setExecutable(true))
+        .isTrue();
+    skep("node wait node1 node2 node3 node4 node5").exits(0);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    demo.orElseThrow().close();
+  }
+
+  private static Run skep(String line) {
+    return Run.live(
+        Map.of("HOME", "/nowhere", "PATH", directory + ":/usr/bin:/bin"),
+        ApiClient.unix(demo.orElseThrow().socket()),
+        line.replace("DIR", directory.toString()));
+  }
+
+  private static String push(String name, String... layers) throws IOException {
+    SampleImages.write(directory.resolve("image.tar"), layers);
+    return skep("image push --input DIR/image.tar " + name).exits(0).out();
+  }
+
+  private static String nodesOf(String name) {
+    return skep("image ls --format {{.Name}}={{.Nodes}}")
+        .exits(0)
+        .out()
+        .lines()
+        .filter(line -> line.startsWith(name + "="))
+        .map(line -> line.substring(name.length() + 1))
+        .findFirst()
+        .orElse("");
+  }
+
+  private static String imageOf(String service) {
+    return skep("service inspect -f {{.Spec.TaskTemplate.ContainerSpec.Image}} " + service)
+        .exits(0)
+        .out()
+        .strip();
+  }
+
+  private static void await(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime() - deadline).as("time past the deadline").isNegative();
+      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+    }
+  }
+
+  @Test
+  void only_new_layers_are_sent_and_a_second_node_gets_a_copy() throws IOException {
+    assertThat(push("layers", "base", "one")).contains("pushed layers:latest", "2 of 2 layers new");
+    await(() -> nodesOf("layers:latest").contains(","));
+
+    assertThat(push("layers", "base", "two")).contains("1 of 2 layers new");
+    assertThat(push("alias:1", "base", "two")).contains("0 of 2 layers new");
+  }
+
+  @Test
+  void services_are_pinned_and_a_rollback_brings_the_old_image_back() throws IOException {
+    push("web:1", "web base", "first");
+    skep("service create -q --name web --mode global --no-resolve-image web:1").exits(0);
+    var first = imageOf("web");
+    assertThat(PushedImage.idIn(first)).isPresent();
+    await(() -> nodesOf("web:1").endsWith("+3"));
+
+    push("web:1", "web base", "second");
+    assertThat(imageOf("web")).isEqualTo(first);
+    skep("service update -q --update-parallelism 0 --update-monitor 1ms --image web:1 web")
+        .exits(0);
+    assertThat(imageOf("web")).isNotEqualTo(first).startsWith("web:1@");
+    skep("image prune").exits(0);
+    assertThat(nodesOf("web:<none>")).endsWith("+3");
+
+    assertThat(skep("image rm web:1").exits(4).err()).contains("in use by service web");
+    skep("service rollback -d web").exits(0);
+    assertThat(imageOf("web")).isEqualTo(first);
+  }
+
+  @Test
+  void an_image_without_a_name_leaves_the_nodes_and_cannot_be_used() throws IOException {
+    push("gone:1", "gone");
+    await(() -> nodesOf("gone:1").contains(","));
+    var digest =
+        skep("image ls --format {{.Name}}@{{.Digest}}")
+            .out()
+            .lines()
+            .filter(line -> line.startsWith("gone:1"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(skep("image prune").exits(0).out()).doesNotContain("gone");
+
+    skep("image rm gone:1").exits(0);
+
+    assertThat(skep("service create -d --name gone " + digest).exits(3).err())
+        .contains("No such pushed image");
+    skep("image prune").exits(0);
+    assertThat(push("gone:1", "gone")).contains("1 of 1 layers new");
+  }
+
+  @Test
+  void bad_input_is_refused_with_its_cause() throws IOException {
+    assertThat(skep("image push App").exits(2).err()).contains("invalid image name \"App\"");
+    assertThat(skep("image rm nosuch").exits(3).err()).contains("No such pushed image: nosuch");
+    assertThat(skep("image push -i DIR/docker bad").exits(1).err()).contains("cannot read");
+    SampleImages.writeFor("s390x", directory.resolve("image.tar"), "other");
+    assertThat(skep("image push -i DIR/image.tar bad").exits(1).err())
+        .contains("bad is for linux/s390x, but the nodes that are Ready run linux/");
+
+    SampleImages.write(directory.resolve("image.tar"), "genuine content");
+    var archive = Files.readString(directory.resolve("image.tar"));
+    Files.writeString(directory.resolve("image.tar"), archive.replace("genuine", "damaged"));
+    assertThat(skep("image push -i DIR/image.tar bad").exits(1).err()).contains("is corrupt");
+    assertThat(skep("image ls -q").out()).doesNotContain("bad");
+  }
+
+  @Test
+  void up_builds_for_the_nodes_and_shows_a_failed_build() throws IOException {
+    Files.writeString(
+        directory.resolve("compose.yaml"),
+        """
+        name: shop
+        services:
+          web:
+            image: shop/web
+            build: {context: ., dockerfile: web.docker, target: prod, args: {TOKEN: s3cret}}
+          worker: {image: shop/web}
+        """);
+    SampleImages.write(directory.resolve("built.tar"), "built");
+    var up = "up --no-wait -f DIR/compose.yaml";
+    assertThat(skep(up + " --dry-run").exits(0).out()).contains("would build shop/web:latest for");
+    assertThat(directory.resolve("call")).doesNotExist();
+
+    Files.createFile(directory.resolve("broken"));
+    assertThat(skep(up).exits(1).err()).contains("step 1 says hello", "building shop/web");
+    assertThat(skep("stack ls").out()).doesNotContain("shop");
+
+    Files.delete(directory.resolve("broken"));
+    assertThat(skep(up).exits(0).out()).doesNotContain("step 1");
+    assertThat(Files.readString(directory.resolve("call")).replace(directory.toString(), "DIR"))
+        .isEqualTo(
+            "build --platform=linux/%s --tag=shop/web --file=DIR/web.docker --target=prod --build-arg=TOKEN -- DIR TOKEN=s3cret\n"
+                .formatted(SampleImages.ARCHITECTURE));
+    assertThat(PushedImage.idIn(imageOf("shop_web"))).isPresent();
+    assertThat(imageOf("shop_worker")).isEqualTo(imageOf("shop_web"));
+    assertThat(skep(up).exits(0).out()).contains("0 of 1 layers new", "shop is up to date");
+  }
+}

@@ -1,0 +1,44 @@
+package skep.shell.image;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import skep.model.NodeDescription.Platform;
+import skep.oci.ArchiveWriter;
+import skep.oci.ImageConfig;
+import skep.text.Sha256;
+
+/// Archives of images whose layers are short texts.
+public final class SampleImages {
+  static final String ARCHITECTURE =
+      new Platform(System.getProperty("os.arch", ""), "linux").goArchitecture();
+
+  private SampleImages() {}
+
+  public static void write(Path file, String... layers) throws IOException {
+    writeFor(ARCHITECTURE, file, layers);
+  }
+
+  static void writeFor(String architecture, Path file, String... layers) throws IOException {
+    var files = new LinkedHashMap<String, Path>();
+    for (var layer : layers) {
+      files.put(
+          Sha256.digest(layer.getBytes(UTF_8)),
+          Files.writeString(file.resolveSibling("layer-" + files.size()), layer));
+    }
+    var config =
+        "{\"architecture\":\"%s\",\"os\":\"linux\",\"rootfs\":{\"diff_ids\":[%s]}}"
+            .formatted(
+                architecture,
+                files.keySet().stream().map("\"%s\""::formatted).collect(Collectors.joining(",")));
+    try (var out = Files.newOutputStream(file)) {
+      ArchiveWriter.write(
+          out, "sample:1", ImageConfig.parse(config.getBytes(UTF_8)), files, Map.of());
+    }
+  }
+}
