@@ -30,11 +30,19 @@ public record MountSources(
       @Json.Property("Error") String error,
       @Json.Property("Paths") List<HostPath> paths,
       @Json.Property("Images") List<DeclaredVolumes> images) {
+    public static final String NOT_READY = "it is not ready";
+    public static final String TOO_OLD = "it needs a newer version of skep";
+
     public NodeSources {
       nodeId = JsonDefaults.text(nodeId);
       error = JsonDefaults.text(error);
       paths = JsonDefaults.list(paths);
       images = JsonDefaults.list(images);
+    }
+
+    /// Whether the node may respond to a second request.
+    public boolean mayRecover() {
+      return !List.of("", NOT_READY, TOO_OLD).contains(error);
     }
 
     public Optional<HostPath> at(String path) {

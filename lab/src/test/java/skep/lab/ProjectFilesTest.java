@@ -2,10 +2,12 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// `skep up` with the mounts that real projects have, on real Engines. The project is on host 1,
 /// and constraints keep its services on the others.
@@ -42,11 +44,28 @@ final class ProjectFilesTest {
           volumes: ["./src/uploads:/uploads", "./src:/source:ro", "/home/media/new:/new"]
       """;
 
-  private final Skep skep = Skep.onFreshHosts();
+  @SuppressWarnings("NullAway.Init") // each test chooses its hosts
+  private Skep skep;
 
   @Test
   void files_are_shipped_and_data_is_kept() {
+    skep = Skep.onFreshHosts();
     skep.form("worker", "worker");
+    deployChangeAndRollBack();
+  }
+
+  /// The unit hides `/home` from the daemon, and gives it an ASCII locale.
+  @Test
+  @Tag("slow")
+  void the_same_under_systemd(@TempDir Path home) {
+    try (var swarm = DatabaseSwarm.up(home)) {
+      swarm.bootstrap(swarm.operator(), "worker");
+      skep = new Skep(swarm.lab());
+      deployChangeAndRollBack();
+    }
+  }
+
+  private void deployChangeAndRollBack() {
     createProject(SERVICES.replace("IMAGE", imageWithVolume()));
 
     assertThat(up("--dry-run").ok()).contains("shop__dir--src", "shop__file--app.conf");
@@ -114,6 +133,7 @@ final class ProjectFilesTest {
   @Test
   @Tag("slow")
   void a_task_finds_its_files_after_its_node_and_the_leader_are_gone() {
+    skep = Skep.onFreshHosts();
     skep.form("manager", "manager");
     createProject(
         """
@@ -141,6 +161,7 @@ final class ProjectFilesTest {
   @Test
   @Tag("slow")
   void a_host_directory_is_found_and_never_guessed() {
+    skep = Skep.onFreshHosts();
     skep.form("worker", "worker");
     createProject(
         """
@@ -154,6 +175,8 @@ final class ProjectFilesTest {
     skep.shell(3, "mkdir -p /opt/app /home/app; echo real >/opt/app/db; echo c >/home/app/one.conf")
         .ok();
 
+    skep.shell(3, "cd /opt/app; mkdir disk; mount -t tmpfs x disk; echo mounted >disk/x").ok();
+
     var deployed = skep.shell(1, "skep stack deploy --dry-run -c " + PROJECT + "/compose.yaml old");
     assertThat(deployed.stderr())
         .contains("/opt/app, which is not on docker-node01", "/opt/app/logs, which is on no node");
@@ -165,6 +188,10 @@ final class ProjectFilesTest {
     assertThat(in("app", "echo line >/logs/a; cat /data/db /data/logs/a /one.conf"))
         .isEqualTo("real\nline\nc");
     assertThat(up("").ok()).contains("shop is up to date");
+
+    project("skep down; skep volume rm --yes host--opt--app");
+    assertThat(skep.shell(3, "cat /opt/app/db /opt/app/disk/x && umount /opt/app/disk").ok())
+        .isEqualTo("real\nmounted");
   }
 
   private void createProject(String compose) {

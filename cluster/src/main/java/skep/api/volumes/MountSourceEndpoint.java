@@ -53,7 +53,7 @@ final class MountSourceEndpoint {
 
   private static CompletableFuture<NodeSources> ask(ManagerAccess manager, Node node, String body) {
     if (!VolumeFacts.isReady(node)) {
-      return CompletableFuture.completedFuture(failed(node, "it is not ready"));
+      return CompletableFuture.completedFuture(failed(node, NodeSources.NOT_READY));
     }
     return manager
         .nodeCalls()
@@ -65,7 +65,7 @@ final class MountSourceEndpoint {
                     var found = ModelJson.read(NodeSources.class, response.text());
                     yield new NodeSources(node.id(), "", found.paths(), found.images());
                   }
-                  case 404 -> failed(node, "it needs a newer version of skep");
+                  case 404 -> failed(node, NodeSources.TOO_OLD);
                   default ->
                       failed(node, ErrorBody.parse(response.status(), response.text()).message());
                 })

@@ -134,8 +134,9 @@ final class HostMounts {
         node -> new VolumeCreation(name, "", options(path), new TreeMap<>(), node.id()));
   }
 
+  /// Without `rslave`, unmounting the volume would unmount the disks below the directory too.
   private static SortedMap<String, String> options(String path) {
-    return new TreeMap<>(Map.of("type", "none", "o", "rbind", "device", path));
+    return new TreeMap<>(Map.of("type", "none", "o", "rbind,rslave", "device", path));
   }
 
   private static Value mount(VolumePart part) {

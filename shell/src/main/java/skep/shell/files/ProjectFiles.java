@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.MountSources.NodeSources;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
@@ -114,7 +113,7 @@ public final class ProjectFiles {
     var images =
         new TreeSet<>(
             services.stream().map(service -> SwarmFacts.imageOf(service, deployed)).toList());
-    SortedMap<String, NodeSources> sources = SwarmFacts.ask(context, paths, images);
+    var sources = SwarmFacts.askUntilComplete(context, paths, images);
     var label = ClusterObject.STACK_LABEL + "=" + given.stack();
     return new SwarmFacts(
         given.stack(),

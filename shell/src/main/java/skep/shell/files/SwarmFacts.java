@@ -34,6 +34,22 @@ record SwarmFacts(
   /// Keeps a question within the size of a session's message.
   private static final int QUESTION_CHARS = 6_000;
 
+  private static final int ATTEMPTS = 4;
+
+  /// Asks again while a busy node has not responded in time.
+  static SortedMap<String, NodeSources> askUntilComplete(
+      CommandContext context, Collection<String> paths, Collection<String> images) {
+    var responses = ask(context, paths, images);
+    for (int attempt = 1;
+        attempt < ATTEMPTS && responses.values().stream().anyMatch(NodeSources::mayRecover);
+        attempt++) {
+      ask(context, paths, images)
+          .forEach(
+              (id, next) -> responses.merge(id, next, (old, now) -> old.mayRecover() ? now : old));
+    }
+    return responses;
+  }
+
   static SortedMap<String, NodeSources> ask(
       CommandContext context, Collection<String> paths, Collection<String> images) {
     var responses = new TreeMap<String, NodeSources>();
