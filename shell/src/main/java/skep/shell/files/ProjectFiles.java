@@ -31,6 +31,7 @@ import skep.shell.format.TextTable;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.spec.DataMounts;
 import skep.spec.ProjectVolume;
 import skep.text.Value;
 import skep.tree.FileTree.EntryKind;
@@ -105,9 +106,16 @@ public final class ProjectFiles {
     }
     var binds = binds();
     var paths = new TreeSet<String>();
+    var bound =
+        deployed.stream()
+            .flatMap(
+                each ->
+                    DataMounts.writableBinds(each.spec().taskTemplate().containerSpec()).stream())
+            .toList();
     for (var bind : binds) {
-      if (!bind.isTemplate() && (bind.source().startsWith("/") || bind.isWritable())) {
-        paths.add(Utf8Paths.text(absolute(bind)));
+      var path = Utf8Paths.text(absolute(bind));
+      if (!bind.isTemplate() && (bind.source().startsWith("/") || bound.contains(path))) {
+        paths.add(path);
       }
     }
     var images =

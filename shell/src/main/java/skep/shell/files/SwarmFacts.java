@@ -50,7 +50,7 @@ record SwarmFacts(
     return responses;
   }
 
-  static SortedMap<String, NodeSources> ask(
+  private static SortedMap<String, NodeSources> ask(
       CommandContext context, Collection<String> paths, Collection<String> images) {
     var responses = new TreeMap<String, NodeSources>();
     var somePaths = batches(paths);
