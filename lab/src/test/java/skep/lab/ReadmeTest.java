@@ -3,7 +3,6 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,19 +10,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The README's first service and stack, typed as they stand there, in a swarm of simulated
-/// containers. Only the address of the node is another.
+/// The README's first service, typed as it stands there, in a swarm of simulated containers. Only
+/// the address of the node is another.
 final class ReadmeTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
 
   @Test
-  void the_first_service_and_stack_work_as_described() throws IOException {
+  void the_first_service_works_as_described() throws IOException {
     var commands = new ArrayList<>(Readme.block("## A first service", "sh"));
     assertThat(commands).hasSizeGreaterThan(3);
-    Files.write(directory.resolve("stack.yml"), Readme.block("## A stack", "yaml"));
-    commands.addAll(Readme.block("## A stack", "sh"));
     try (var demo = DemoSwarm.start(directory)) {
       var skep =
           "cd %s; export SKEP_HOST=%s; skep() { %s \"$@\"; }; "
@@ -33,7 +30,7 @@ final class ReadmeTest {
         assertThat(Result.of(LIMIT, List.of("sh", "-c", skep + line)).ok()).isNotEmpty();
       }
       assertThat(Result.of(LIMIT, List.of("sh", "-c", skep + "skep service ls")).ok())
-          .contains("web", "5/5", "nginx:1.27", "shop_db", "shop_web");
+          .contains("web", "5/5", "nginx:1.27");
     }
   }
 }

@@ -3,7 +3,6 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +24,7 @@ final class RoughHostsTest {
 
   @BeforeEach
   void rent_hosts() {
-    lab = Lab.anew(3, "--rough");
+    lab = Lab.anew(4, "--rough");
   }
 
   @AfterEach
@@ -39,7 +38,7 @@ final class RoughHostsTest {
   void the_commands_of_the_readme_work() throws Exception {
     bootstrap();
     runFirstService();
-    deployStack();
+    deployApplication();
     readTenMegabytesFromAnotherNode();
     try (var receiver = HttpsReceiver.start(lab)) {
       getCertificateAndNotice(receiver);
@@ -47,7 +46,7 @@ final class RoughHostsTest {
           .contains("full-size packets pass between nodes (6 tested)", "\n0 problems");
     }
 
-    for (var host : lab.hosts()) {
+    for (var host : servers()) {
       assertThat(host.exec("ip", "route", "get", "10.0.1.50").ok()).contains("dev eth0");
       assertThat(host.exec("ufw", "status", "verbose").ok()).contains("deny (incoming)");
     }
@@ -72,17 +71,46 @@ final class RoughHostsTest {
     assertThat(type("skep service ls").ok()).contains("5/5", "nginx:1.27");
   }
 
-  private void deployStack() throws IOException {
-    Files.write(home.resolve("stack.yml"), Readme.block("## A stack", "yaml"));
-    typeAll(Readme.block("## A stack", "sh"));
-    for (var host : lab.hosts()) {
-      assertThat(type("curl http://" + host.publicAddress() + ":8081").ok()).contains("index page");
+  /// The example goes up, is changed and rolled back, and keeps its rows.
+  private void deployApplication() throws IOException {
+    var images = List.of("./example-images", laptopEngine(), lab.registry());
+    Result.of(Operator.LIMIT, images).ok();
+    type("cp -r " + Path.of("../examples").toAbsolutePath() + " .").ok();
+    var up = String.join("; ", Readme.block("## An application", "sh"));
+
+    var url = type(up).ok().lines().toList().getLast();
+    assertThat(url).isEqualTo("http://" + lab.host(1).publicAddress() + ":8081");
+    type("curl -d text=hello " + url).ok();
+    for (var host : servers()) {
+      assertThat(type("curl -i http://" + host.publicAddress() + ":8081").ok())
+          .contains("X-Guestbook: first", "<h1>Guestbook", "<li>hello");
     }
+
+    type("cd examples/guestbook; sed -i s/first/second/ nginx.conf").ok();
+    type("cd examples/guestbook; sed -i 's/\"Guestbook\"/\"Changed\"/' web/app.py").ok();
+    assertThat(type(up).ok()).doesNotContainPattern("update +service +guestbook_db");
+    assertThat(type("curl -i " + url).ok())
+        .contains("X-Guestbook: second", "<h1>Changed", "<li>hello");
+
+    type("skep service rollback guestbook_web && skep service rollback guestbook_proxy").ok();
+    assertThat(type("curl -i " + url).ok())
+        .contains("X-Guestbook: first", "<h1>Guestbook", "<li>hello");
+    assertThat(type("curl http://" + lab.registry() + "/v2/_catalog").ok())
+        .doesNotContain("guestbook");
+  }
+
+  private List<Host> servers() {
+    return lab.hosts().subList(0, 3);
+  }
+
+  /// The fourth host is not in the swarm: its Engine builds the operator's images.
+  private String laptopEngine() {
+    return "unix://" + lab.host(4).root().resolve("run/docker.sock");
   }
 
   private void readTenMegabytesFromAnotherNode() {
-    var node = type("skep service ps --format '{{.Node}}' shop_db").ok();
-    type("skep service create --name client --network shop_default --constraint node.hostname!="
+    var node = type("skep service ps --format '{{.Node}}' guestbook_db").ok();
+    type("skep service create --name client --network guestbook_default --constraint node.hostname!="
             + node
             + " postgres:15 sleep 3600")
         .ok();
@@ -98,14 +126,14 @@ final class RoughHostsTest {
     }
 
     Await.within(SOON, "a notice arrives", () -> !receiver.bodies().isEmpty());
-    for (var host : lab.hosts()) {
+    for (var host : servers()) {
       var request =
           "curl --cacert %s --resolve app.example.com:443:%s https://app.example.com/"
               .formatted(lab.tlsDirectory().resolve("issuer.pem"), host.publicAddress());
       Await.within(
           SOON,
           host.name() + " serves the CA's certificate",
-          () -> type(request).stdout().contains("index page"));
+          () -> type(request).stdout().contains("<li>hello"));
     }
   }
 
@@ -126,6 +154,7 @@ final class RoughHostsTest {
         List.of(
             "env",
             "HOME=" + home,
+            "DOCKER_HOST=" + laptopEngine(),
             "JAVA_HOME=" + System.getProperty("java.home"),
             "PATH=" + home.resolve(".local/bin") + ":" + System.getenv("PATH"),
             "SKEP_CACHE=" + Path.of("target/aot").toAbsolutePath(),
