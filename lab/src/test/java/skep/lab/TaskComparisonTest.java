@@ -170,17 +170,28 @@ final class TaskComparisonTest {
       var seen = swarms().parallelStream().map(swarm -> swarm.probe(stack)).toList();
       var docker = seen.getLast();
       var running = docker.stream().map(TaskComparisonTest::identity).sorted().toList();
-      if (running.equals(stack.tasks()) && seen.getFirst().equals(docker)) {
+      boolean isReady =
+          running.equals(stack.tasks())
+              && docker.stream().allMatch(TaskComparisonTest::findsItself);
+      if (isReady && seen.getFirst().equals(docker)) {
         return;
       }
       if (Instant.now().isAfter(deadline)) {
         assertThat(running).as("Docker's tasks after %s", done).isEqualTo(stack.tasks());
+        assertThat(docker).allMatch(TaskComparisonTest::findsItself);
         assertThat(facts(seen.getFirst()))
             .as("%s after %s:%n%s", stack.name(), done, stack.file(true))
             .containsExactlyInAnyOrderElementsOf(facts(docker));
         return;
       }
     }
+  }
+
+  /// Two probes that found nothing would be equal too.
+  private static boolean findsItself(List<String> seen) {
+    var service = identity(seen).split(" ")[0];
+    return seen.contains("name " + service + " " + service)
+        && seen.stream().anyMatch(line -> line.matches("name tasks." + service + " [1-9] .*"));
   }
 
   private static List<String> facts(List<List<String>> tasks) {
