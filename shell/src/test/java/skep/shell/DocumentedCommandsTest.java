@@ -80,7 +80,7 @@ class DocumentedCommandsTest {
   }
 
   private static List<Path> pages() throws IOException {
-    try (var docs = Files.list(ROOT.resolve("docs"))) {
+    try (var docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(
               Stream.of("README.md", "CONTRIBUTING.md", "ARCHITECTURE.md", "lab/README.md")
                   .map(ROOT::resolve),
