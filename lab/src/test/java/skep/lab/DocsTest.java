@@ -28,6 +28,15 @@ final class DocsTest {
           echo 'services: {web: {image: nginx}}' | tee stack.yml a.yml b.yml site.conf
           echo old | skep config create site -
           """,
+          "images.md",
+          "docker tag nginx app:1",
+          "route-access.md",
+          "skep service create --name admin nginx",
+          "traefik.md",
+          """
+          mkdir -p traefik/rules
+          echo 'http: {middlewares: {lan: {ipAllowList: {sourceRange: [10.0.0.0/8]}}}}' >traefik/rules/a.yml
+          """,
           "networks.md",
           "docker run -d --name old-database postgres",
           "routes.md",
@@ -53,7 +62,8 @@ final class DocsTest {
       }
     } finally {
       skep.shell(
-          1, "docker rm -f old-database; skep swarm leave --force; docker rmi nginx postgres");
+          1,
+          "docker rm -f old-database; skep swarm leave --force; docker rmi nginx postgres app:1");
     }
     assertThat(typed).hasSizeGreaterThan(15);
   }
