@@ -1,48 +1,43 @@
 package skep.lab;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.Executors;
 
 /// A proxy before the lab's registry with a tag that moves. It can be slow, or rate-limit.
 final class RegistryProxy implements AutoCloseable {
-  private static final byte[] LIMITED =
-      "{\"errors\":[{\"code\":\"TOOMANYREQUESTS\",\"message\":\"slow down\"}]}".getBytes(UTF_8);
+  /// The first byte of a TLS handshake. The Engine tries HTTPS first and must learn at once that
+  /// there is none.
+  private static final int TLS = 0x16;
 
-  private final HttpServer server;
-  private final HttpClient client =
-      HttpClient.newBuilder()
-          .proxy(HttpClient.Builder.NO_PROXY)
-          .version(HttpClient.Version.HTTP_1_1)
-          .build();
-  private final String upstream;
-  private final String address;
+  private static final String LIMITED =
+      "HTTP/1.1 429 Too Many Requests\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n";
+  private static final String LIMITED_BODY =
+      "{\"errors\":[{\"code\":\"TOOMANYREQUESTS\",\"message\":\"slow down\"}]}";
+
+  private final ServerSocket server;
+  private final URI upstream;
   private volatile String version = "1";
   private volatile Duration delay = Duration.ZERO;
   private volatile long limitedUntil = System.nanoTime();
 
   RegistryProxy(Lab lab) throws IOException {
-    upstream = "http://" + lab.image("nginx").replaceFirst("/.*", "");
-    server = HttpServer.create(new InetSocketAddress(lab.address(), 0), 0);
-    address = lab.address() + ":" + server.getAddress().getPort();
-    server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.createContext("/", this::respond);
-    server.start();
+    upstream = URI.create("http://" + lab.image("nginx"));
+    server = new ServerSocket(0, 50, InetAddress.ofLiteral(lab.address()));
+    Thread.startVirtualThread(this::accept);
   }
 
   /// The image with the tag that moves.
   String image() {
-    return address + "/test/nginx:moving";
+    return "%s:%d/test/nginx:moving"
+        .formatted(server.getInetAddress().getHostAddress(), server.getLocalPort());
   }
 
   /// @param version a tag of the lab's `nginx`
@@ -58,49 +53,47 @@ final class RegistryProxy implements AutoCloseable {
     limitedUntil = System.nanoTime() + time.toNanos();
   }
 
-  private void respond(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      Thread.sleep(delay);
-      var path = exchange.getRequestURI().getPath().replace("/moving", "/" + version);
-      boolean isHead = exchange.getRequestMethod().equals("HEAD");
-      if (path.contains("/manifests/") && System.nanoTime() - limitedUntil < 0) {
-        exchange.getResponseHeaders().add("Content-Type", "application/json");
-        send(exchange, 429, isHead ? new byte[0] : LIMITED);
-        return;
+  private void accept() {
+    try {
+      while (true) {
+        var client = server.accept();
+        Thread.startVirtualThread(() -> respond(client));
       }
-      var request = HttpRequest.newBuilder(URI.create(upstream + path));
-      exchange
-          .getRequestHeaders()
-          .getOrDefault("Accept", List.of())
-          .forEach(type -> request.header("Accept", type));
-      var response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
-      for (var name :
-          List.of(
-              "Content-Type",
-              "Content-Length",
-              "Docker-Content-Digest",
-              "Docker-Distribution-Api-Version")) {
-        response
-            .headers()
-            .firstValue(name)
-            .ifPresent(value -> exchange.getResponseHeaders().add(name, value));
-      }
-      send(exchange, response.statusCode(), isHead ? new byte[0] : response.body());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    } catch (IOException closed) {
+      // The test is over.
     }
   }
 
-  private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
-    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-    if (body.length > 0) {
-      exchange.getResponseBody().write(body);
+  /// One request for each connection.
+  private void respond(Socket client) {
+    try (client) {
+      var in = new BufferedReader(new InputStreamReader(client.getInputStream(), ISO_8859_1));
+      int first = in.read();
+      if (first == TLS || first < 0) {
+        return;
+      }
+      var lines = in.lines().takeWhile(line -> !line.isEmpty()).toList();
+      var head = (char) first + String.join("\r\n", lines).replace("/moving ", "/" + version + " ");
+      Thread.sleep(delay);
+      if (head.contains("/manifests/") && System.nanoTime() - limitedUntil < 0) {
+        client
+            .getOutputStream()
+            .write((LIMITED + (head.startsWith("HEAD") ? "" : LIMITED_BODY)).getBytes(ISO_8859_1));
+        return;
+      }
+      try (var registry = new Socket(upstream.getHost(), upstream.getPort())) {
+        registry
+            .getOutputStream()
+            .write((head + "\r\nConnection: close\r\n\r\n").getBytes(ISO_8859_1));
+        registry.getInputStream().transferTo(client.getOutputStream());
+      }
+    } catch (IOException | InterruptedException gone) {
+      // The Engine reports the broken connection.
     }
   }
 
   @Override
-  public void close() {
-    server.stop(0);
-    client.shutdownNow();
+  public void close() throws IOException {
+    server.close();
   }
 }

@@ -209,7 +209,12 @@ final class ImageEndpoints {
         Thread.currentThread().interrupt();
         break;
       }
-      response = askOnce(image, registryAuth, left, timeout);
+      var retried = askOnce(image, registryAuth, left, timeout);
+      // A retry that runs out of time must not hide the rate limit.
+      response =
+          System.nanoTime() - start < timeout.toNanos() || retried.status() == 200
+              ? retried
+              : response;
     }
     if (response.status() == 200) {
       limits.succeeded(image);
