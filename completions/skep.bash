@@ -65,7 +65,7 @@ _skep() {
     command=${words[1]}
     next=2
     case $command in
-    bootstrap | certificate | config | context | image | ingress | middleware | network | node | route | secret | service | stack | swarm | volume)
+    bootstrap | certificate | config | context | image | ingress | middleware | network | node | registry | route | secret | service | stack | swarm | volume)
       if ((count > 3)); then
         command+=" ${words[2]}"
         next=3
@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context image ingress middleware network node route secret service stack swarm volume completion daemon dash demo dial-stdio doctor down events exec info install logs ps restart run scale stop top up version'
+    choices='bootstrap certificate config context image ingress middleware network node registry route secret service stack swarm volume completion daemon dash demo dial-stdio doctor down events exec info install logs ps restart run scale stop top up version'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -103,7 +103,10 @@ _skep() {
     choices='connect create disconnect inspect ls prune rm'
     ;;
   node)
-    choices='activate demote drain inspect label ls pause promote ps rm update wait'
+    choices='activate demote df drain inspect label ls pause promote ps rm update wait'
+    ;;
+  registry)
+    choices='login logout ls'
     ;;
   route)
     choices='inspect logs ls'
@@ -112,10 +115,10 @@ _skep() {
     choices='create inspect ls rm update'
     ;;
   service)
-    choices='create edit exec inspect logs ls ps restart rm rollback scale stop update wait why'
+    choices='create edit exec inspect logs ls ps restart revisions rm rollback scale stop update wait why'
     ;;
   stack)
-    choices='config deploy diff ls ps rm services'
+    choices='config deploy diff ls ps revisions rm rollback services'
     ;;
   swarm)
     choices='init join join-token leave readdress status ca unlock unlock-key update recover transfer-leader backup restore'
@@ -299,6 +302,10 @@ _skep() {
   'node demote')
     flags='--dry-run --help'
     ;;
+  'node df')
+    flags='--format --help'
+    takes=' --format '
+    ;;
   'node drain')
     flags='--deadline --dry-run --wait --help'
     takes=' --deadline '
@@ -334,6 +341,17 @@ _skep() {
   'node wait')
     flags='--for --timeout --help'
     takes=' --for --timeout '
+    ;;
+  'registry login')
+    flags='--dry-run --password-stdin --username -u --help'
+    takes=' --username -u '
+    ;;
+  'registry logout')
+    flags='--dry-run --help'
+    ;;
+  'registry ls')
+    flags='--format --help'
+    takes=' --format '
     ;;
   'route inspect')
     flags='--format -f --pretty --help'
@@ -400,12 +418,16 @@ _skep() {
     flags='--detach -d --dry-run --timeout --help'
     takes=' --timeout '
     ;;
+  'service revisions')
+    flags='--format --help'
+    takes=' --format '
+    ;;
   'service rm')
     flags='--dry-run --help'
     ;;
   'service rollback')
-    flags='--detach -d --dry-run --quiet -q --timeout --help'
-    takes=' --timeout '
+    flags='--detach -d --dry-run --quiet -q --timeout --to --help'
+    takes=' --timeout --to '
     ;;
   'service scale')
     flags='--detach -d --dry-run --timeout --help'
@@ -446,9 +468,17 @@ _skep() {
     flags='--filter -f --format --no-resolve --no-trunc --quiet -q --time --help'
     takes=' --filter -f --format --time '
     ;;
+  'stack revisions')
+    flags='--format --help'
+    takes=' --format '
+    ;;
   'stack rm')
     flags='--detach -d --timeout --help'
     takes=' --timeout '
+    ;;
+  'stack rollback')
+    flags='--detach -d --dry-run --quiet -q --timeout --to --help'
+    takes=' --timeout --to '
     ;;
   'stack services')
     flags='--filter -f --format --quiet -q --help'

@@ -191,6 +191,8 @@ final class KnownKinds {
           NodeVolumes.KIND,
           SlotNodes.KIND,
           PushedImage.KIND,
+          RegistryLogin.KIND,
+          ServiceRevision.KIND,
           Service.KIND,
           Task.KIND);
 

@@ -72,7 +72,8 @@ public record Node(
 
   @Override
   public Feature feature() {
-    return number == 0 ? Feature.NONE : Network.FEATURE;
+    return (number == 0 ? Feature.NONE : Network.FEATURE)
+        .and(description.fullDisk().isEmpty() ? Feature.NONE : Feature.FULL_DISKS);
   }
 
   /// Where other nodes reach this one. A manager advertises its address; a worker's address is that

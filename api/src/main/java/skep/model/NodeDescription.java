@@ -15,6 +15,7 @@ import java.util.TreeMap;
 ///   field); empty when unknown
 /// @param dataPath how other nodes' overlay networks reach it (skep's field)
 /// @param heapBytes heap limit of its daemon (skep's field); absent from earlier versions
+/// @param fullDisk a directory of Docker or skep whose disk is nearly full (skep's field)
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -26,7 +27,8 @@ public record NodeDescription(
     @Json.Property("SkepLevel") int level,
     @Json.Property("SkepAddresses") List<String> addresses,
     @Json.Property("SkepDataPath") Optional<DataPath> dataPath,
-    @Json.Property("SkepHeapBytes") Optional<Long> heapBytes)
+    @Json.Property("SkepHeapBytes") Optional<Long> heapBytes,
+    @Json.Property("SkepFullDisk") Optional<String> fullDisk)
     implements NodeDescriptionBuilder.With {
 
   @Json.Creator
@@ -39,6 +41,31 @@ public record NodeDescription(
     addresses = Fields.list(addresses);
     dataPath = Fields.option(dataPath);
     heapBytes = Fields.option(heapBytes);
+    fullDisk = Fields.option(fullDisk);
+  }
+
+  /// With room on its disks.
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        Optional.empty());
   }
 
   /// Without a heap limit.

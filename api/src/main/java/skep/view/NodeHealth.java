@@ -1,6 +1,7 @@
 package skep.view;
 
 import java.util.Comparator;
+import java.util.Optional;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -29,6 +30,20 @@ public record NodeHealth(Node node, String role, int running, int others) {
   /// or programs are missing.
   public static boolean lacksNetworks(Node node) {
     return node.description().level() > 0 && node.description().dataPath().isEmpty();
+  }
+
+  /// What helps against a full disk.
+  public static final String FREE_DISK =
+      "`skep node df` shows what fills it, `skep image prune` removes unused images";
+
+  /// The problem of a node whose description names a full disk, to follow the node's name.
+  public static String diskProblem(String directory) {
+    return "has a nearly full disk at " + directory;
+  }
+
+  /// Empty if the node's disks have room.
+  public Optional<String> diskProblem() {
+    return node.description().fullDisk().map(NodeHealth::diskProblem);
   }
 
   /// @param leader raft id of the leader; empty: taken from the node's own status
@@ -77,13 +92,18 @@ public record NodeHealth(Node node, String role, int running, int others) {
   public Tone tone() {
     return node.status().state() == NodeState.DOWN
         ? Tone.BAD
-        : isReady() ? Tone.GOOD : Tone.WARNING;
+        : isReady() && diskProblem().isEmpty() ? Tone.GOOD : Tone.WARNING;
   }
 
-  /// Why the node is not ready, or why a manager has no vote; empty without a reason.
+  /// Why the node is not ready, why a manager has no vote, or which disk is full; empty without a
+  /// reason.
   public String reason() {
     return isReady() || node.status().message().isEmpty()
-        ? node.managerStatus().map(ManagerStatus::message).orElse("")
+        ? node.managerStatus()
+            .map(ManagerStatus::message)
+            .filter(text -> !text.isEmpty())
+            .or(this::diskProblem)
+            .orElse("")
         : node.status().message();
   }
 }

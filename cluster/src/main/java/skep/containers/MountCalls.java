@@ -6,11 +6,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
 import skep.api.ApiResponse;
 import skep.client.MountSources;
 import skep.client.MountSources.DeclaredVolumes;
 import skep.client.MountSources.NodeSources;
-import skep.client.TransferGrant;
 import skep.client.TransferStream;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
@@ -49,8 +49,8 @@ public record MountCalls(Engine engine) {
   }
 
   /// Serves {@link MountSources#PULL}.
-  public void pull(TransferGrant unused, TransferStream stream) throws IOException {
-    var spec = ModelJson.read(TaskSpec.class, stream.readText());
+  public void pull(TransferStream stream, UnaryOperator<TaskSpec> withLogin) throws IOException {
+    var spec = withLogin.apply(ModelJson.read(TaskSpec.class, stream.readText()));
     var image = spec.containerSpec().image();
     var task =
         new Task(

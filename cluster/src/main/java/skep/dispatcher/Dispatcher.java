@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import skep.images.RegistryLogins;
 import skep.ingress.table.IngressFacts;
 import skep.loop.EventLoop;
 import skep.manager.LeaderLoop;
@@ -315,7 +316,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         .service(task.serviceId())
         .map(
             service ->
-                NodeOrders.withVolumeSettings(state, tables.shown(task))
+                RegistryLogins.forNode(
+                        state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
                     .withServiceLabels(state.socketAccess().labelsFor(service.spec())))
         .orElseGet(() -> tables.shown(task));
   }

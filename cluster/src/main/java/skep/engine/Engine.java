@@ -127,6 +127,16 @@ public interface Engine {
     return Optional.empty();
   }
 
+  /// Empty if the engine keeps nothing on a disk.
+  default Optional<EngineDisks> disks() {
+    return Optional.empty();
+  }
+
+  /// Empty if the engine pulls from no registry.
+  default Optional<EngineRegistries> registries() {
+    return Optional.empty();
+  }
+
   /// Logs, commands and usage of the containers.
   default TaskStreams streams() {
     return TaskStreams.NONE;

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import skep.model.PushedImage;
 import skep.model.ServiceSpec;
 import skep.model.TaskSpec;
+import skep.revisions.Revisions;
 import skep.store.ClusterState;
 import skep.text.ImageName;
 
@@ -32,9 +33,7 @@ public record NamedImages(SortedSet<String> keys, SortedSet<String> pushedIds) {
   private static Stream<TaskSpec> specs(ClusterState state) {
     var revisions =
         state.services().values().stream()
-            .flatMap(
-                service ->
-                    Stream.concat(Stream.of(service.spec()), service.previousSpec().stream()))
+            .flatMap(service -> Revisions.specs(state, service))
             .map(ServiceSpec::taskTemplate);
     return Stream.concat(revisions, state.tasks().values().stream().map(task -> task.spec()));
   }

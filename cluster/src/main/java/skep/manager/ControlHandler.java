@@ -91,6 +91,9 @@ final class ControlHandler {
       case ControlRequest.RemoveMiddleware(var name) -> middlewares().remove(name);
       case ControlRequest.StoreResult(var objects) -> storeResult(objects);
       case ControlRequest.DeployStack stack -> deploy(stack);
+      case ControlRequest.RollBack rollback -> rollBack(rollback);
+      case ControlRequest.PutLogin(var login) -> logins().put(login);
+      case ControlRequest.RemoveLogin(var registry) -> logins().remove(registry);
       case ControlRequest.CreateVolume create -> volumes().create(create);
       case ControlRequest.UpdateVolume update -> volumes().update(update);
       case ControlRequest.SetVolumeHome home -> volumes().setHome(home);
@@ -330,6 +333,20 @@ final class ControlHandler {
         new StackDeployment(stack, own, new ControlHandler(own, now, ids, group, true)).run();
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(changes);
+  }
+
+  private String rollBack(ControlRequest.RollBack request) {
+    allManagersKnow(Feature.REVISIONS);
+    var own = new Draft(draft.state());
+    var changes = Rollbacks.run(request, own, new ControlHandler(own, now, ids, group, true));
+    own.batch().actions().forEach(draft::add);
+    return ModelJson.write(changes);
+  }
+
+  private LoginRequests logins() {
+    cluster();
+    allManagersKnow(Feature.REGISTRY_LOGINS);
+    return new LoginRequests(draft, now);
   }
 
   private String createService(ServiceSpec asked) {

@@ -16,6 +16,7 @@ import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeSpec;
 import skep.model.PushedImage;
+import skep.model.RegistryLogin;
 import skep.model.RootKey;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile;
@@ -51,6 +52,14 @@ public sealed interface ControlRequest {
       this(service, version, spec, false);
     }
   }
+
+  /// Returns a service or a stack to a kept revision. The answer is that of {@link DeployStack}.
+  record RollBack(String name, boolean isStack, long number) implements ControlRequest {}
+
+  /// Stores a login in place of the registry's earlier one.
+  record PutLogin(RegistryLogin login) implements ControlRequest {}
+
+  record RemoveLogin(String registry) implements ControlRequest {}
 
   /// Replaces one task of a service with a new one.
   record RestartTask(String task) implements ControlRequest {}

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -19,6 +21,7 @@ import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.Limits;
 import skep.model.Service;
+import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile;
 import skep.model.StoredFile.Config;
@@ -29,6 +32,7 @@ import skep.model.StoredFile.FileVersion;
 import skep.model.StoredFile.Secret;
 import skep.model.StoredFile.SecretReference;
 import skep.orchestrator.FileVersionReaper;
+import skep.revisions.Revisions;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
 import skep.template.TaskTemplate;
@@ -326,11 +330,25 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     }
   }
 
+  /// Ids of data that only earlier revisions need. It has a limit of its own.
+  private Set<String> onlyForRevisions() {
+    var ids = new TreeSet<String>();
+    state.all(ServiceRevision.KIND).values().stream()
+        .flatMap(revision -> revision.spec().taskTemplate().containerSpec().files().stream())
+        .forEach(use -> ids.add(use.dataId()));
+    state.services().values().stream()
+        .flatMap(Revisions::ownSpecs)
+        .flatMap(spec -> spec.taskTemplate().containerSpec().files().stream())
+        .forEach(use -> ids.remove(use.dataId()));
+    return ids;
+  }
+
   /// Limits the total size, because every manager has all secrets and configs in memory.
   ///
   /// @param gone objects that the same change removes or replaces
   private void requireRoom(FileSpec spec, List<? extends ClusterObject> gone) {
     var sizes = new TreeMap<String, Integer>();
+    var forRevisions = onlyForRevisions();
     Stream.concat(
             Stream.<StoredFile>concat(
                     state.all(Secret.KIND).values().stream(),
@@ -338,7 +356,7 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
                 .filter(file -> !gone.contains(file))
                 .map(StoredFile::spec),
             state.all(FileVersion.KIND).values().stream()
-                .filter(version -> !gone.contains(version))
+                .filter(version -> !gone.contains(version) && !forRevisions.contains(version.id()))
                 .map(FileVersion::spec))
         .forEach(kept -> sizes.merge(kept.name(), kept.data().length(), Integer::sum));
     long sum = sizes.values().stream().mapToLong(Integer::longValue).sum();

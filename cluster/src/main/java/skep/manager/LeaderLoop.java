@@ -27,6 +27,7 @@ import skep.model.Service;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.Plan;
 import skep.reconcile.Pass;
+import skep.revisions.RevisionKeeper;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.Observed;
 import skep.spec.DataMounts;
@@ -372,6 +373,7 @@ public final class LeaderLoop implements Store.Listener {
     addVolumeLists(draft, now);
     var dirty = agenda.due(now).plus(Dirty.of(before, draft.state(), draft.batch()));
     var plan = Pass.run(draft, dirty, now, ids);
+    RevisionKeeper.record(before, draft, now);
     var batch = draft.batch();
     if (batch.isEmpty()) {
       planned(dirty, plan);
@@ -418,7 +420,9 @@ public final class LeaderLoop implements Store.Listener {
   }
 
   private static boolean isDeployment(LeaderInput input) {
-    return input instanceof Asked asked && asked.request() instanceof ControlRequest.DeployStack;
+    return input instanceof Asked asked
+        && (asked.request() instanceof ControlRequest.DeployStack
+            || asked.request() instanceof ControlRequest.RollBack);
   }
 
   /// Requests come before observations, so that their changes are together, see {@link

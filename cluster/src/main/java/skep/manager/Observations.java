@@ -88,7 +88,8 @@ final class Observations {
             said.level(),
             said.addresses().size() <= ADDRESSES_MAX ? said.addresses() : List.of(),
             said.dataPath(),
-            said.heapBytes());
+            said.heapBytes(),
+            said.fullDisk().map(Limits::shortened));
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
@@ -159,7 +160,9 @@ final class Observations {
   }
 
   void description(String nodeId, NodeDescription said) {
-    var description = bounded(said);
+    boolean isStorable =
+        said.fullDisk().isEmpty() || draft.state().managersWithout(Feature.FULL_DISKS).isEmpty();
+    var description = bounded(isStorable ? said : said.withFullDisk(Optional.empty()));
     draft
         .state()
         .node(nodeId)

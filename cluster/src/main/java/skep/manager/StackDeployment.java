@@ -82,12 +82,12 @@ final class StackDeployment {
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(draft.state(), spec)));
     var answer = new StackChanges(changes, unchanged, warnings);
-    requireOneEntry(answer);
+    requireOneEntry(draft, answer);
     return answer;
   }
 
   /// Refuses changes of services that do not fit into one entry of the log, with the answer.
-  private void requireOneEntry(StackChanges answer) {
+  static void requireOneEntry(Draft draft, StackChanges answer) {
     long bytes = ModelJson.bytes(answer).length;
     for (var action : draft.batch().actions()) {
       if (action instanceof StoreAction.Put(Service service)) {

@@ -22,13 +22,17 @@ import skep.api.nodes.ProbeStream;
 import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;
 import skep.client.MountSources;
+import skep.client.NodeDisks;
 import skep.client.PushedImages;
+import skep.client.RegistryRequests;
 import skep.client.TransferGrant;
 import skep.containers.ContainerCalls;
 import skep.containers.MountCalls;
+import skep.containers.RegistryCalls;
 import skep.containers.VolumeCalls;
 import skep.delivery.NodeImages;
 import skep.engine.Engine;
+import skep.engine.EngineDisks;
 import skep.files.NodeFiles;
 import skep.loop.ThreadLoop;
 import skep.model.Epoch;
@@ -53,6 +57,7 @@ final class AgentRuntime implements AutoCloseable {
   private final ContainerCalls desk;
   private final ReverseCallClient answers;
   private final Transfers transfers;
+  private final RegistryCalls registries;
   private final NodeFiles files;
   private final Optional<NodeImages> images;
 
@@ -83,7 +88,7 @@ final class AgentRuntime implements AutoCloseable {
   AgentRuntime(
       SwarmTls tls,
       SwarmApi api,
-      Path imageDirectory,
+      Path stateDirectory,
       Means means,
       NodeFiles.Settings fileSettings,
       String hostname,
@@ -106,7 +111,11 @@ final class AgentRuntime implements AutoCloseable {
             () -> tls.identity().role() == NodeRole.MANAGER);
     this.transfers = NodeTransfers.create(tls, api, dialled);
     this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
-    transfers.register(MountSources.PULL, new MountCalls(means.engine())::pull);
+    this.registries = new RegistryCalls(means.engine().registries());
+    transfers.register(
+        MountSources.PULL,
+        (_, stream) -> new MountCalls(means.engine()).pull(stream, registries::withLogin));
+    means.engine().disks().ifPresent(disks -> disks.watchState(stateDirectory));
     this.images =
         means
             .engine()
@@ -115,7 +124,7 @@ final class AgentRuntime implements AutoCloseable {
                 engine ->
                     new NodeImages(
                         engine,
-                        imageDirectory,
+                        stateDirectory.resolve("images"),
                         new LeaderCalls(api),
                         transfers,
                         InstantSource.system()));
@@ -185,6 +194,10 @@ final class AgentRuntime implements AutoCloseable {
       case ProbeStream.PATH -> NodeProbes.run(call.body(), means);
       case TransferGrant.ANNOUNCE_PATH -> NodeTransfers.announced(transfers, call);
       case MountCalls.PATH -> new MountCalls(means.engine()).respond(call.body());
+      case NodeDisks.LOCAL_PATH ->
+          ApiResponse.json(
+              200, means.engine().disks().map(EngineDisks::measure).orElse(NodeDisks.missing("")));
+      case RegistryRequests.LOCAL_PATH -> registries.respond(call.body());
       case PushedImages.SYNC_PATH -> {
         images.ifPresent(NodeImages::requestReport);
         yield ApiResponse.empty(204);

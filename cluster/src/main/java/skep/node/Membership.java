@@ -372,7 +372,7 @@ final class Membership {
         new AgentRuntime(
             tls,
             api(),
-            settings.state().resolve("images"),
+            settings.state(),
             means,
             new NodeFiles.Settings(
                 directory.path().resolve("files"),

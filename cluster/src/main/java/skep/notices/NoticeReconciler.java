@@ -18,6 +18,7 @@ import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.store.ClusterState;
 import skep.view.CauseText;
+import skep.view.NodeHealth;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 
@@ -33,6 +34,8 @@ public final class NoticeReconciler {
 
   /// The event when there is no trouble.
   private static final String NONE = "";
+
+  private static final String DISK_FULL = "disk-full";
 
   /// Failed attempts to renew a certificate before somebody should know.
   private static final int RENEWALS = 3;
@@ -107,7 +110,15 @@ public final class NoticeReconciler {
         var why = node.status().message();
         compare(node, "down", "is down" + (why.isEmpty() ? "" : ": " + why));
       }
-      case READY -> compare(node, NONE, "is back");
+      case READY -> {
+        var disk = node.description().fullDisk().map(NodeHealth::diskProblem);
+        if (disk.isPresent()) {
+          compare(node, DISK_FULL, disk.get() + ": " + NodeHealth.FREE_DISK);
+        } else {
+          boolean wasFull = DISK_FULL.equals(webhook.troubles().get(subject(node)));
+          compare(node, NONE, wasFull ? "has free disk space again" : "is back");
+        }
+      }
       case UNKNOWN, DISCONNECTED -> keep(node);
     }
   }

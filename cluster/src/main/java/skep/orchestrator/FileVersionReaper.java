@@ -2,12 +2,10 @@ package skep.orchestrator;
 
 import java.util.Collection;
 import java.util.TreeSet;
-import java.util.stream.Stream;
-import skep.model.Service;
-import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileVersion;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.revisions.Revisions;
 import skep.store.ClusterState;
 
 /// Deletes earlier data of secrets and configs that no service, no rollback and no task needs.
@@ -33,7 +31,8 @@ public final class FileVersionReaper implements Reconciler {
   public static Collection<String> unneeded(ClusterState state, Collection<String> versionIds) {
     var left = new TreeSet<>(versionIds);
     state.services().values().stream()
-        .flatMap(FileVersionReaper::files)
+        .flatMap(service -> Revisions.specs(state, service))
+        .flatMap(spec -> spec.taskTemplate().containerSpec().files().stream())
         .forEach(use -> left.remove(use.dataId()));
     // Only after an update that followed another one is there anything left to ask tasks for.
     if (!left.isEmpty()) {
@@ -43,13 +42,5 @@ public final class FileVersionReaper implements Reconciler {
           .forEach(use -> left.remove(use.dataId()));
     }
     return left;
-  }
-
-  /// The secrets and configs of a service now, and after a rollback.
-  private static Stream<FileReference> files(Service service) {
-    return Stream.concat(
-        service.spec().taskTemplate().containerSpec().files().stream(),
-        service.previousSpec().stream()
-            .flatMap(spec -> spec.taskTemplate().containerSpec().files().stream()));
   }
 }

@@ -9,13 +9,14 @@ import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.TaskSpec;
+import skep.revisions.Revisions;
 import skep.store.ClusterState;
 
 /// The trees of project files that managers must keep.
 public final class UsedTrees {
   private UsedTrees() {}
 
-  /// Those that a spec, a previous spec or a task that has not ended names. A seed can be as large
+  /// Those that a spec, a kept revision or a task that has not ended names. A seed can be as large
   /// as a database, so it counts only until its volume is filled.
   public static SortedSet<String> of(ClusterState state) {
     var filled = new TreeSet<String>();
@@ -31,7 +32,7 @@ public final class UsedTrees {
       // Each node of a global service fills a copy of its own, whenever it joins.
       boolean keepsSeeds = !service.spec().mode().isReplicated();
       Stream.concat(
-              specs(service).map(ServiceSpec::taskTemplate),
+              Revisions.specs(state, service).map(ServiceSpec::taskTemplate),
               tasks(state, service).filter(task -> !task.state().isTerminal()).map(Task::spec))
           .forEach(
               spec -> {
@@ -42,11 +43,6 @@ public final class UsedTrees {
               });
     }
     return used;
-  }
-
-  /// The specs that a service has or can go back to.
-  private static Stream<ServiceSpec> specs(Service service) {
-    return Stream.concat(Stream.of(service.spec()), service.previousSpec().stream());
   }
 
   /// Whether a task on the node may need the tree.

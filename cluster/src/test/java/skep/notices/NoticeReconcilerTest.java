@@ -61,6 +61,19 @@ class NoticeReconcilerTest {
     }
   }
 
+  @Test
+  void a_full_disk_is_told_once_with_what_helps_and_so_is_its_end() {
+    var node = world.state().node("n1").orElseThrow();
+
+    world.put(node.withDescription(node.description().withFullDisk(Optional.of("/data"))));
+    assertThat(during(Duration.ofMinutes(1)))
+        .startsWith("node n1 has a nearly full disk at /data: `skep node df`")
+        .hasLineCount(1);
+
+    world.put(node);
+    assertThat(during(Duration.ofMinutes(1))).isEqualTo("node n1 has free disk space again");
+  }
+
   private Webhook webhook() {
     return world.state().object(Webhook.KIND, Webhook.ID).orElseThrow();
   }

@@ -1,12 +1,13 @@
 package skep.shell;
 
-import skep.shell.image.ImageCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import skep.shell.bootstrap.BootstrapCommands;
 import skep.shell.context.ContextCommands;
+import skep.shell.image.ImageCommands;
+import skep.shell.image.RegistryCommands;
 import skep.shell.ingress.CertificateCommands;
 import skep.shell.ingress.IngressCommands;
 import skep.shell.ingress.MiddlewareCommands;
@@ -77,6 +78,7 @@ public final class Commands {
     nouns.put("middleware", "Manage middlewares from Traefik's files");
     nouns.put("network", "Manage networks of services");
     nouns.put("node", "Manage Swarm nodes");
+    nouns.put("registry", "Manage the logins with which nodes pull images");
     nouns.put("route", "Show the host names that every node answers over HTTP");
     nouns.put("secret", "Manage secrets: files for services, never shown again");
     nouns.put("service", "Manage Swarm services");
@@ -95,6 +97,7 @@ public final class Commands {
       case "image" -> ImageCommands.all();
       case "ingress" -> IngressCommands.all();
       case "middleware" -> MiddlewareCommands.all();
+      case "registry" -> RegistryCommands.all();
       case "route" -> RouteCommands.all();
       case "network" -> NetworkCommands.all();
       case "node" -> both(NodeCommands.all(), NodeTools.all());

@@ -34,6 +34,15 @@ public final class SystemKeyboard implements Keyboard {
   }
 
   @Override
+  public String pipedText() {
+    try {
+      return new String(System.in.readNBytes(64 << 10), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
   public String piped() {
     try {
       var line = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();

@@ -2,7 +2,6 @@ package skep.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import skep.shell.image.SampleImages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import skep.api.CommandHandler;
 import skep.client.ApiClient;
 import skep.node.Demo;
+import skep.shell.image.SampleImages;
 import skep.text.JsonText;
 
 /// Runs every command that has `--dry-run` or `--format` against a swarm in this process, whose
@@ -48,6 +48,10 @@ final class DryRunAndFormatTest {
       node label | node4 zone=a
       node rm | --force node5
       node update | --availability drain node4
+      registry login | other.test | 2 | no terminal to ask for the password
+      registry logout | registry.test
+      service revisions | web
+      stack revisions, stack rollback | shop
       scale, service scale | web=3
       service create | --name new registry.test/web:1
       service update | --image registry.test/web:2 web
@@ -96,10 +100,17 @@ final class DryRunAndFormatTest {
     service create -d --name web -p 18471:80 --mount type=tmpfs,dst=/t registry.test/web:1
     service scale web=2
     stack deploy -c DIR/stack.yml shop
+    service update -d --label-add a=b shop_db
     swarm backup --key-file DIR/key DIR/backup
     """
         .lines()
         .forEach(line -> skep(line).exits(0));
+    Run.live(
+            ApiClient.unix(demo.orElseThrow().socket()),
+            "registry login registry.test",
+            "me",
+            "hush")
+        .exits(0);
   }
 
   @AfterAll
@@ -154,6 +165,8 @@ final class DryRunAndFormatTest {
         service ls -q
         network ls -q
         image ls -q
+        registry ls --format {{.Registry}}
+        stack revisions --format {{.Revision}} shop
         service inspect -f {{.Spec}} web
         node inspect -f {{.Spec}} node1 node2 node3 node4 node5
         config inspect settings

@@ -19,12 +19,14 @@ import skep.client.ApiPath;
 import skep.client.ImageRequests.ResolveImages;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.client.ImageRequests.TaggedImage;
+import skep.client.RegistryRequests;
 import skep.client.UnreachableException;
 import skep.engine.EngineDialer;
 import skep.engine.RegistryLimits;
 import skep.manager.ControlException;
 import skep.model.Limits;
 import skep.model.NodeDescription.Platform;
+import skep.model.RegistryLogin;
 import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -43,11 +45,13 @@ final class ImageEndpoints {
   private final EngineDialer dialer;
   private final Executor executor;
   private final PushedNames pushed;
+  private final StoredLogins logins;
 
   private final RegistryLimits limits = new RegistryLimits();
 
   /// @param executor runs calls to the engine, each on its own thread
-  ImageEndpoints(EngineDialer dialer, Executor executor, PushedNames pushed) {
+  ImageEndpoints(EngineDialer dialer, Executor executor, PushedNames pushed, StoredLogins logins) {
+    this.logins = logins;
     this.pushed = pushed;
     this.dialer = dialer;
     this.executor = executor;
@@ -229,8 +233,23 @@ final class ImageEndpoints {
         || (response.status() != 200 && RegistryLimits.isRateLimit(response.text()));
   }
 
+  /// Uses the swarm's login if the client has none, or one that the registry refuses.
+  ///
   /// @param left of `timeout`
   private ApiResponse askOnce(String image, String registryAuth, Duration left, Duration timeout) {
+    if (!RegistryLogin.isLogin(registryAuth)) {
+      return logins
+          .distribution(image, left)
+          .orElseGet(() -> askEngine(image, registryAuth, left, timeout));
+    }
+    var own = askEngine(image, registryAuth, left, timeout);
+    return new RegistryRequests.RegistryResponse(own.status(), own.text()).isRefusal()
+        ? logins.distribution(image, left).orElse(own)
+        : own;
+  }
+
+  private ApiResponse askEngine(
+      String image, String registryAuth, Duration left, Duration timeout) {
     var path = new ArrayList<>(List.of("distribution"));
     path.addAll(Route.segments(image));
     path.add("json");

@@ -56,7 +56,8 @@ public final class NodeApi {
     this.engine = new EngineClient(engine, executor);
     this.networks = new HostNetworks(swarm, this.engine);
     this.events = new NodeEvents(swarm, engine, executor);
-    this.images = new ImageEndpoints(engine, executor, new PushedNames(swarm));
+    this.images =
+        new ImageEndpoints(engine, executor, new PushedNames(swarm), new StoredLogins(swarm));
   }
 
   /// Connections to the engine.

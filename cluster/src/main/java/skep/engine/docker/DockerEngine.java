@@ -1,7 +1,5 @@
 package skep.engine.docker;
 
-import skep.model.PushedImage;
-import skep.engine.EngineImages;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -30,15 +28,20 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import skep.engine.Engine;
 import skep.engine.EngineDialer;
+import skep.engine.EngineDisks;
+import skep.engine.EngineImages;
 import skep.engine.EngineMounts;
+import skep.engine.EngineRegistries;
 import skep.engine.EngineVolumes;
 import skep.engine.TaskContainer;
 import skep.engine.TaskNetworks;
 import skep.engine.TaskStreams;
 import skep.model.Fields;
 import skep.model.NodeDescription;
+import skep.model.PushedImage;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
+import skep.model.TaskSpec.LogDriver;
 import skep.overlay.plan.BridgeNetwork;
 import skep.template.TaskTemplate;
 
@@ -78,6 +81,9 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private volatile int firstUserId;
 
   private volatile boolean hasSelinux;
+  private volatile Optional<LogDriver> logRotation = Optional.empty();
+  private final DockerDisks disks;
+  private final DockerRegistries registries;
 
   private DockerEngine(String clusterId, DockerClientConfig given, boolean isShared) {
     var config = new EngineConfig(given);
@@ -88,6 +94,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
     this.patient = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
     this.store = new DockerImageStore(client, config, clusterId);
     this.images = new DockerImages(client, threads, store::pulled);
+    this.disks = new DockerDisks(config, threads);
+    this.registries = new DockerRegistries(() -> DockerWire.dial(config));
     this.exits = new DockerExits(client);
     this.networks = new DockerNetworks(client, clusterId);
     this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"), isShared);
@@ -161,7 +169,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
     return async(
         () -> {
           var info = client.infoCmd().exec();
-          node = DockerAnswers.description(info);
+          node = DockerAnswers.description(info).withFullDisk(disks.check(info));
+          logRotation = LogRotation.of(Path.of("/"), Fields.text(info.getLoggingDriver()));
           firstUserId = DockerAnswers.firstUserId(info);
           hasSelinux = Fields.list(info.getSecurityOptions()).contains("name=selinux");
           return node;
@@ -242,7 +251,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private TaskContainer create(Task task, TaskNetworks given, boolean isPublished) {
     var socket = SwarmSocketMount.of(task, RUNTIME);
     var mounted = socket.map(mount -> mount.in(task)).orElse(task);
-    var request = new ContainerRequest(mounted, clusterId, node, hasSelinux);
+    var logged = mounted.spec().withLogDriver(task.spec().logDriver().or(() -> logRotation));
+    var request = new ContainerRequest(mounted.withSpec(logged), clusterId, node, hasSelinux);
     var image = task.spec().containerSpec().image();
     var command = request.fill(client.createContainerCmd(store.localTags().of(image)));
     if (PushedImage.idIn(image).isEmpty()) {
@@ -366,6 +376,16 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public Optional<EngineImages> images() {
     return Optional.of(store);
+  }
+
+  @Override
+  public Optional<EngineDisks> disks() {
+    return Optional.of(disks);
+  }
+
+  @Override
+  public Optional<EngineRegistries> registries() {
+    return Optional.of(registries);
   }
 
   @Override

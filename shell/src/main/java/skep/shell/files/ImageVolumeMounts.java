@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.DeclaredVolumes;
 import skep.client.TransferRequest;
@@ -99,6 +100,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
   private List<String> pullOnAny(ServiceMounts service, List<Node> nodes) {
     Exception failure = new IOException("no node responds");
     for (var node : nodes.stream().limit(NODES_TRIED).toList()) {
+      sendLogin(node, image(service));
       var request = new TransferRequest(node.id(), MountSources.PULL, Map.of());
       try (var stream = context.api().transfer(request)) {
         stream.writeText(
@@ -110,6 +112,18 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
       }
     }
     throw new CompletionException(failure);
+  }
+
+  /// Has the leader give the node the swarm's login for the image, if there is one.
+  private void sendLogin(Node node, String image) {
+    try {
+      context
+          .api()
+          .post(
+              ApiPath.of("skep", "registry-pull").with("node", node.id()).with("image", image), "");
+    } catch (ApiException _) {
+      // Earlier versions store no logins, and the pull reports any other failure.
+    }
   }
 
   private Optional<List<String>> await(

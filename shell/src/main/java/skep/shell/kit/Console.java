@@ -95,6 +95,11 @@ public record Console(
     default String piped() {
       return "";
     }
+
+    /// All lines of it, up to 64 KiB.
+    default String pipedText() {
+      return piped();
+    }
   }
 
   /// A print stream for people: control characters in what is printed become visible escapes. Bytes

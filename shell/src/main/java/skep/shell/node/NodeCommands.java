@@ -49,6 +49,7 @@ public final class NodeCommands {
             .examples("skep node demote n2")
             .dryRunEach()
             .runs((session, arguments) -> changeRole(session, arguments, "worker")),
+        NodeDf.command(),
         Command.of("node inspect", "Display detailed information on one or more nodes")
             .takes(Positionals.some("self|NODE [NODE...]"))
             .flags(OutputFlags.INSPECT_FORMAT, OutputFlags.PRETTY)
@@ -108,8 +109,21 @@ public final class NodeCommands {
     OutputFlags.list(session, arguments, NodeRows.listing(nodes, info.get("Swarm")));
     if (needsInfo) {
       nodes.forEach(node -> warnOfNetworks(session, node));
+      nodes.forEach(node -> warnOfDisk(session, node));
     }
     return Exit.OK;
+  }
+
+  private static void warnOfDisk(CommandContext session, Value node) {
+    var directory = node.at("Description.SkepFullDisk").text();
+    if (!directory.isEmpty()) {
+      session.warn(
+          "%s %s: %s"
+              .formatted(
+                  NodeRows.hostname(node),
+                  NodeHealth.diskProblem(directory),
+                  NodeHealth.FREE_DISK));
+    }
   }
 
   /// Read without the model, which this command does not load otherwise.

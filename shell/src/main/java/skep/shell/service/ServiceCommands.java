@@ -96,6 +96,7 @@ public final class ServiceCommands {
             .examples("skep service restart web api", "skep service restart web.2")
             .dryRunEach()
             .runs(ServiceCommands::runRestart),
+        new RevisionCommands("service").listCommand("web"),
         Command.of("service rm", "Remove one or more services")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
             .examples("skep service rm web")
@@ -103,8 +104,12 @@ public final class ServiceCommands {
             .runs(ServiceCommands::runRm),
         Command.of("service rollback", "Revert changes to a service's configuration")
             .takes(Positionals.one("SERVICE"))
-            .flags(ConvergenceWait.DETACH, ConvergenceWait.QUIET, ConvergenceWait.TIMEOUT)
-            .examples("skep service rollback web")
+            .flags(
+                ConvergenceWait.DETACH,
+                ConvergenceWait.QUIET,
+                ConvergenceWait.TIMEOUT,
+                RevisionCommands.TO)
+            .examples("skep service rollback web", "skep service rollback --to 3 web")
             .dryRun()
             .runs(ServiceCommands::runRollback),
         Command.of("service scale", "Scale one or multiple replicated services")
@@ -228,8 +233,15 @@ public final class ServiceCommands {
 
   private static Exit runRollback(CommandContext session, Arguments arguments) {
     var name = arguments.positional(0);
+    if (arguments.has(RevisionCommands.TO.name())) {
+      var changed = new RevisionCommands("service").rollBack(session, arguments);
+      return changed.isEmpty()
+          ? Exit.OK
+          : await(session, arguments, changed.firstEntry().getValue(), name);
+    }
     var service = session.get("services", name);
     post(session, service, service.get("Spec"), "rollback", "previous");
+    RevisionCommands.reportPrevious(session, service);
     session.line(name);
     return await(session, arguments, service.get("ID").text(), name);
   }

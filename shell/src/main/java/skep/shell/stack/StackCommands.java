@@ -20,6 +20,7 @@ import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
+import skep.shell.service.RevisionCommands;
 import skep.shell.service.ServiceCommands.ServiceRows;
 import skep.text.YamlText;
 import skep.view.NaturalOrder;
@@ -78,6 +79,7 @@ public final class StackCommands {
             .examples("skep stack ps shop")
             .reads()
             .runs(StackCommands::runPs),
+        new RevisionCommands("stack").listCommand("shop"),
         Command.of("stack rm", "Remove one or more stacks")
             .takes(Positionals.some("STACK [STACK...]"))
             .flags(
@@ -85,6 +87,16 @@ public final class StackCommands {
                 ConvergenceWait.TIMEOUT)
             .examples("skep stack rm shop")
             .runs(StackCommands::runRm),
+        Command.of("stack rollback", "Return all services of a stack to an earlier revision")
+            .takes(Positionals.one("STACK"))
+            .flags(
+                ConvergenceWait.DETACH,
+                ConvergenceWait.QUIET,
+                ConvergenceWait.TIMEOUT,
+                RevisionCommands.TO)
+            .examples("skep stack rollback shop", "skep stack rollback --to 3 shop")
+            .dryRun()
+            .runs(StackCommands::runRollback),
         Command.of("stack services", "List the services in the stack")
             .takes(Positionals.one("STACK"))
             .flags(OutputFlags.LIST)
@@ -152,6 +164,14 @@ public final class StackCommands {
     }
     ServiceRows.print(session, arguments, services);
     return Exit.OK;
+  }
+
+  private static Exit runRollback(CommandContext session, Arguments arguments) {
+    var stack = checked(arguments.positional(0));
+    var changed = new RevisionCommands("stack").rollBack(session, arguments);
+    return changed.isEmpty() || arguments.isOn("--detach")
+        ? Exit.OK
+        : StackWait.run(session, arguments, stack, changed);
   }
 
   private static Exit runRm(CommandContext session, Arguments arguments) {

@@ -154,6 +154,12 @@ public final class SwarmFindings {
                 name + " is " + node.status().state().wire() + (why.isEmpty() ? "" : ": " + why),
                 "on %s: skep doctor".formatted(name)));
       }
+      node.description()
+          .fullDisk()
+          .map(NodeHealth::diskProblem)
+          .ifPresent(
+              problem ->
+                  findings.add(Finding.fail("disks", name + " " + problem, NodeHealth.FREE_DISK)));
       var version = node.description().engine().engineVersion();
       if (!version.isEmpty()) {
         versions.computeIfAbsent(version, _ -> new TreeSet<>()).add(name);

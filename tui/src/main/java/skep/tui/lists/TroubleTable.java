@@ -142,7 +142,12 @@ public final class TroubleTable {
     var state = row.node().status().state();
     var cause =
         state == NodeState.READY
-            ? row.node().managerStatus().map(manager -> manager.message()).orElse("")
+            ? row.node()
+                .managerStatus()
+                .map(manager -> manager.message())
+                .filter(text -> !text.isEmpty())
+                .or(() -> row.diskProblem().map(problem -> problem + ": see `skep node df`"))
+                .orElse("")
             : row.word() + (row.reason().isEmpty() ? "" : ": " + row.reason());
     return cause.isEmpty()
         ? Optional.empty()

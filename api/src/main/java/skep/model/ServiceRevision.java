@@ -1,0 +1,82 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import skep.model.ClusterObject.Access;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.ClusterObject.Version;
+
+/// A spec that a service has or had, kept for rollbacks.
+///
+/// @param createdAt when the service got the spec
+/// @param number counts the service's revisions from 1
+/// @param stackNumber counts the changes of its stack from 1; services that changed together share
+///   it
+/// @param spec without registry credentials and the counter of restarts
+/// @param bytes size of the spec as JSON
+@Json
+public record ServiceRevision(
+    @Json.Property("ID") String id,
+    @Json.Property("Version") Version version,
+    @Json.Property("CreatedAt") Instant createdAt,
+    @Json.Property("ServiceID") String serviceId,
+    @Json.Property("Number") long number,
+    @Json.Property("StackNumber") long stackNumber,
+    @Json.Property("Spec") ServiceSpec spec,
+    @Json.Property("Bytes") int bytes)
+    implements ClusterObject {
+  public static final ObjectKind<ServiceRevision> KIND =
+      new ObjectKind<>("ServiceRevision", "SERVICE_REVISION", ServiceRevision.class, Access.HIDDEN);
+
+  public ServiceRevision {
+    id = Fields.need(id, "ID");
+    version = Fields.or(version, Version.NONE);
+    createdAt = Fields.or(createdAt, Instant.EPOCH);
+    serviceId = Fields.need(serviceId, "ServiceID");
+    spec = Fields.need(spec, "Spec");
+  }
+
+  public static ServiceRevision of(
+      String serviceId, long number, long stackNumber, Instant createdAt, ServiceSpec spec) {
+    return new ServiceRevision(
+        id(serviceId, number),
+        Version.NONE,
+        createdAt,
+        serviceId,
+        number,
+        stackNumber,
+        spec,
+        ModelJson.bytes(spec).length);
+  }
+
+  /// Ids sort by service, then by number.
+  public static String id(String serviceId, long number) {
+    var digits = Long.toString(number);
+    return serviceId + "." + "0".repeat(19 - digits.length()) + digits;
+  }
+
+  @Override
+  public Instant updatedAt() {
+    return createdAt;
+  }
+
+  @Override
+  public ObjectKind<ServiceRevision> kind() {
+    return KIND;
+  }
+
+  @Override
+  public String name() {
+    return spec.name();
+  }
+
+  @Override
+  public Feature feature() {
+    return Feature.REVISIONS;
+  }
+
+  @Override
+  public ServiceRevision withVersion(Version version) {
+    return new ServiceRevision(id, version, createdAt, serviceId, number, stackNumber, spec, bytes);
+  }
+}

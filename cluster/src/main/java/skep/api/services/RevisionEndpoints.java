@@ -1,0 +1,66 @@
+package skep.api.services;
+
+import java.util.List;
+import java.util.stream.Stream;
+import skep.api.ApiResponse;
+import skep.api.Call;
+import skep.api.ClusterReads;
+import skep.api.ClusterWrites;
+import skep.api.Route;
+import skep.api.Route.Answerer;
+import skep.client.RevisionInfo;
+import skep.manager.ControlException;
+import skep.manager.ControlException.Kind;
+import skep.manager.ControlRequest;
+import skep.manager.Rollbacks;
+import skep.model.ClusterSpec.WorkerAccess;
+
+/// The revisions of services and stacks. `GET .../rollback?to=N` says what the `POST` would change.
+public final class RevisionEndpoints {
+  private RevisionEndpoints() {}
+
+  public static List<Route> routes() {
+    return Stream.concat(routes("/skep/services/{id}", false), routes("/skep/stacks/{id}", true))
+        .toList();
+  }
+
+  private static Stream<Route> routes(String path, boolean isStack) {
+    return Stream.of(
+        Route.of(
+            "GET",
+            path + "/revisions",
+            WorkerAccess.FULL,
+            new Answerer.Read((reads, call) -> list(reads, call, isStack))),
+        Route.of(
+            "GET",
+            path + "/rollback",
+            WorkerAccess.FULL,
+            new Answerer.Leader(
+                (manager, call) ->
+                    ClusterWrites.limited(manager.preview(request(call, isStack)))
+                        .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
+        Route.write(
+            "POST",
+            path + "/rollback",
+            (writes, call) ->
+                writes.submit(
+                    call, request(call, isStack), json -> ApiResponse.rawJson(200, json))));
+  }
+
+  private static ApiResponse list(ClusterReads reads, Call call, boolean isStack) {
+    var history = Rollbacks.history(reads.state(), call.id(), isStack);
+    return ApiResponse.json(
+        200,
+        history.numbers().stream()
+            .map(number -> new RevisionInfo(number, history.time(number), history.changes(number)))
+            .toList());
+  }
+
+  private static ControlRequest request(Call call, boolean isStack) {
+    var number = call.request().query("to").orElse("");
+    if (!number.matches("[0-9]{1,18}")) {
+      throw new ControlException(Kind.INVALID, "the parameter to must be a revision's number");
+    }
+    return new ControlRequest.RollBack(call.id(), isStack, Long.parseLong(number));
+  }
+}

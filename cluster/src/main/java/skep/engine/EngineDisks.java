@@ -1,0 +1,13 @@
+package skep.engine;
+
+import java.nio.file.Path;
+import skep.client.NodeDisks;
+
+/// The disks of an engine's host. Thread-safe.
+public interface EngineDisks {
+  /// Has the node's description also report a full disk under skep's state directory.
+  void watchState(Path directory);
+
+  /// Blocks for up to two seconds; a longer measurement goes on for the next call.
+  NodeDisks measure();
+}

@@ -1,0 +1,168 @@
+package skep.engine.docker;
+
+import com.github.dockerjava.api.model.Info;
+import com.github.dockerjava.core.DockerClientConfig;
+import io.avaje.jsonb.Json;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import skep.client.NodeDisks;
+import skep.client.NodeDisks.DiskSpace;
+import skep.client.NodeDisks.EngineUsage;
+import skep.engine.EngineDisks;
+import skep.model.Fields;
+import skep.model.Limits;
+
+/// The disks of a Docker Engine on this host.
+final class DockerDisks implements EngineDisks {
+  private static final Duration WAIT = Duration.ofSeconds(2);
+
+  /// A client asks all nodes until the slowest is done, so results are reused for this many times
+  /// as long as they took.
+  private static final int REUSE_FACTOR = 5;
+
+  private final EngineHttp http;
+  private final Executor threads;
+  private volatile Optional<Path> root = Optional.empty();
+  private volatile Optional<Path> state = Optional.empty();
+  private volatile List<String> full = List.of();
+  private volatile long expiresNanos = System.nanoTime();
+  private Optional<CompletableFuture<EngineUsage>> measurement = Optional.empty();
+
+  DockerDisks(DockerClientConfig config, Executor threads) {
+    this.http = new EngineHttp(config, Optional.of(Duration.ofHours(1)));
+    this.threads = threads;
+  }
+
+  @Override
+  public void watchState(Path directory) {
+    state = Optional.of(directory);
+  }
+
+  /// The first directory whose disk is nearly full.
+  Optional<String> check(Info info) {
+    root = Optional.ofNullable(info.getDockerRootDir()).map(Path::of);
+    // The containerd image store, which this driver's name implies, has a directory of its own.
+    var images =
+        Optional.of(Path.of("/var/lib/containerd"))
+            .filter(_ -> "overlayfs".equals(info.getDriver()));
+    var before = full;
+    var found =
+        Stream.of(root, images, state)
+            .flatMap(directory -> directory.flatMap(DockerDisks::space).stream())
+            .filter(disk -> disk.isNearlyFull(before.contains(disk.directory())))
+            .map(DiskSpace::directory)
+            .toList();
+    full = found;
+    return found.stream().findFirst();
+  }
+
+  private static Optional<DiskSpace> space(Path directory) {
+    var file = directory.toFile();
+    return Optional.of(
+            new DiskSpace(directory.toString(), file.getTotalSpace(), file.getUsableSpace()))
+        .filter(disk -> disk.size() > 0);
+  }
+
+  @Override
+  public NodeDisks measure() {
+    var usage = Optional.<EngineUsage>empty();
+    var error = "";
+    try {
+      usage = Optional.of(measurement().get(WAIT.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (TimeoutException stillMeasuring) {
+      // The response says so.
+    } catch (ExecutionException e) {
+      error =
+          "its Docker Engine reports no usage: "
+              + Limits.shortened(
+                  String.valueOf(Optional.ofNullable(e.getCause()).orElse(e).getMessage()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      error = "its daemon is stopping";
+    }
+    return new NodeDisks(
+        "",
+        error,
+        root.flatMap(DockerDisks::space),
+        state.flatMap(DockerDisks::space),
+        usage,
+        usage.isEmpty() && error.isEmpty());
+  }
+
+  private synchronized CompletableFuture<EngineUsage> measurement() {
+    var current =
+        measurement
+            .filter(last -> !last.isDone() || System.nanoTime() - expiresNanos < 0)
+            .orElseGet(() -> CompletableFuture.supplyAsync(this::usage, threads));
+    measurement = Optional.of(current);
+    return current;
+  }
+
+  private EngineUsage usage() {
+    long start = System.nanoTime();
+    var df = http.get("/system/df", SystemDf.class);
+    var usage =
+        new EngineUsage(
+            df.layers(),
+            sum(
+                df.volumes().stream()
+                    .flatMap(volume -> volume.usage().stream())
+                    .map(DockerVolume.DiskUsage::size)),
+            sum(df.containers().stream().map(DfContainer::size)),
+            sum(df.buildCache().stream().filter(cache -> !cache.isShared()).map(DfCache::size)),
+            root.flatMap(DockerDisks::logBytes));
+    long end = System.nanoTime();
+    expiresNanos = end + (end - start) * REUSE_FACTOR;
+    return usage;
+  }
+
+  /// Docker gives -1 for a size that it does not know.
+  private static long sum(Stream<Long> sizes) {
+    return sizes.mapToLong(size -> Math.max(0, size)).sum();
+  }
+
+  /// The files of the drivers `json-file` and `local`, and the cache of the others.
+  private static Optional<Long> logBytes(Path root) {
+    return Optional.ofNullable(root.resolve("containers").toFile().listFiles())
+        .map(
+            containers ->
+                sum(
+                    Stream.of(containers)
+                        .flatMap(
+                            container -> Stream.of(container, new File(container, "local-logs")))
+                        .flatMap(
+                            directory ->
+                                Stream.ofNullable(
+                                    directory.listFiles((_, name) -> name.contains(".log"))))
+                        .flatMap(Stream::of)
+                        .map(File::length)));
+  }
+
+  @Json
+  record SystemDf(
+      @Json.Property("LayersSize") long layers,
+      @Json.Property("Volumes") List<DockerVolume> volumes,
+      @Json.Property("Containers") List<DfContainer> containers,
+      @Json.Property("BuildCache") List<DfCache> buildCache) {
+    SystemDf {
+      volumes = Fields.list(volumes);
+      containers = Fields.list(containers);
+      buildCache = Fields.list(buildCache);
+    }
+  }
+
+  @Json
+  record DfContainer(@Json.Property("SizeRw") long size) {}
+
+  @Json
+  record DfCache(@Json.Property("Size") long size, @Json.Property("Shared") boolean isShared) {}
+}

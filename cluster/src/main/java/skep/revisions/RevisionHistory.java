@@ -1,0 +1,84 @@
+package skep.revisions;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import skep.model.Service;
+import skep.model.ServiceRevision;
+import skep.store.ClusterState;
+
+/// The revisions of one service, or those of a stack, which are the changes of its services.
+///
+/// @param members each service's revisions, oldest first
+public record RevisionHistory(
+    ClusterState state, List<List<ServiceRevision>> members, boolean isStack) {
+  public static RevisionHistory ofService(ClusterState state, Service service) {
+    return new RevisionHistory(state, List.of(Revisions.of(state, service)), false);
+  }
+
+  public static RevisionHistory ofStack(ClusterState state, String stack) {
+    var members =
+        Revisions.servicesOf(state, stack).stream().map(each -> Revisions.of(state, each));
+    return new RevisionHistory(state, members.toList(), true);
+  }
+
+  private long number(ServiceRevision revision) {
+    return isStack ? revision.stackNumber() : revision.number();
+  }
+
+  /// The revisions that all services can return to, in ascending order.
+  public List<Long> numbers() {
+    long oldest =
+        members.stream()
+            .map(List::getFirst)
+            .filter(first -> first.number() > 1)
+            .mapToLong(this::number)
+            .max()
+            .orElse(1);
+    return members.stream()
+        .flatMap(List::stream)
+        .map(this::number)
+        .filter(number -> number >= oldest)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /// What one of the members was at a revision; empty if it was created later.
+  public Optional<ServiceRevision> at(List<ServiceRevision> member, long number) {
+    return member.reversed().stream().filter(each -> number(each) <= number).findFirst();
+  }
+
+  /// When the last service changed for a revision.
+  public Instant time(long number) {
+    return members.stream()
+        .flatMap(member -> at(member, number).stream())
+        .map(ServiceRevision::createdAt)
+        .max(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  /// What a revision changed, for people. For the oldest one, the images that it has.
+  public List<String> changes(long number) {
+    boolean isOldest = number == numbers().getFirst();
+    var changes = new ArrayList<String>();
+    for (var member : members) {
+      var before = isOldest ? Optional.<ServiceRevision>empty() : at(member, number - 1);
+      at(member, number)
+          .filter(after -> !before.equals(Optional.of(after)))
+          .ifPresent(
+              after -> {
+                var image =
+                    after.spec().taskTemplate().containerSpec().image().replaceFirst("@.*", "");
+                before
+                    .map(old -> Revisions.difference(state, old.spec(), after.spec()))
+                    .orElse(List.of((isOldest ? "image " : "created with image ") + image))
+                    .forEach(
+                        change -> changes.add(isStack ? after.name() + ": " + change : change));
+              });
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,24 @@
+package skep.shell.kit;
+
+import java.util.function.Supplier;
+import skep.client.ApiException;
+
+/// Explains the response of managers that are too old to know a route.
+public final class NewerManagers {
+  private NewerManagers() {}
+
+  /// @param feature for people: `revisions`
+  public static <T> T require(String feature, Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (ApiException e) {
+      if (e.status() == 404 && "page not found".equals(e.getMessage())) {
+        throw new UserError(
+            Exit.FAILED,
+            "this swarm's version of skep does not know " + feature,
+            "upgrade it with `skep bootstrap apply`");
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package skep.shell.node;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import skep.client.ApiPath;
+import skep.client.NodeDisks;
+import skep.client.NodeDisks.DiskSpace;
+import skep.client.NodeDisks.EngineUsage;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
+import skep.shell.kit.OutputFlags;
+import skep.text.ByteSize;
+import skep.view.NaturalOrder;
+
+/// `skep node df`.
+final class NodeDf {
+  /// Each request waits two seconds for the nodes.
+  private static final int REQUESTS_MAX = 30;
+
+  private NodeDf() {}
+
+  static Command command() {
+    return Command.of("node df", "Show the nodes' disk space and what Docker uses of it")
+        .takes(Positionals.optional("[NODE]"))
+        .flags(OutputFlags.FORMAT)
+        .examples("skep node df", "skep node df n1 --format wide")
+        .reads()
+        .runs(NodeDf::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var path = ApiPath.of("skep", "disks");
+    arguments.positionals().forEach(node -> path.with("node", node));
+    var nodes = measured(context, path);
+    OutputFlags.list(
+        context,
+        arguments,
+        Listing.of(nodes)
+            .column("Node", NodeDisks::node)
+            .column("Size", node -> size(node.docker().map(DiskSpace::size)))
+            .column("Free", node -> size(node.docker().map(DiskSpace::free)))
+            .column("Images", node -> size(node.usage().map(EngineUsage::images)))
+            .column("Volumes", node -> size(node.usage().map(EngineUsage::volumes)))
+            .column("Containers", node -> size(node.usage().map(EngineUsage::containers)))
+            .column("Logs", node -> size(node.usage().flatMap(EngineUsage::logs)))
+            .column("StateFree", "STATE FREE", node -> size(node.state().map(DiskSpace::free)))
+            .wide("StateSize", node -> size(node.state().map(DiskSpace::size)))
+            .wide("BuildCache", node -> size(node.usage().map(EngineUsage::buildCache)))
+            .wide("DockerDirectory", node -> node.docker().map(DiskSpace::directory).orElse("-"))
+            .wide("StateDirectory", node -> node.state().map(DiskSpace::directory).orElse("-")));
+    var incomplete =
+        nodes.stream().filter(node -> node.isMeasuring() || !node.error().isEmpty()).toList();
+    for (var node : incomplete) {
+      context.warn(
+          "%s: %s"
+              .formatted(
+                  node.node(),
+                  node.isMeasuring()
+                      ? "its files are still being counted; try again later"
+                      : node.error()));
+    }
+    return incomplete.isEmpty() ? Exit.OK : Exit.PARTLY_FAILED;
+  }
+
+  private static List<NodeDisks> measured(CommandContext context, ApiPath path) {
+    List<NodeDisks> nodes;
+    int requests = 0;
+    do {
+      nodes = NewerManagers.require("node df", () -> context.list(NodeDisks.class, path));
+    } while (++requests < REQUESTS_MAX && nodes.stream().anyMatch(NodeDisks::isMeasuring));
+    return nodes.stream()
+        .sorted(Comparator.comparing(NodeDisks::node, NaturalOrder.ORDER))
+        .toList();
+  }
+
+  private static String size(Optional<Long> bytes) {
+    return bytes.map(ByteSize::format).orElse("-");
+  }
+}

@@ -1,0 +1,129 @@
+package skep.shell.service;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.client.ApiPath;
+import skep.client.RevisionInfo;
+import skep.client.StackDocument.StackChanges;
+import skep.compose.SpecDifference;
+import skep.model.ModelJson;
+import skep.model.Service;
+import skep.shell.format.HumanTime;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
+import skep.shell.kit.OutputFlags;
+import skep.shell.kit.UserError;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// Lists the revisions of a service or a stack, and returns to one.
+///
+/// @param noun `service` or `stack`
+public record RevisionCommands(String noun) {
+  public static final Option TO =
+      Option.value("--to", "uint", "Number of the revision to return to");
+
+  private static final int CHANGES_SHOWN = 3;
+
+  public Command listCommand(String example) {
+    return Command.of(noun + " revisions", "List the revisions that a " + noun + " can return to")
+        .takes(Positionals.one(noun.toUpperCase(Locale.ROOT)))
+        .flags(OutputFlags.FORMAT)
+        .examples("skep " + noun + " revisions " + example)
+        .reads()
+        .runs(this::runList);
+  }
+
+  private Exit runList(CommandContext context, Arguments arguments) {
+    var revisions = list(context, arguments.positional(0));
+    var now = Instant.now();
+    OutputFlags.list(
+        context,
+        arguments,
+        Listing.of(revisions)
+            .column("Revision", each -> Long.toString(each.number()))
+            .column("Current", each -> each.equals(revisions.getLast()) ? "yes" : "")
+            .column(
+                "Created", each -> HumanTime.of(Duration.between(each.createdAt(), now)) + " ago")
+            .column("Summary", each -> summary(each.changes()))
+            .wide("CreatedAt", each -> each.createdAt().toString())
+            .wide("Changes", each -> String.join("; ", each.changes())));
+    return Exit.OK;
+  }
+
+  /// The fields that changed, without their values.
+  private static String summary(List<String> changes) {
+    var fields =
+        changes.stream().map(change -> change.replaceFirst(": (?:(?!: ).)* -> .*", "")).toList();
+    return fields.size() <= CHANGES_SHOWN
+        ? String.join(", ", fields)
+        : String.join(", ", fields.subList(0, CHANGES_SHOWN))
+            + " +"
+            + (fields.size() - CHANGES_SHOWN);
+  }
+
+  private List<RevisionInfo> list(CommandContext context, String name) {
+    return NewerManagers.require(
+        "revisions", () -> context.list(RevisionInfo.class, path(name, "revisions")));
+  }
+
+  private ApiPath path(String name, String last) {
+    return ApiPath.of("skep", noun + "s", name, last);
+  }
+
+  /// Shows the difference to the revision of `--to`, or to the one before the current, and returns
+  /// to it.
+  ///
+  /// @return ids by name of the services that changed
+  public SortedMap<String, String> rollBack(CommandContext context, Arguments arguments) {
+    var name = arguments.positional(0);
+    long number = arguments.count(TO.name()).orElseGet(() -> previous(context, name));
+    var path = path(name, "rollback").with("to", Long.toString(number));
+    var preview = NewerManagers.require("revisions", () -> context.get(StackChanges.class, path));
+    preview.warnings().forEach(warning -> context.warn("warning: " + warning));
+    var changed = new TreeMap<String, String>();
+    if (preview.changes().isEmpty()) {
+      context.line("nothing to change for revision %d of %s".formatted(number, name));
+      return changed;
+    }
+    context.line("Returning %s to revision %d:".formatted(name, number));
+    for (var change : preview.changes()) {
+      change.details().forEach(detail -> context.line("  " + change.name() + "  " + detail));
+    }
+    ModelJson.read(StackChanges.class, context.api().post(path, ""))
+        .changes()
+        .forEach(change -> changed.put(change.name(), change.id()));
+    return changed;
+  }
+
+  private long previous(CommandContext context, String name) {
+    var revisions = list(context, name);
+    if (revisions.size() < 2) {
+      throw new UserError(
+          Exit.FAILED,
+          "%s %s has no earlier revision".formatted(noun, name),
+          "deploy the earlier version of its files instead");
+    }
+    return revisions.get(revisions.size() - 2).number();
+  }
+
+  /// Says what a plain rollback has returned.
+  ///
+  /// @param before the service as it was
+  static void reportPrevious(CommandContext context, Value before) {
+    var service = ModelJson.read(Service.class, JsonText.write(before));
+    service.previousSpec().stream()
+        .flatMap(previous -> SpecDifference.of(service.spec(), previous, id -> id).stream())
+        .forEach(change -> context.warn("rolling back " + change));
+  }
+}
