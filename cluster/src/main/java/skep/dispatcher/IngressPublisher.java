@@ -232,15 +232,16 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     /// A node that would ignore the guards of a route gets the route closed.
     void tellRoutes(List<IngressRoutes> parts) {
       for (var part : parts) {
-        tell(List.of(
-            new IngressRoutes(
-                part.version(),
-                part.base(),
-                part.part(),
-                part.parts(),
-                part.routes(),
-                part.removed(),
-                part.http().forLevel(level))));
+        tell(
+            List.of(
+                new IngressRoutes(
+                    part.version(),
+                    part.base(),
+                    part.part(),
+                    part.parts(),
+                    part.routes(),
+                    part.removed(),
+                    part.http().forLevel(level))));
       }
     }
 

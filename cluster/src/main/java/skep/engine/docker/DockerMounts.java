@@ -1,6 +1,5 @@
 package skep.engine.docker;
 
-import java.util.function.UnaryOperator;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Bind;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import skep.client.ApiPath;
 import skep.client.MountSources.HostPath;
@@ -47,7 +47,12 @@ final class DockerMounts implements EngineMounts {
   /// The Engine's name for the image of a spec.
   private final UnaryOperator<String> localName;
 
-  DockerMounts(DockerClient client, EngineHttp http, String clusterId, IntSupplier firstUserId, UnaryOperator<String> localName) {
+  DockerMounts(
+      DockerClient client,
+      EngineHttp http,
+      String clusterId,
+      IntSupplier firstUserId,
+      UnaryOperator<String> localName) {
     this.localName = localName;
     this.client = client;
     this.http = http;
@@ -145,7 +150,9 @@ final class DockerMounts implements EngineMounts {
     return typed(
         () -> {
           try {
-            var path = ApiPath.of(("images/" + localName.apply(image) + "/json").split("/", -1)).toString();
+            var path =
+                ApiPath.of(("images/" + localName.apply(image) + "/json").split("/", -1))
+                    .toString();
             var volumes = http.get(path, InspectedImage.class).config().volumes();
             return Optional.of(volumes.keySet().stream().sorted().toList());
           } catch (NotFoundException absent) {

@@ -66,7 +66,8 @@ final class DockerCli implements AutoCloseable {
     var errors = newFile();
     var builder = builder(List.of("save", image));
     if (!await(builder.redirectOutput(archive.toFile()).redirectError(errors.toFile()))) {
-      throw new IOException("docker save: " + new String(Files.readAllBytes(errors), UTF_8).strip());
+      throw new IOException(
+          "docker save: " + new String(Files.readAllBytes(errors), UTF_8).strip());
     }
     return archive;
   }

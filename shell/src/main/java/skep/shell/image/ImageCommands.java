@@ -69,7 +69,8 @@ public final class ImageCommands {
             .lacks("--all-tags! --platform")
             .examples("skep image push app:1", "skep image push --input app.tar app:1")
             .runs(ImageCommands::runPush),
-        Command.of("image rm", "Remove the names of pushed images; unused ones then leave the nodes")
+        Command.of(
+                "image rm", "Remove the names of pushed images; unused ones then leave the nodes")
             .takes(Positionals.some("IMAGE [IMAGE...]"))
             .flags(flag("--force", "-f", "Remove the name even if a service runs the image"))
             .examples("skep image rm app:1")
@@ -122,7 +123,8 @@ public final class ImageCommands {
       var file = given;
       if (isGzip || !Files.isRegularFile(given)) {
         file = docker.newFile();
-        Files.copy(isGzip ? new GZIPInputStream(in) : in, file, StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(
+            isGzip ? new GZIPInputStream(in) : in, file, StandardCopyOption.REPLACE_EXISTING);
       }
       return ImagePusher.fromArchive(file, name);
     } catch (IOException e) {
@@ -219,7 +221,9 @@ public final class ImageCommands {
     for (var node : nodes.sorted(Comparator.comparing(Node::name, NaturalOrder.ORDER)).toList()) {
       var pruned = prune(context, node, isDry);
       var verb = isDry ? "would remove" : "removed";
-      pruned.removed().forEach(name -> context.line("%s: %s %s".formatted(node.name(), verb, name)));
+      pruned
+          .removed()
+          .forEach(name -> context.line("%s: %s %s".formatted(node.name(), verb, name)));
       pruned.failures().forEach(why -> failures.add(node.name() + ": " + why));
       removed += pruned.removed().size();
     }

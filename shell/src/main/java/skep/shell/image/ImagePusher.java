@@ -93,7 +93,9 @@ final class ImagePusher {
   }
 
   private static boolean isNamed(ArchivedImage image, String name) {
-    return image.tags().stream().map(ImageName::complete).anyMatch(ImageName.complete(name)::equals);
+    return image.tags().stream()
+        .map(ImageName::complete)
+        .anyMatch(ImageName.complete(name)::equals);
   }
 
   private static List<Long> sizes(ImageArchive archive, ImageConfig config) throws IOException {
@@ -185,7 +187,8 @@ final class ImagePusher {
 
   private void sent(long bytes) {
     sentBytes += bytes;
-    if (context.console().isTerminal() && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
+    if (context.console().isTerminal()
+        && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
       progressNanos = System.nanoTime();
       context.line("  %s sent".formatted(ByteSize.format(sentBytes)));
     }

@@ -144,7 +144,8 @@ public final class ProjectImages {
   }
 
   /// @param waiting the builds that need this one as a context
-  private void build(DockerCli docker, ComposeBuild build, String platform, List<ComposeBuild> waiting)
+  private void build(
+      DockerCli docker, ComposeBuild build, String platform, List<ComposeBuild> waiting)
       throws IOException {
     if (waiting.contains(build)) {
       throw new UserError(
@@ -164,7 +165,8 @@ public final class ProjectImages {
       arguments.add(1, "--load");
     }
     context.line("building %s for %s".formatted(build.image(), platform));
-    var result = docker.run(arguments, line.variables(), context.console().isTerminal() && !isQuiet);
+    var result =
+        docker.run(arguments, line.variables(), context.console().isTerminal() && !isQuiet);
     if (!result.isOk()) {
       result.output().lines().forEach(context::warn);
       throw new UserError(
@@ -183,7 +185,8 @@ public final class ProjectImages {
     return hasLoadFlag.get();
   }
 
-  private String contextOf(DockerCli docker, String given, String platform, List<ComposeBuild> chain)
+  private String contextOf(
+      DockerCli docker, String given, String platform, List<ComposeBuild> chain)
       throws IOException {
     if (!given.startsWith(SERVICE_CONTEXT)) {
       return given;

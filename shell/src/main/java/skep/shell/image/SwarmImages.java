@@ -43,8 +43,7 @@ record SwarmImages(List<ImageUse> images, List<Node> nodes) {
 
   /// The leader would refuse the image too, but only after the upload.
   void requireManagersUpgraded() {
-    var old =
-        nodes.stream().filter(node -> node.managerStatus().isPresent() && !knowsImages(node));
+    var old = nodes.stream().filter(node -> node.managerStatus().isPresent() && !knowsImages(node));
     old.findFirst()
         .ifPresent(
             node -> {

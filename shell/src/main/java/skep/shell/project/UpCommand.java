@@ -2,11 +2,10 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
-import skep.shell.image.ProjectImages;
-import java.util.function.UnaryOperator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
@@ -14,6 +13,7 @@ import skep.compose.StackSpecs;
 import skep.model.Service;
 import skep.shell.files.ProjectFiles;
 import skep.shell.files.ProjectFiles.FileOptions;
+import skep.shell.image.ProjectImages;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
