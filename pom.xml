@@ -205,6 +205,12 @@
         <version>1.28.0</version>
       </dependency>
       <dependency>
+        <!-- the version that docker-java brings -->
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>3.19.0</version>
+      </dependency>
+      <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>2.21.0</version>
