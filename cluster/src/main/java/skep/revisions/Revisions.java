@@ -48,12 +48,15 @@ public final class Revisions {
             .mapToLong(ServiceRevision::stackNumber)
             .max()
             .orElse(0);
+    // An automatic rollback clears the previous spec. It belongs to the change that it undoes, or
+    // `stack rollback` would return to the spec that failed.
+    boolean isUndone = !stored.isEmpty() && service.previousSpec().isEmpty();
     boolean isOriginal = stored.isEmpty() && service.previousSpec().isEmpty();
     return Optional.of(
         ServiceRevision.of(
             service.id(),
             stored.isEmpty() ? 1 : stored.getLast().number() + 1,
-            stackNumber + 1,
+            isUndone ? stackNumber : stackNumber + 1,
             isOriginal ? service.createdAt() : changedAt,
             spec));
   }

@@ -149,6 +149,21 @@ class RollbacksTest {
   }
 
   @Test
+  void an_automatic_rollback_belongs_to_the_deployment_that_it_undoes() {
+    deploy("one", "web=app:1", "db=pg:1");
+    deploy("one", "web=app:bad", "db=pg:2");
+    var web = Lookup.service(state, "web");
+    var draft = new Draft(state);
+
+    draft.put(web.withSpec(web.previousSpec().orElseThrow()).withPreviousSpec(Optional.empty()));
+    RevisionKeeper.record(state, draft, now);
+    state = StoredObjects.applied(state, draft.batch());
+
+    assertThat(numbers("web")).containsExactly(1L, 2L, 3L);
+    assertThat(numbers("shop")).containsExactly(1L, 2L);
+  }
+
+  @Test
   void large_revisions_go_oldest_first() {
     for (int i = 1; i <= 10; i++) {
       deploy(i + "x".repeat(1_000_000), "web=app:1");

@@ -22,12 +22,9 @@ final class DisksAndLoginsTest {
   void a_worker_pulls_with_the_stored_login_and_reports_its_disk() {
     var skep = Skep.onFreshHosts(2);
     try {
-      skep.stopDaemon(2);
       skep.shell(
-              2,
-              "cp -a /var/lib/skep /tmp/state && mount -t tmpfs -o size=1g state /var/lib/skep && cp -a /tmp/state/. /var/lib/skep")
+              2, "mkdir -p /var/lib/skep && mount -t tmpfs -o size=1g,mode=700 state /var/lib/skep")
           .ok();
-      skep.startDaemon(2);
       skep.form("worker");
       var registry = startRegistry(skep);
       logIn(skep, registry);
@@ -36,7 +33,10 @@ final class DisksAndLoginsTest {
           .doesNotContain("\"-\"")
           .hasLineCount(2);
 
-      skep.shell(2, "fallocate -l 950M /var/lib/skep/ballast").ok();
+      skep.shell(
+              2,
+              "cd /var/lib/skep && fallocate -l $(($(df --output=avail . | tail -1) - 50000))K ballast")
+          .ok();
       Await.within(
           LIMIT,
           "the disk is reported",
