@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.manager.ControlRequest;
 import skep.manager.FakeStore;
@@ -14,12 +15,14 @@ import skep.manager.LeaderLoop;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec.Mount;
+import skep.model.ContainerSpec.PullOptions;
 import skep.model.Feature;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.RegistryLogin;
 import skep.model.Service;
 import skep.model.SocketAccess;
 import skep.model.StoredFile.FileTarget;
@@ -529,6 +532,30 @@ class DispatcherTest {
 
     assertThat(mute.isClosed()).isTrue();
     assertThat(imposter.isClosed()).isTrue();
+  }
+
+  @Test
+  void only_the_node_of_a_task_gets_the_login_for_its_image() {
+    var login = new RegistryLogin("docker.io", Version.NONE, StoredObjects.T, "me", "hush");
+    var task = StoredObjects.task("t1", "n1");
+    put(login);
+    put(StoredObjects.service("s1", "web"));
+    put(task.withStatus(TaskStatus.of(StoredObjects.T, TaskState.ASSIGNED, "")));
+    lead();
+
+    assertThat(logins(greeted("n1", 0))).containsExactly(login.registryAuth());
+    assertThat(logins(greeted("m1", Feature.LEVEL))).isEmpty();
+  }
+
+  private static List<String> logins(List<AgentMessage> heard) {
+    return heard.stream()
+        .flatMap(
+            said ->
+                said instanceof Assignments given ? given.tasks().stream() : Stream.<Task>empty())
+        .flatMap(task -> task.spec().containerSpec().pullOptions().stream())
+        .map(PullOptions::registryAuth)
+        .distinct()
+        .toList();
   }
 
   @Test
