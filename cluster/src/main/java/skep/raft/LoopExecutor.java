@@ -2,6 +2,7 @@ package skep.raft;
 
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.task.LeaderBackoffResetTask;
+import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import skep.loop.EventLoop;
@@ -11,10 +12,13 @@ import skep.loop.EventLoop;
 final class LoopExecutor implements RaftNodeExecutor {
   private final EventLoop loop;
   private final long tickNanos;
+  private final AdaptiveTimeouts timeouts;
+  private EventLoop.Timer election = () -> {};
   private boolean isInline;
   private boolean isClosed;
 
-  LoopExecutor(EventLoop loop, Duration tick) {
+  LoopExecutor(EventLoop loop, Duration tick, AdaptiveTimeouts timeouts) {
+    this.timeouts = timeouts;
     this.loop = loop;
     this.tickNanos = tick.toNanos();
   }
@@ -56,10 +60,17 @@ final class LoopExecutor implements RaftNodeExecutor {
   }
 
   /// Delays in whole seconds are ticks, see {@link TickClock}. Delays in milliseconds are election
-  /// timeouts and stay as they are, except for the back-off of a request, which MicroRaft counts in
-  /// quarters of a heartbeat.
+  /// timeouts, see {@link AdaptiveTimeouts}, except for the back-off of a request, which MicroRaft
+  /// counts in quarters of a heartbeat.
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
+    if (task instanceof LeaderElectionTimeoutTask) {
+      // The timer of an earlier round would end this one.
+      election.cancel();
+      var timeout = Duration.ofNanos(unit.toNanos(delay) * timeouts.nextElectionFactor());
+      election = loop.schedule(timeout, () -> run(task));
+      return;
+    }
     boolean isTicks = unit == TimeUnit.SECONDS || task instanceof LeaderBackoffResetTask;
     long nanos = isTicks ? unit.toMillis(delay) * tickNanos / 1000 : unit.toNanos(delay);
     loop.schedule(Duration.ofNanos(nanos), () -> run(task));

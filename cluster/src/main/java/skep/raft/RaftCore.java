@@ -6,6 +6,8 @@ import io.microraft.RaftNode;
 import io.microraft.RaftRole;
 import io.microraft.exception.IndeterminateStateException;
 import io.microraft.impl.RaftNodeImpl;
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.report.RaftNodeReportListener;
 import io.microraft.statemachine.StateMachine;
@@ -50,6 +52,8 @@ final class RaftCore implements Transport {
 
   private final RaftPorts ports;
   private final LoopExecutor executor;
+  private final TickClock clock;
+  private final AdaptiveTimeouts timeouts;
   private final EpochFilter lives;
   private final SnapshotPause pause;
   private final RaftNodeImpl node;
@@ -61,7 +65,9 @@ final class RaftCore implements Transport {
   RaftCore(
       RaftGroupConfig config, RaftPorts ports, TickClock clock, RaftNodeReportListener listener) {
     this.ports = ports;
-    this.executor = new LoopExecutor(ports.loop(), config.timing().tick());
+    this.clock = clock;
+    this.timeouts = new AdaptiveTimeouts(config.timing());
+    this.executor = new LoopExecutor(ports.loop(), config.timing().tick(), timeouts);
     this.lives = new EpochFilter(ports.log().epoch(), ports);
     this.pause = new SnapshotPause(ports, clock, config.timing().tick());
     var builder =
@@ -178,8 +184,19 @@ final class RaftCore implements Transport {
   }
 
   private void handle(RaftMessage message) {
-    heardNanos.put(ModelCodec.idOf(message.getSender()), ports.loop().nanoTime());
+    var sender = ModelCodec.idOf(message.getSender());
+    long now = ports.loop().nanoTime();
+    heardNanos.put(sender, now);
+    if (message instanceof AppendEntriesRequest
+        || message instanceof AppendEntriesSuccessResponse) {
+      boolean isGivenUp = node.state().leader() == null || node.state().term() > message.getTerm();
+      timeouts.heard(sender, message.getTerm(), isGivenUp, now);
+    }
+    clock.slowDown(timeouts.slowdown(now));
     node.handle(message);
+    if (node.state().leader() != null) {
+      timeouts.leaderKnown();
+    }
   }
 
   @Override

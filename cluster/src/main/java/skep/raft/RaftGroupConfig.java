@@ -39,7 +39,8 @@ public record RaftGroupConfig(
   ///
   /// @param tick heartbeat period of the leader. After `ticksToSilence` periods without a message,
   ///   a follower requests votes, and a leader without a majority steps down
-  /// @param electionTimeout time limit of one round of votes, plus a random part of up to 100 ms
+  /// @param electionTimeout time limit of one round of votes, plus a random part of up to 100 ms.
+  ///   Both limits grow while managers are slow, see {@link AdaptiveTimeouts}
   /// @param request time limit of a proposal, a read or a membership change
   public record RaftTiming(
       Duration tick, int ticksToSilence, Duration electionTimeout, Duration request) {

@@ -5,20 +5,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.OptionalLong;
 import skep.loop.EventLoop;
 
 /// A clock that shows MicroRaft one second for each tick of ours, because MicroRaft counts
 /// heartbeats in whole seconds, which is far too slow. Monotonic, so a change of the wall clock
-/// affects no election.
+/// affects no election. It stands still or runs slower to lengthen the heartbeat timeout.
 final class TickClock extends Clock {
   /// Never zero: MicroRaft interprets a zero time stamp as "just now".
   private static final long ORIGIN_MS = 1_000_000_000L;
 
   private final EventLoop loop;
   private final long tickNanos;
-  private OptionalLong pausedAt = OptionalLong.empty();
-  private long pausedNanos;
+  private long lostNanos;
+  private long changedAtNanos;
+  private boolean isPaused;
+  private int slowdown = 1;
 
   TickClock(EventLoop loop, Duration tick) {
     this.loop = loop;
@@ -27,7 +28,8 @@ final class TickClock extends Clock {
 
   @Override
   public long millis() {
-    long nanos = pausedAt.orElseGet(loop::nanoTime) - pausedNanos;
+    long now = loop.nanoTime();
+    long nanos = now - lostUntil(now);
     return ORIGIN_MS
         + nanos / tickNanos * 1000
         + Math.floorDiv(nanos % tickNanos * 1000, tickNanos);
@@ -35,17 +37,37 @@ final class TickClock extends Clock {
 
   /// Stops the clock until {@link #resume}. Loop thread only.
   void pause() {
-    pausedAt = OptionalLong.of(loop.nanoTime());
+    settle();
+    isPaused = true;
   }
 
   void resume() {
-    pausedAt.ifPresent(at -> pausedNanos += loop.nanoTime() - at);
-    pausedAt = OptionalLong.empty();
+    settle();
+    isPaused = false;
+  }
+
+  /// From now on the clock runs `factor` times slower than real time. Loop thread only.
+  void slowDown(int factor) {
+    if (factor != slowdown) {
+      settle();
+      slowdown = factor;
+    }
+  }
+
+  private void settle() {
+    long now = loop.nanoTime();
+    lostNanos = lostUntil(now);
+    changedAtNanos = now;
+  }
+
+  private long lostUntil(long now) {
+    long passed = now - changedAtNanos;
+    return lostNanos + (isPaused ? passed : passed - passed / slowdown);
   }
 
   /// Converts a time span of this clock to real time.
   Duration real(long shownMs) {
-    return Duration.ofNanos(shownMs * tickNanos / 1000);
+    return Duration.ofNanos(shownMs * slowdown * tickNanos / 1000);
   }
 
   @Override

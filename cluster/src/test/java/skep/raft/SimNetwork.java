@@ -16,6 +16,7 @@ final class SimNetwork {
   private final Random random;
   private final SortedMap<String, Consumer<byte[]>> receivers = new TreeMap<>();
   private final SortedSet<String> cut = new TreeSet<>();
+  private Duration latency = Duration.ZERO;
   private double lossRate;
   private double slowRate = 0.01;
   private int slowMicros = 900_000;
@@ -40,6 +41,11 @@ final class SimNetwork {
   void slow(double rate, int maxMillis) {
     slowRate = rate;
     slowMicros = maxMillis * 1000;
+  }
+
+  /// Added to the delay of each message that is sent from now on.
+  void latency(Duration added) {
+    latency = added;
   }
 
   void heal() {
@@ -83,7 +89,7 @@ final class SimNetwork {
 
   private void deliver(String from, String to, byte[] message) {
     world.schedule(
-        delay(),
+        delay().plus(latency),
         () -> {
           var receiver = receivers.get(to);
           if (receiver != null && !cut.contains(from + ">" + to)) {
