@@ -27,6 +27,10 @@ final class Liveness {
   /// From a manager's first Raft message until it can take part in sessions.
   private static final int MANAGER_START_PERIODS = 90;
 
+  /// Each new session costs the leader a TLS handshake and the node's assignments, and heartbeats
+  /// wait behind them. A slow leader opens this many sessions in a period.
+  private static final int SESSIONS_PER_PERIOD = 4;
+
   /// A longer gap between two checks means that the leader stalled and could not hear anybody.
   private static final Duration MAX_CLOCK_STEP = Duration.ofSeconds(1);
 
@@ -39,6 +43,9 @@ final class Liveness {
 
   private final TreeMap<String, Long> missingSince = new TreeMap<>();
   private final TreeMap<String, Long> startingSince = new TreeMap<>();
+
+  /// When sessions were opened in the last {@link #WARM_UP_PERIODS}, by node id.
+  private final TreeMap<String, Long> recentlyOpened = new TreeMap<>();
 
   /// Nodes that have just come back from a restart.
   private final TreeMap<String, WarmUp> warmUp = new TreeMap<>();
@@ -76,9 +83,9 @@ final class Liveness {
         || startingSince.containsKey(node.id())) {
       long since = arrived.contains(node.id()) ? missingSince.getOrDefault(node.id(), now()) : 0;
       long away = Math.min(now() - since, nanos(WARM_UP_PERIODS));
-      warmUp.put(
-          node.id(), new WarmUp(WARM_UP_HEARTBEATS, Math.max(away, silenceLimit(node.id()))));
+      warmUp.put(node.id(), new WarmUp(WARM_UP_HEARTBEATS, Math.max(away, warmUpLimit(node.id()))));
     }
+    recentlyOpened.put(node.id(), now());
     if (arrived.add(node.id())) {
       lastArrival = now();
     }
@@ -102,8 +109,18 @@ final class Liveness {
 
   /// How long a node with a session may be silent, or without its engine; nanoseconds.
   long silenceLimit(String nodeId) {
+    long oldest = elapsed - nanos(WARM_UP_PERIODS);
+    recentlyOpened.values().removeIf(at -> at < oldest);
+    return Math.max(nanos(periodsToOpen(recentlyOpened.size())), warmUpLimit(nodeId));
+  }
+
+  private long warmUpLimit(String nodeId) {
     var state = warmUp.get(nodeId);
-    return Math.max(nanos(SILENT_PERIODS), state == null ? 0 : state.timeoutNanos());
+    return state == null ? 0 : state.timeoutNanos();
+  }
+
+  private static int periodsToOpen(int sessions) {
+    return Math.clamp(sessions / SESSIONS_PER_PERIOD, SILENT_PERIODS, WARM_UP_PERIODS);
   }
 
   /// Whether a node without a session is to be marked Down.
@@ -130,7 +147,10 @@ final class Liveness {
     }
     // While nodes keep arriving, the leader is still working through their handshakes.
     return Math.max(since, lastArrival)
-        + nanos(isCold || isAnyManagerRestarting() ? WARM_UP_PERIODS : SILENT_PERIODS);
+        + nanos(
+            isCold || isAnyManagerRestarting()
+                ? WARM_UP_PERIODS
+                : periodsToOpen(store.state().nodes().size()));
   }
 
   /// Excludes nodes that are Unknown: they have just joined, or may have been lost before a

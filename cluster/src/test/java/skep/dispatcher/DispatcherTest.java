@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import skep.manager.ControlRequest;
 import skep.manager.FakeStore;
@@ -667,6 +668,41 @@ class DispatcherTest {
     lead();
     world.runFor(Duration.ofSeconds(96));
     assertThat(status("m1").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void a_hundred_workers_have_longer_to_find_a_new_leader() {
+    workers(100);
+    lead();
+    var own = welcomed("m1");
+    beat(own, true, 24);
+    assertThat(status("w1").state()).isEqualTo(NodeState.READY);
+    beat(own, true, 2);
+    assertThat(status("w1").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void heartbeats_may_be_late_only_while_many_sessions_are_new() {
+    var ids = workers(100);
+    lead();
+    var links = ids.stream().map(this::link).toList();
+    links.forEach(link -> link.say(hello(link.peerNodeId())));
+    world.runFor(Duration.ofSeconds(20));
+    assertThat(ids).allMatch(id -> status(id).state() == NodeState.READY);
+
+    for (int second = 0; second < 11; second++) {
+      links.forEach(link -> link.say(new Heartbeat(true)));
+      world.runFor(Duration.ofSeconds(1));
+    }
+    assertThat(status("w1").state()).isEqualTo(NodeState.READY);
+    world.runFor(Duration.ofMillis(4_500));
+    assertThat(status("w1").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  private List<String> workers(int count) {
+    var ids = IntStream.rangeClosed(1, count).mapToObj(number -> "w" + number).toList();
+    ids.forEach(id -> put(StoredObjects.node(id, NodeRole.WORKER)));
+    return ids;
   }
 
   @Test
