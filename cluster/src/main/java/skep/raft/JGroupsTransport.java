@@ -47,6 +47,7 @@ import org.jgroups.protocols.pbcast.STABLE;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.ExtendedUUID;
+import org.jgroups.util.LazyThreadFactory;
 import org.jgroups.util.MessageBatch;
 import skep.raft.RaftCore.RaftLogging;
 
@@ -228,6 +229,10 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     tcp.tcpNodelay(true);
     tcp.setMaxLength(MAX_FRAME_BYTES);
     tcp.logAcceptError(false);
+    // Virtual threads are not preempted and share a few carriers with the servers, so a heartbeat
+    // would wait for all TLS handshakes and requests that came before it.
+    tcp.useVirtualThreads(false);
+    tcp.setThreadFactory(new LazyThreadFactory("jgroups", /* createDaemons= */ true, true));
     // One sender thread for each target. Connecting to a host without power takes the full time
     // limit, repeatedly, and must not delay messages to the others.
     tcp.setBundler(new PerDestinationBundler().useSingleSenderThread(false));

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -163,6 +164,35 @@ class RaftGroupTest {
                   Optional.empty()))) {
         assertThat(transport.reachable()).containsExactly("n1");
       }
+    }
+  }
+
+  @Test
+  void messages_do_not_wait_for_the_carriers_of_virtual_threads() throws IOException {
+    var address = TestManager.loopback(0);
+    try (var first =
+            JGroupsTransport.open(
+                new JGroupsConfig(
+                    "n1", address, Optional.empty(), new TreeMap<>(), Optional.empty()));
+        var second =
+            JGroupsTransport.open(
+                new JGroupsConfig(
+                    "n2",
+                    address,
+                    Optional.empty(),
+                    new TreeMap<>(Map.of("n1", first.address())),
+                    Optional.empty()))) {
+      var receiver = new CompletableFuture<Thread>();
+      first.receive(_ -> receiver.complete(Thread.currentThread()));
+
+      until(
+          () -> {
+            second.send("n1", new byte[] {1});
+            return receiver.isDone();
+          });
+
+      assertThat(receiver.join().isVirtual()).isFalse();
+      assertThat(receiver.join().isDaemon()).isTrue();
     }
   }
 
