@@ -25,6 +25,7 @@ class DocumentedCommandsTest {
   private static final List<String> FOREIGN =
       List.of(
           "apt",
+          "cd",
           "cp",
           "curl",
           "docker",
