@@ -84,6 +84,7 @@ class FloorsTest {
     "skep.delivery",
     "skep.oci",
     "skep.api.images",
+    "skep.api.problems",
     "skep.api.transfers",
     "skep.command",
     "skep.overlay"

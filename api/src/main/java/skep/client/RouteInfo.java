@@ -34,6 +34,18 @@ public record RouteInfo(
   /// Nodes answer the route.
   public static final String SERVING = "serving";
 
+  /// Most of the latest requests got a status of 500 or more. The notes say how many.
+  public static final String FAILING = "failing";
+
+  /// The proxy process of some nodes does not run.
+  public static final String DEGRADED = "degraded";
+
+  /// The proxy process runs on no node.
+  public static final String DOWN = "down";
+
+  /// The note of a route whose service has no running task.
+  public static final String NO_TASK = "no task runs";
+
   /// HTTPS fails until the host's certificate comes. Nothing is in its way.
   public static final String ORDERING = "ordering";
 
@@ -64,7 +76,12 @@ public record RouteInfo(
 
   /// Whether clients are refused until somebody helps.
   public boolean refusesClients() {
-    return state.equals(CLOSED) || state.equals(NO_CERTIFICATE) || state.equals(BLOCKED);
+    return List.of(CLOSED, NO_CERTIFICATE, BLOCKED, DOWN).contains(state);
+  }
+
+  /// Whether requests are passed to the route's tasks, on some nodes at least.
+  public boolean isProxied() {
+    return List.of(SERVING, FAILING, DEGRADED).contains(state);
   }
 
   /// A task that answers the route.
@@ -92,6 +109,9 @@ public record RouteInfo(
       @Json.Property("BytesOut") long bytesOut) {
     /// How {@link #text} begins for a node whose proxy process is down.
     public static final String NO_PROXY = "the proxy does not run";
+
+    /// The {@link #text} of a node that is not connected to the leader.
+    public static final String NO_SESSION = "the node has no session";
 
     public RequestsOfNode {
       answers = JsonDefaults.list(answers);

@@ -26,8 +26,13 @@ public final class CauseText {
       return waiting(row, error);
     }
     int failures = task.task().attempt() + (task.isFailed() ? 1 : 0);
+    var exit = EXIT.matcher(error);
+    if (failures > 1 && exit.find()) {
+      var times = failures == 2 ? "twice" : failures + " times";
+      return "exited %s (code %s)%s".formatted(times, exit.group(1), error.substring(exit.end()));
+    }
     var times = failures > 1 ? ", %d times".formatted(failures) : "";
-    return (error.isEmpty() ? "fails" : EXIT.matcher(error).replaceFirst("exits with $1")) + times;
+    return (error.isEmpty() ? "fails" : exit.replaceFirst("exits with $1")) + times;
   }
 
   /// What the service asks of a node is clearer than the number of nodes that do not have it.

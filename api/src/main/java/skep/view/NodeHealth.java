@@ -21,6 +21,9 @@ public record NodeHealth(Node node, String role, int running, int others) {
   public static final String GET_NETWORKS =
       "skep bootstrap apply, or on %s: sudo skep install --service; sudo systemctl restart skep";
 
+  /// Status message of a node that said goodbye, because it left or its host shut down.
+  public static final String GOODBYE = "node left the swarm";
+
   public static final Comparator<NodeHealth> BY_NAME =
       Comparator.comparing(NodeHealth::name, NaturalOrder.ORDER)
           .thenComparing(row -> row.node().id());

@@ -305,12 +305,16 @@ public record ServiceHealth(
     if (current.attempt() == 0 && slot.size() <= 2) {
       return Optional.empty(); // nearly all slots: there may be thousands
     }
+    if (slot.size() > 1 && slot.get(1).isInterrupted()) {
+      return Optional.empty();
+    }
     var failed =
         slot.stream()
             .skip(1)
             .takeWhile(
                 row ->
                     row.isFailed()
+                        && !row.isInterrupted()
                         && row.task().specVersion().equals(current.specVersion())
                         && life(row.task(), row.task().status().timestamp()).compareTo(LONG_LIFE)
                             < 0)

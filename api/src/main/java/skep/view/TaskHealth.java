@@ -20,6 +20,13 @@ import skep.model.Task.TaskState;
 ///   tell
 public record TaskHealth(Task task, String name, String node, boolean isCurrent, boolean isLost) {
 
+  /// The error of a task that exited with 0 because it was stopped.
+  public static final String INTERRUPTED =
+      "container was stopped from outside, for example by a restart of Docker or the host";
+
+  /// After a power cut Docker gives this exit code to all containers that were running.
+  private static final String POWER_CUT = "task: non-zero exit (255)";
+
   /// How a node's message about an image begins.
   private static final String DOWNLOADING = "preparing: downloading";
 
@@ -86,6 +93,12 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
 
   public boolean isFailed() {
     return tone() == Tone.BAD && task.state().isTerminal();
+  }
+
+  /// Whether the task seems to have ended with its host or its Docker Engine. Programs exit with
+  /// 255 too, so that counts only if the task before did not fail.
+  public boolean isInterrupted() {
+    return error().equals(INTERRUPTED) || (error().equals(POWER_CUT) && task.attempt() == 0);
   }
 
   /// The state for people, in capitals if it needs attention.

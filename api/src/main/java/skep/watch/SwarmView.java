@@ -15,6 +15,7 @@ import skep.client.SwarmStatus;
 import skep.model.ClusterObject;
 import skep.model.Task;
 import skep.view.EventLine;
+import skep.view.Problem;
 import skep.view.QuorumState;
 import skep.view.SwarmHealth;
 import skep.view.SwarmObjects;
@@ -50,6 +51,9 @@ public record SwarmView(
 
   /// How long a task that has just been placed is shown as new.
   public static final Duration FRESH = Duration.ofSeconds(6);
+
+  /// After this time without an answer, screens show the age of their data.
+  private static final Duration SILENCE = Duration.ofSeconds(3);
 
   public static final SwarmView UNKNOWN =
       new SwarmView(
@@ -182,7 +186,7 @@ public record SwarmView(
                     EventLine.of(change, before, next.objects).stream().toList());
             case SwarmNews.Observed observed -> next.observed(observed, now);
             case SwarmNews.Measured(var report) ->
-                next.with(next.usage.after(report, next.ports), next.connection, next.asOf);
+                next.with(next.usage.after(report, next.ports), next.connection, now);
             case SwarmNews.DataRead(var read) -> next.with(read);
             case SwarmNews.Disconnected(var lost) -> next.lost(lost);
           };
@@ -193,6 +197,22 @@ public record SwarmView(
             ? SwarmHealth.of(next.objects, leader, now)
             : health.after(next.objects, changes, leader, now);
     return next.with(next.objects, current, EventLine.between(health, current, now));
+  }
+
+  /// Everything that is wrong in the swarm; see [ProblemList].
+  public List<Problem> problemList(Instant now) {
+    var managers = status.map(SwarmStatus::managers).orElse(List.of());
+    return ProblemList.of(
+        health.services(),
+        objects.nodes().values(),
+        objects.certificates().values(),
+        new SwarmReports(managers, ports, routes, problems, data),
+        now);
+  }
+
+  /// Whether the daemon has stopped answering, although no request has timed out yet.
+  public boolean isSilent(Instant now) {
+    return connection instanceof DaemonConnection.Live && now.isAfter(asOf.plus(SILENCE));
   }
 
   /// Whether the task was placed on its node a moment ago.

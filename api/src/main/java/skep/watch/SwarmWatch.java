@@ -81,7 +81,7 @@ public final class SwarmWatch implements AutoCloseable {
 
   private SwarmWatch(ApiClient client, boolean isDetailed, Consumer<SwarmView> listener) {
     this.client = client.withTimeout(PATIENCE);
-    this.volumePoller = new VolumePoller(this.client);
+    this.volumePoller = new VolumePoller(this.client, isDetailed);
     this.isDetailed = isDetailed;
     this.listener = listener;
     this.asking = Thread.ofPlatform().daemon(true).name("skep-watch").unstarted(this::ask);
@@ -90,8 +90,9 @@ public final class SwarmWatch implements AutoCloseable {
 
   /// A watcher that is not started yet.
   ///
-  /// @param isDetailed whether to include published ports, usage and events before the start
-  /// @param listener called with each new view, always on one thread; may block
+  /// @param isDetailed whether to include usage, sizes of volumes and events before the start
+  /// @param listener called with each new view, and each second while the daemon is silent; always
+  ///   on one thread; may block
   public static SwarmWatch of(ApiClient client, boolean isDetailed, Consumer<SwarmView> listener) {
     return new SwarmWatch(client, isDetailed, listener);
   }
@@ -161,7 +162,14 @@ public final class SwarmWatch implements AutoCloseable {
     try {
       while (true) {
         var heardNow = new ArrayList<SwarmNews>();
-        heardNow.add(news.take());
+        var first = news.poll(SAMPLE.toMillis(), TimeUnit.MILLISECONDS);
+        if (first == null) {
+          if (view.isSilent(Instant.now())) {
+            listener.accept(view);
+          }
+          continue;
+        }
+        heardNow.add(first);
         news.drainTo(heardNow, AT_ONCE);
         view = view.after(heardNow, Instant.now());
         listener.accept(view);
@@ -219,8 +227,10 @@ public final class SwarmWatch implements AutoCloseable {
       if (turn > 0 || !withheld.isEmpty()) {
         observe(withheld);
       }
-      if (isDetailed && turn % USAGE_EVERY == 0) {
-        measure();
+      if (turn % USAGE_EVERY == 0) {
+        if (isDetailed) {
+          measure();
+        }
         var data = volumePoller.poll();
         if (data.isPresent()) {
           news.put(new SwarmNews.DataRead(data.get()));
@@ -253,7 +263,7 @@ public final class SwarmWatch implements AutoCloseable {
 
   /// What only the leader knows: counters of ports, problems of networks.
   private <T> List<T> ofLeader(Class<T> type, String path, SwarmStatus status) {
-    if (!isDetailed || !status.writable()) {
+    if (!status.writable()) {
       return List.of();
     }
     try {

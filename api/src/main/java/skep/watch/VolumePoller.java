@@ -22,10 +22,12 @@ final class VolumePoller {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(20);
 
   private final ApiClient client;
+  private final boolean wantsSizes;
   private volatile List<CopySize> sizes = List.of();
   private Instant measuredAt = Instant.EPOCH;
 
-  VolumePoller(ApiClient client) {
+  VolumePoller(ApiClient client, boolean wantsSizes) {
+    this.wantsSizes = wantsSizes;
     this.client = client;
   }
 
@@ -37,7 +39,7 @@ final class VolumePoller {
               .map(volume -> volume.withSizes(sizes))
               .toList();
       var interval = volumes.stream().allMatch(this::isMeasured) ? SIZE_INTERVAL : RETRY_INTERVAL;
-      if (!volumes.isEmpty() && Instant.now().isAfter(measuredAt.plus(interval))) {
+      if (wantsSizes && !volumes.isEmpty() && Instant.now().isAfter(measuredAt.plus(interval))) {
         measuredAt = Instant.now();
         Thread.ofPlatform().daemon(true).name("skep-volume-sizes").start(this::measure);
       }

@@ -12,6 +12,7 @@ import skep.model.Task.ContainerStatus;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.view.TaskHealth;
 
 /// Chooses the next step for one task. Pure and level-triggered: the step depends on the current
 /// state, not on past events. A second call without a change gives the same step, and a restarted
@@ -22,8 +23,6 @@ import skep.model.Task.TaskStatus;
 /// SHUTDOWN, FAILED, or REJECTED if it failed before STARTING. The state never moves back.
 public final class AgentReconciler {
   private static final String GONE = "container was removed by someone else";
-  private static final String INTERRUPTED =
-      "container was stopped from outside, for example by a restart of Docker or the host";
 
   private AgentReconciler() {}
 
@@ -219,7 +218,7 @@ public final class AgentReconciler {
   private static TaskStep exited(Observation seen, TaskContainer container, Instant now) {
     if (container.exitCode() == 0 && !seen.isUnhealthy() && container.error().isEmpty()) {
       return container.isInterrupted()
-          ? end(TaskState.FAILED, "started", INTERRUPTED, seen, now)
+          ? end(TaskState.FAILED, "started", TaskHealth.INTERRUPTED, seen, now)
           : to(TaskState.COMPLETE, "finished", seen, now);
     }
     var cause = seen.isUnhealthy() ? unhealthy(container) : container.error();

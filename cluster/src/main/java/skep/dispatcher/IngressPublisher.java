@@ -19,6 +19,7 @@ import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.ingress.table.RouteOutcomes;
 import skep.loop.EventLoop;
 import skep.model.Cluster;
 import skep.model.Feature;
@@ -35,6 +36,7 @@ import skep.store.ClusterState;
 final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress> {
   private final EventLoop loop;
   private final IngressFeed feed = new IngressFeed();
+  private final TreeMap<Match, RouteOutcomes> outcomes = new TreeMap<>();
   private List<String> addresses = List.of();
 
   IngressPublisher(EventLoop loop) {
@@ -45,6 +47,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
   @Override
   void reset(ClusterState state) {
     feed.restart(state);
+    outcomes.clear();
     addresses = List.copyOf(IngressRouter.nodeAddresses(state));
   }
 
@@ -96,7 +99,20 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
   void traffic(String nodeId, AgentMessage.IngressTraffic said) {
     var node = nodes.get(nodeId);
     if (node != null) {
+      // The first report of a session counts all requests since the proxy started.
+      boolean isFirst = node.routes.isEmpty();
       node.counted(said, loop.nanoTime());
+      if (!isFirst) {
+        node.recent.routes().forEach(this::record);
+      }
+    }
+  }
+
+  private void record(RouteCounters counted) {
+    var outcome = RouteOutcomes.Outcome.of(loop.now(), counted);
+    if (outcome.requests() > 0) {
+      var before = outcomes.getOrDefault(counted.match(), RouteOutcomes.NONE);
+      outcomes.put(counted.match(), before.with(outcome));
     }
   }
 
@@ -104,7 +120,8 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
   IngressFacts facts() {
     var facts = new TreeMap<String, IngressFacts.NodeFacts>();
     nodes.forEach((id, node) -> facts.put(id, node.facts(loop.nanoTime())));
-    return new IngressFacts(feed.version(), facts);
+    outcomes.values().removeIf(route -> route.isExpired(loop.now()));
+    return new IngressFacts(feed.version(), facts, outcomes);
   }
 
   /// Splits tables and changes into messages of limited size.
@@ -232,15 +249,16 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     /// A node that would ignore the guards of a route gets the route closed.
     void tellRoutes(List<IngressRoutes> parts) {
       for (var part : parts) {
-        tell(List.of(
-            new IngressRoutes(
-                part.version(),
-                part.base(),
-                part.part(),
-                part.parts(),
-                part.routes(),
-                part.removed(),
-                part.http().forLevel(level))));
+        tell(
+            List.of(
+                new IngressRoutes(
+                    part.version(),
+                    part.base(),
+                    part.part(),
+                    part.parts(),
+                    part.routes(),
+                    part.removed(),
+                    part.http().forLevel(level))));
       }
     }
 

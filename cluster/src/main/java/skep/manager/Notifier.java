@@ -10,12 +10,17 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import skep.loop.EventLoop;
+import skep.model.Certificate;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.notices.NoticeReconciler;
 import skep.notices.NoticeReconciler.TroubleChange;
 import skep.store.Batch;
 import skep.store.ClusterState;
+import skep.view.Problem;
+import skep.view.ServiceHealth;
+import skep.watch.ProblemList;
+import skep.watch.SwarmReports;
 
 /// The leader's part that sends notices to the swarm's webhook. {@link NoticeReconciler} decides
 /// which; they are in the log before they are sent, and leave it when they have arrived. So each
@@ -25,6 +30,9 @@ public final class Notifier implements Store.Listener {
   private static final System.Logger LOG = System.getLogger(Notifier.class.getName());
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
+  /// Reports of nodes change without a change of the state, so they are polled.
+  private static final int TICKS_PER_REPORT = 5;
+
   /// More would have to be sent again after a change of the leader.
   private static final int SENT_AT_ONCE = 10;
 
@@ -33,11 +41,14 @@ public final class Notifier implements Store.Listener {
   private final LeaderLoop leader;
   private final NoticeSender sender;
   private final Supplier<String> ids;
+  private final Supplier<CompletableFuture<SwarmReports>> reporter;
   private final TreeSet<String> received = new TreeSet<>();
   private SortedMap<String, TroubleChange> changes = new TreeMap<>();
   private String problem = "";
   private String url = "";
   private NoticeRetries retries = new NoticeRetries();
+  private SwarmReports reports = SwarmReports.NONE;
+  private long ticks;
   private boolean isDirty = true;
   private boolean isWriting;
   private boolean isSending;
@@ -65,13 +76,20 @@ public final class Notifier implements Store.Listener {
   }
 
   /// @param ids unique ids of notices and requests
+  /// @param reporter never blocks; any thread may complete its result
   public Notifier(
-      EventLoop loop, Store store, LeaderLoop leader, NoticeSender sender, Supplier<String> ids) {
+      EventLoop loop,
+      Store store,
+      LeaderLoop leader,
+      NoticeSender sender,
+      Supplier<String> ids,
+      Supplier<CompletableFuture<SwarmReports>> reporter) {
     this.loop = loop;
     this.store = store;
     this.leader = leader;
     this.sender = sender;
     this.ids = ids;
+    this.reporter = reporter;
   }
 
   /// Starts; call on the loop.
@@ -90,13 +108,28 @@ public final class Notifier implements Store.Listener {
       store.state().object(Webhook.KIND, Webhook.ID).ifPresent(this::look);
     } else {
       changes = new TreeMap<>();
+      reports = SwarmReports.NONE;
       url = "";
       isDirty = true;
     }
     loop.schedule(PERIOD, this::tick);
   }
 
+  private void reported(SwarmReports latest) {
+    reports = latest;
+    isDirty = true;
+  }
+
+  private List<Problem> problems(List<ServiceHealth> services) {
+    var state = store.state();
+    var certificates = state.all(Certificate.KIND).values();
+    return ProblemList.of(services, state.nodes().values(), certificates, reports, loop.now());
+  }
+
   private void look(Webhook webhook) {
+    if (ticks++ % TICKS_PER_REPORT == 0) {
+      var _ = reporter.get().thenAccept(latest -> loop.execute(() -> reported(latest)));
+    }
     if (!webhook.url().equals(url)) {
       url = webhook.url();
       problem = webhook.problem();
@@ -110,7 +143,8 @@ public final class Notifier implements Store.Listener {
     // Some troubles end with time alone.
     if (isDirty || !changes.isEmpty() || !webhook.troubles().isEmpty()) {
       isDirty = false;
-      var plan = NoticeReconciler.plan(store.state(), next, changes, loop.now(), ids);
+      var plan =
+          NoticeReconciler.plan(store.state(), next, changes, loop.now(), ids, this::problems);
       changes = plan.changes();
       next = plan.webhook();
     }

@@ -29,6 +29,7 @@ import skep.api.ManagerAccess;
 import skep.api.ManagerAccess.NodeCalls;
 import skep.api.http.NodeServer;
 import skep.api.http.ReverseCalls;
+import skep.api.problems.LeaderReports;
 import skep.api.server.SwarmApi;
 import skep.ca.JoinToken;
 import skep.ca.PeerIdentity;
@@ -186,7 +187,14 @@ final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               new RandomIds(RANDOM))
           .start();
       var webhook = new WebhookSender(WEBHOOK_PATIENCE);
-      new Notifier(managerLoop, store, leader, webhook, new RandomIds(RANDOM)).start();
+      new Notifier(
+              managerLoop,
+              store,
+              leader,
+              webhook,
+              new RandomIds(RANDOM),
+              () -> LeaderReports.read(this, managerLoop.now()))
+          .start();
       new QuorumNotifier(managerLoop, store, webhook).start();
       reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);
       opened.add(reports);

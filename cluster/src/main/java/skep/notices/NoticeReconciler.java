@@ -8,21 +8,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.store.ClusterState;
 import skep.view.CauseText;
+import skep.view.Problem;
 import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
 
-/// Decides which notices the webhook gets: it compares the troubles and the finished updates in the
-/// state with those that the receiver knows of. So no notice is lost with a leader.
+/// Decides which notices the webhook gets: it compares the list of problems and the finished
+/// updates with those that the receiver knows of. So no notice is lost with a leader.
 ///
 /// A trouble is told once, and its end once. Both must last for a moment, so that a task that fails
 /// once, or a service that fails every few seconds, does not send a notice each time.
@@ -33,6 +39,8 @@ public final class NoticeReconciler {
 
   /// The event when there is no trouble.
   private static final String NONE = "";
+
+  private static final String FAILING = "failing";
 
   /// Failed attempts to renew a certificate before somebody should know.
   private static final int RENEWALS = 3;
@@ -72,23 +80,34 @@ public final class NoticeReconciler {
 
   /// @param changes of the last plan
   /// @param ids of new notices
+  /// @param problems makes the list of problems from the health of all services
   public static NoticePlan plan(
       ClusterState state,
       Webhook webhook,
       SortedMap<String, TroubleChange> changes,
       Instant now,
-      Supplier<String> ids) {
-    return new NoticeReconciler(state, webhook, changes, now, ids).plan();
+      Supplier<String> ids,
+      Function<List<ServiceHealth>, List<Problem>> problems) {
+    return new NoticeReconciler(state, webhook, changes, now, ids).plan(problems);
   }
 
-  private NoticePlan plan() {
-    state.nodes().values().forEach(this::node);
-    state.all(Certificate.KIND).values().forEach(this::certificate);
+  private NoticePlan plan(Function<List<ServiceHealth>, List<Problem>> listing) {
+    var services = state.services().values().stream().map(this::health).toList();
+    var open = new TreeSet<String>();
+    for (var problem : listing.apply(services)) {
+      var about = new About(problem.subject().word(), problem.id(), problem.name());
+      if (open.add(about.key())) {
+        begin(about, problem, services);
+      }
+    }
+    for (var key : webhook.troubles().keySet()) {
+      if (!open.contains(key)) {
+        end(key);
+      }
+    }
     long told = webhook.revision();
-    for (var service : state.services().values()) {
-      var tasks = TaskHealth.of(state.tasksOfService(service.id()).values(), state::node);
-      var health = ServiceHealth.of(service, tasks, state::node, now);
-      service(health);
+    for (var health : services) {
+      var service = health.service();
       boolean isTold =
           service
               .updateStatus()
@@ -101,36 +120,90 @@ public final class NoticeReconciler {
         webhook.withMore(notices).withTroubles(troubles).withRevision(told), changes);
   }
 
-  private void node(Node node) {
-    switch (node.status().state()) {
-      case DOWN -> {
-        var why = node.status().message();
-        compare(node, "down", "is down" + (why.isEmpty() ? "" : ": " + why));
+  private ServiceHealth health(Service service) {
+    var tasks = TaskHealth.of(state.tasksOfService(service.id()).values(), state::node);
+    return ServiceHealth.of(service, tasks, state::node, now);
+  }
+
+  private void begin(About about, Problem problem, List<ServiceHealth> services) {
+    var byTone = problem.isError() ? FAILING : "warning";
+    Optional<String> event =
+        switch (problem.subject()) {
+          case NODE -> Optional.of("down").filter(_ -> problem.isError());
+          // A paused update has a notice of its own.
+          case SERVICE ->
+              services.stream()
+                  .filter(health -> health.service().id().equals(problem.id()))
+                  .filter(health -> health.state() != ServiceState.PAUSED)
+                  .map(health -> health.state() == ServiceState.FAILING ? FAILING : "pending")
+                  .findFirst();
+          case CERTIFICATE ->
+              state
+                  .object(Certificate.KIND, problem.id())
+                  .filter(
+                      each ->
+                          problem.isError()
+                              || each.problem().isEmpty()
+                              || each.failures() >= RENEWALS)
+                  .map(each -> each.problem().isEmpty() ? byTone : FAILING);
+          case MANAGER, PROXY, PORT, ROUTE, NETWORK, VOLUME, DATA -> Optional.of(byTone);
+        };
+    var noun =
+        switch (problem.subject()) {
+          case SERVICE, NODE, MANAGER, PORT, ROUTE, CERTIFICATE, NETWORK -> about.kind() + " ";
+          case PROXY -> "node ";
+          case VOLUME, DATA -> "";
+        };
+    event.ifPresentOrElse(word -> compare(about, word, noun + problem.text()), () -> keep(about));
+  }
+
+  /// A trouble that the receiver knows of is no longer in the list. Nothing is sent about a node,
+  /// service or certificate that was removed.
+  private void end(String key) {
+    var kind = key.substring(0, key.indexOf('/'));
+    var id = key.substring(kind.length() + 1);
+    switch (kind) {
+      case "node" ->
+          state
+              .node(id)
+              .ifPresent(
+                  node -> recover(node, node.status().state() == NodeState.READY, "is back"));
+      case "service" ->
+          state
+              .service(id)
+              .map(this::health)
+              .ifPresent(
+                  health ->
+                      recover(
+                          health.service(),
+                          health.state().isSettled(),
+                          "is well again (%s tasks run)".formatted(health.count())));
+      case "certificate" ->
+          state
+              .object(Certificate.KIND, id)
+              .ifPresent(each -> recover(each, true, "is " + each.status(now)));
+      default -> {
+        var name =
+            state
+                .node(id)
+                .map(Node::name)
+                .or(() -> state.service(id).map(Service::name))
+                .orElse(id);
+        compare(
+            new About(kind, id, name),
+            NONE,
+            "the %s problem of %s has ended".formatted(kind, name));
       }
-      case READY -> compare(node, NONE, "is back");
-      case UNKNOWN, DISCONNECTED -> keep(node);
     }
   }
 
-  private void certificate(Certificate certificate) {
-    if (certificate.problem().isEmpty()) {
-      compare(certificate, NONE, "is " + certificate.status(now));
-    } else if (certificate.failures() >= RENEWALS) {
-      compare(certificate, "failing", "is " + certificate.status(now));
+  /// @param isWell false while the object is still changing, or is part of another problem
+  private void recover(ClusterObject object, boolean isWell, String text) {
+    var about = About.of(object);
+    if (isWell) {
+      compare(about, NONE, about.sentence(text));
     } else {
-      keep(certificate);
-    }
-  }
-
-  private void service(ServiceHealth health) {
-    var service = health.service();
-    var count = " (%s tasks run)".formatted(health.count());
-    var cause = CauseText.of(health);
-    switch (health.state()) {
-      case FAILING -> compare(service, "failing", "fails: " + cause + count);
-      case PENDING -> compare(service, "pending", "waits: " + cause + count);
-      case RUNNING, STOPPED, COMPLETE -> compare(service, NONE, "is well again" + count);
-      case STOPPING, STARTING, UPDATING, PAUSED -> keep(service);
+      keep(about);
     }
   }
 
@@ -159,8 +232,8 @@ public final class NoticeReconciler {
   }
 
   /// Tells a trouble, or its end, if the receiver does not know of it and it has lasted.
-  private void compare(ClusterObject object, String event, String text) {
-    var subject = subject(object);
+  private void compare(About object, String event, String text) {
+    var subject = object.key();
     var known = webhook.troubles().getOrDefault(subject, NONE);
     if (event.equals(known)) {
       keep(object);
@@ -176,21 +249,21 @@ public final class NoticeReconciler {
       keep(object);
       return;
     }
-    tell(object, event.equals(NONE) ? "recovered" : event, text);
+    add(object, event.equals(NONE) ? "recovered" : event, text);
     if (!event.equals(NONE)) {
       troubles.put(subject, event);
     }
   }
 
-  private static Duration patience(ClusterObject object, String event) {
-    if (object instanceof Node) {
+  private static Duration patience(About object, String event) {
+    if (object.kind().equals("node")) {
       return LOST_NODE;
     }
-    return event.equals("failing") ? FAILURE : OTHER;
+    return event.equals(FAILING) ? FAILURE : OTHER;
   }
 
-  private void keep(ClusterObject object) {
-    var subject = subject(object);
+  private void keep(About object) {
+    var subject = object.key();
     var known = webhook.troubles().get(subject);
     if (known != null) {
       troubles.put(subject, known);
@@ -198,20 +271,29 @@ public final class NoticeReconciler {
   }
 
   private void tell(ClusterObject object, String event, String text) {
-    var kind = object.kind().word();
-    notices.add(
-        new Notice(
-            "%s %s %s".formatted(kind, object.name(), text),
-            ids.get(),
-            now,
-            state.cluster().map(Cluster::id).orElse(""),
-            event,
-            kind,
-            object.id(),
-            object.name()));
+    var about = About.of(object);
+    add(about, event, about.sentence(text));
   }
 
-  private static String subject(ClusterObject object) {
-    return object.kind().word() + "/" + object.id();
+  private void add(About about, String event, String text) {
+    var swarm = state.cluster().map(Cluster::id).orElse("");
+    notices.add(
+        new Notice(text, ids.get(), now, swarm, event, about.kind(), about.id(), about.name()));
+  }
+
+  /// The subject of a notice.
+  private record About(String kind, String id, String name) {
+    static About of(ClusterObject object) {
+      return new About(object.kind().word(), object.id(), object.name());
+    }
+
+    /// Its key in [Webhook#troubles].
+    String key() {
+      return kind + "/" + id;
+    }
+
+    String sentence(String predicate) {
+      return kind + " " + name + " " + predicate;
+    }
   }
 }

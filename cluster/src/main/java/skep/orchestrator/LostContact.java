@@ -11,6 +11,7 @@ import skep.model.Task.TaskStatus;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
+import skep.view.NodeHealth;
 import skep.volumes.VolumeFacts;
 import skep.volumes.VolumeTexts;
 
@@ -18,7 +19,7 @@ import skep.volumes.VolumeTexts;
 /// container survives a loss of contact. This reconciler says so in the task's status.
 public final class LostContact implements Reconciler {
   /// Status message of a node that said goodbye; its containers are gone.
-  public static final String NODE_LEFT = "node left the swarm";
+  public static final String NODE_LEFT = NodeHealth.GOODBYE;
 
   /// Status message of a kept task, until its node has had the time to report on it.
   private static final String MESSAGE = "contact with its node was lost";

@@ -20,6 +20,7 @@ import skep.sim.SimScheduler;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreFsm;
+import skep.watch.SwarmReports;
 
 /// Notices reach their receiver, whatever happens to it and to the leader.
 final class NotifierTest {
@@ -52,7 +53,14 @@ final class NotifierTest {
     var loop = world.process("n1");
     var own = new MemoryStore(loop, log);
     var leader = new LeaderLoop(loop, own, () -> "id" + ids.incrementAndGet());
-    new Notifier(loop, own, leader, this::send, () -> "id" + ids.incrementAndGet()).start();
+    new Notifier(
+            loop,
+            own,
+            leader,
+            this::send,
+            () -> "id" + ids.incrementAndGet(),
+            () -> CompletableFuture.completedFuture(SwarmReports.NONE))
+        .start();
     own.lead();
     return own;
   }

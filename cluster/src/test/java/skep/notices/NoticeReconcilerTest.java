@@ -23,6 +23,8 @@ import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.notices.NoticeReconciler.TroubleChange;
 import skep.reconcile.World;
+import skep.watch.ProblemList;
+import skep.watch.SwarmReports;
 
 class NoticeReconcilerTest {
   private static final Duration MOMENT = Duration.ofSeconds(5);
@@ -54,7 +56,18 @@ class NoticeReconcilerTest {
   private void look() {
     var plan =
         NoticeReconciler.plan(
-            world.state(), webhook(), changes, world.now(), () -> "notice" + ++made);
+            world.state(),
+            webhook(),
+            changes,
+            world.now(),
+            () -> "notice" + ++made,
+            services ->
+                ProblemList.of(
+                    services,
+                    world.state().nodes().values(),
+                    world.state().all(Certificate.KIND).values(),
+                    SwarmReports.NONE,
+                    world.now()));
     changes = plan.changes();
     if (!plan.webhook().equals(webhook())) {
       world.put(plan.webhook());
@@ -99,7 +112,7 @@ class NoticeReconcilerTest {
       world.run();
       told += during(Duration.ofSeconds(1));
     }
-    assertThat(told).isEqualTo("service web fails: exits with 3, 3 times (0/2 tasks run)");
+    assertThat(told).isEqualTo("service web fails: exited 3 times (code 3) (0/2 tasks run)");
 
     assertThat(during(Duration.ofMinutes(5)))
         .isEqualTo("service web is well again (2/2 tasks run)");
@@ -164,7 +177,8 @@ class NoticeReconcilerTest {
     world.run();
 
     assertThat(world.state().service("web").orElseThrow().version().index()).isGreaterThan(written);
-    assertThat(during(Duration.ofSeconds(20))).isEqualTo("node n1 is down\nnode n2 is down");
+    assertThat(during(Duration.ofSeconds(20)))
+        .isEqualTo("node n1 is down; db, web wait for it\nnode n2 is down; web waits for it");
   }
 
   @Test

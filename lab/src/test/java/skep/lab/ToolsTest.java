@@ -150,7 +150,9 @@ final class ToolsTest {
       assertThat(notices).hasSize(4);
       assertThat(notices.get(0)).contains("this address gets the notices");
       assertThat(notices.get(1)).contains("service shop is updated", "nginx:2");
-      assertThat(notices.get(2)).contains("service pay fails: exits with 3", "\"failing\"");
+      assertThat(notices.get(2))
+          .containsPattern("service pay fails: (exits with 3|exited .* \\(code 3\\))")
+          .contains("\"failing\"");
       assertThat(notices.get(3)).contains("service shop is updated", "nginx:1");
     } finally {
       receiver.stop(0);

@@ -21,6 +21,7 @@ import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
+import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
 
@@ -129,7 +130,14 @@ public final class BadUpdate {
   }
 
   private static DashModel later(DashModel model, int seconds) {
-    return SampleSwarm.after(model, new DashEvent.Ticked(SampleSwarm.NOW.plusSeconds(seconds)));
+    var ticked =
+        SampleSwarm.after(model, new DashEvent.Ticked(SampleSwarm.NOW.plusSeconds(seconds)));
+    var swarm = ticked.swarm();
+    var live = new SwarmView.DaemonConnection.Live("m2", Duration.ofMillis(8), "");
+    return SampleSwarm.heard(
+        ticked,
+        new SwarmView.SwarmNews.Observed(
+            swarm.status().orElseThrow(), swarm.ports(), swarm.routes(), swarm.problems(), live));
   }
 
   private static DashModel pressed(DashModel model, String key) {

@@ -38,6 +38,7 @@ final class FloorsTest {
                 "skep.view..",
                 "skep.watch..",
                 "skep.text",
+                "skep.compose",
                 "skep.model..",
                 "java..",
                 "org.jspecify..",

@@ -21,9 +21,9 @@ import skep.model.Task;
 import skep.store.ClusterState;
 
 /// State of the ingress for people: each port of the state, with the nodes' reports.
-record IngressView(ClusterState state, IngressFacts facts) {
+public record IngressView(ClusterState state, IngressFacts facts) {
 
-  List<IngressPort> ports() {
+  public List<IngressPort> ports() {
     return IngressRouter.table(state, facts.version()).routes().stream().map(this::port).toList();
   }
 

@@ -1,5 +1,6 @@
 package skep.api.ingress;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +20,7 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressRouter;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
+import skep.ingress.table.RouteOutcomes;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.RouteGuards.RateLimit;
@@ -31,9 +33,11 @@ import skep.store.ClusterState;
 import skep.text.GoDuration;
 
 /// State of the HTTP routes for people: what services ask for, with the nodes' reports.
-record RouteView(ClusterState state, IngressFacts facts) {
+public record RouteView(ClusterState state, IngressFacts facts) {
+  /// Time in which nodes get a new table and report the requests from before it.
+  private static final Duration SETTLING = Duration.ofSeconds(5);
 
-  List<RouteInfo> routes(Instant now) {
+  public List<RouteInfo> routes(Instant now) {
     var certificates = new RouteCertificates(state, now);
     var owners = new TreeMap<Match, HttpRoute>();
     IngressRouter.wantedRoutes(state).forEach(route -> owners.put(route.match(), route));
@@ -45,11 +49,11 @@ record RouteView(ClusterState state, IngressFacts facts) {
       var notes = new ArrayList<>(read.faults());
       notes.addAll(read.notes());
       for (var spec : read.routes()) {
-        all.add(info(service, spec, owners.get(spec.match()), taken, certificates, notes));
+        all.add(info(service, spec, owners.get(spec.match()), taken, certificates, notes, now));
       }
       if (read.routes().isEmpty() && !notes.isEmpty()) {
         var nothing = RouteSpec.of(new Match("", ""), 0);
-        all.add(info(service, nothing, null, taken, certificates, notes));
+        all.add(info(service, nothing, null, taken, certificates, notes, now));
       }
     }
     all.sort(Comparator.comparing(RouteInfo::route).thenComparing(RouteInfo::service));
@@ -62,7 +66,8 @@ record RouteView(ClusterState state, IngressFacts facts) {
       @Nullable HttpRoute owner,
       Optional<Service> taken,
       RouteCertificates certificates,
-      List<String> labelNotes) {
+      List<String> labelNotes,
+      Instant now) {
     var notes = new ArrayList<String>();
     var state = RouteInfo.SERVING;
     if (owner == null) {
@@ -105,6 +110,15 @@ record RouteView(ClusterState state, IngressFacts facts) {
         state = blocked.orElse(state);
       }
     }
+    var nodes = isServed ? nodes(spec) : List.<RequestsOfNode>of();
+    if (state.equals(RouteInfo.SERVING) && owner != null) {
+      var failure = failure(owner, now);
+      failure.ifPresent(
+          sum ->
+              notes.addFirst(
+                  "%d of the last %d requests failed".formatted(sum.failed(), sum.requests())));
+      state = failure.isPresent() ? RouteInfo.FAILING : stateOfProxies(nodes);
+    }
     var recent = isServed ? recent(spec.match()) : List.<Recent>of();
     return new RouteInfo(
         spec.match().toString(),
@@ -120,7 +134,29 @@ record RouteView(ClusterState state, IngressFacts facts) {
         p95(recent),
         recent.stream().mapToLong(one -> one.counters().active()).sum(),
         isServed && owner != null ? tasks(owner) : List.of(),
-        isServed ? nodes(spec) : List.of());
+        nodes);
+  }
+
+  /// Requests from before the route's newest task started say nothing about its tasks.
+  private Optional<RouteOutcomes.Outcome> failure(HttpRoute route, Instant now) {
+    var since =
+        route.backends().stream()
+            .flatMap(backend -> state.task(backend.taskId()).stream())
+            .map(task -> task.updatedAt().plus(SETTLING))
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.MIN);
+    return facts.outcomes().getOrDefault(route.match(), RouteOutcomes.NONE).failure(since, now);
+  }
+
+  private static String stateOfProxies(List<RequestsOfNode> nodes) {
+    var connected =
+        nodes.stream().filter(node -> !node.text().equals(RequestsOfNode.NO_SESSION)).toList();
+    long down =
+        connected.stream().filter(node -> node.text().startsWith(RequestsOfNode.NO_PROXY)).count();
+    if (down == 0) {
+      return RouteInfo.SERVING;
+    }
+    return down == connected.size() ? RouteInfo.DOWN : RouteInfo.DEGRADED;
   }
 
   /// Whether an open route closes when the proxy's service is removed.
@@ -151,7 +187,7 @@ record RouteView(ClusterState state, IngressFacts facts) {
             .anyMatch(task -> IngressRouter.isServing(state, task));
     return isRunning
         ? "the tasks are older than the route: skep service update --force " + service.name()
-        : "no task runs";
+        : RouteInfo.NO_TASK;
   }
 
   private static List<String> options(RouteSpec spec) {
@@ -217,7 +253,7 @@ record RouteView(ClusterState state, IngressFacts facts) {
                   node.name(),
                   tooOld(node, spec)
                       .or(() -> said.map(heard -> fault(heard, spec)))
-                      .orElse("the node has no session"),
+                      .orElse(RequestsOfNode.NO_SESSION),
                   counters.map(RouteCounters::answers).orElse(List.of()),
                   counters.map(RouteCounters::unanswered).orElse(0L),
                   counters.map(RouteCounters::active).orElse(0L),

@@ -76,6 +76,10 @@ public final class NetworkEndpoints {
 
   /// Problems that nodes report of networks that exist.
   static CompletableFuture<ApiResponse> problems(ManagerAccess manager) {
+    return reported(manager).thenApply(problems -> ApiResponse.json(200, problems));
+  }
+
+  public static CompletableFuture<List<NetworkProblem>> reported(ManagerAccess manager) {
     return manager
         .networkProblems()
         .thenApply(
@@ -93,7 +97,7 @@ public final class NetworkEndpoints {
                               problems.add(new NetworkProblem(nodeId, node, name, text));
                             }
                           }));
-              return ApiResponse.json(200, problems);
+              return problems;
             });
   }
 

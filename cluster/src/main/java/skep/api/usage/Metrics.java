@@ -8,18 +8,27 @@ import skep.client.NodeUsage.TaskUsage;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.RouteCounters;
+import skep.model.Certificate;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.store.ClusterState;
 import skep.view.GroupView;
+import skep.view.Problem;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
+import skep.watch.ProblemList;
+import skep.watch.SwarmReports;
 
 /// State and traffic of the swarm in Prometheus' text format (`GET /metrics`). It names services,
 /// tasks, nodes, ports and routes, never keys, data or environment variables.
 public record Metrics(
-    ClusterState state, GroupView group, Instant now, IngressFacts facts, List<NodeUsage> usage) {
+    ClusterState state,
+    GroupView group,
+    Instant now,
+    IngressFacts facts,
+    List<NodeUsage> usage,
+    SwarmReports reports) {
   private static final List<Metric> PORT_METRICS =
       List.of(
           new Metric("skep_port_connections_total", "counter", "Connections to a published port."),
@@ -72,6 +81,7 @@ public record Metrics(
         text,
         new Metric("skep_service_tasks_running", "gauge", "Tasks that run."),
         services.stream().map(one -> value(label("service", one.name()), one.running())).toList());
+    addProblems(text, services);
     var ports =
         facts.nodes().entrySet().stream()
             .flatMap(node -> node.getValue().counters().stream().map(p -> port(node.getKey(), p)))
@@ -92,6 +102,34 @@ public record Metrics(
     }
     addUsage(text);
     return text.toString();
+  }
+
+  private void addProblems(StringBuilder text, List<ServiceHealth> services) {
+    var certificates = state.all(Certificate.KIND).values();
+    var problems = ProblemList.of(services, state.nodes().values(), certificates, reports, now);
+    long errors = problems.stream().filter(Problem::isError).count();
+    add(
+        text,
+        new Metric("skep_problems", "gauge", "Number of problems, by severity."),
+        List.of(value(severity(true), errors), value(severity(false), problems.size() - errors)));
+    add(
+        text,
+        new Metric("skep_problem", "gauge", "1 for each object that has a problem."),
+        problems.stream()
+            .map(
+                problem ->
+                    String.join(
+                        ",",
+                        label("kind", problem.subject().word()),
+                        label("name", problem.name()),
+                        severity(problem.isError())))
+            .distinct()
+            .map(labels -> value(labels, 1))
+            .toList());
+  }
+
+  private static String severity(boolean isError) {
+    return label("severity", isError ? "error" : "warning");
   }
 
   /// What nodes measure when they are asked. One that does not answer has no values.

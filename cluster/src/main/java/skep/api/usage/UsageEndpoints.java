@@ -11,6 +11,7 @@ import skep.api.Call;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
 import skep.api.Route;
+import skep.api.problems.LeaderReports;
 import skep.client.ApiException.ErrorBody;
 import skep.client.NodeUsage;
 import skep.client.NodeUsage.UsageReport;
@@ -31,15 +32,23 @@ public record UsageEndpoints(InstantSource clock) {
   }
 
   private CompletableFuture<ApiResponse> metrics(ManagerAccess manager) {
-    return manager
-        .ingress()
-        .thenCombine(
-            sample(manager),
-            (facts, usage) ->
-                ApiResponse.plain(
-                    200,
-                    new Metrics(manager.state(), manager.group(), manager.asOf(), facts, usage)
-                        .text()));
+    var usage = sample(manager);
+    return LeaderReports.read(manager, clock.instant())
+        .thenCompose(
+            reports ->
+                manager
+                    .ingress()
+                    .thenCombine(
+                        usage,
+                        (facts, used) ->
+                            new Metrics(
+                                manager.state(),
+                                manager.group(),
+                                manager.asOf(),
+                                facts,
+                                used,
+                                reports)))
+        .thenApply(metrics -> ApiResponse.plain(200, metrics.text()));
   }
 
   private CompletableFuture<ApiResponse> usage(ManagerAccess manager, Call call) {

@@ -33,7 +33,7 @@ public final class DataWarnings {
 
   private DataWarnings() {}
 
-  static List<DataWarning> recentMoves(ClusterState state, Instant now) {
+  public static List<DataWarning> recentMoves(ClusterState state, Instant now) {
     return state.all(SlotNodes.KIND).values().stream()
         .filter(
             stored ->

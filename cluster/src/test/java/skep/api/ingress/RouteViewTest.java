@@ -22,6 +22,7 @@ import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RecentRequests;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.ingress.table.RouteOutcomes;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Node.NodeRole;
@@ -33,6 +34,7 @@ import skep.store.Draft;
 import skep.store.StoredObjects;
 import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
+import skep.watch.SwarmReports;
 
 /// What people and Prometheus are told of HTTP routes.
 class RouteViewTest {
@@ -86,6 +88,43 @@ class RouteViewTest {
 
   private List<RouteInfo> routes() {
     return new RouteView(draft.state(), facts()).routes(Instant.EPOCH);
+  }
+
+  private RouteInfo routeWith(IngressFacts facts) {
+    service("web", Map.of("skep.route.a.test", "80/http"));
+    return new RouteView(draft.state(), facts).routes(Instant.EPOCH).getFirst();
+  }
+
+  @Test
+  void a_route_is_failing_when_most_of_its_latest_requests_failed() {
+    var outcomes =
+        RouteOutcomes.NONE.with(RouteOutcomes.Outcome.of(Instant.EPOCH, counters(2, 18, 3)));
+
+    var route =
+        routeWith(new IngressFacts(1, facts().nodes(), new TreeMap<>(Map.of(MATCH, outcomes))));
+
+    assertThat(route.state()).isEqualTo(RouteInfo.FAILING);
+    assertThat(route.notes()).first().isEqualTo("18 of the last 20 requests failed");
+  }
+
+  @Test
+  void a_route_is_not_serving_while_a_proxy_does_not_run() {
+    var fault = new PortFault(PublishedPort.tcp(80), "FAILED", RouteInfo.RequestsOfNode.NO_PROXY);
+    var nodes = new TreeMap<String, NodeFacts>();
+    nodes.put(
+        "n2",
+        new NodeFacts(
+            1,
+            List.of(fault),
+            List.of(),
+            new TreeMap<>(),
+            List.of(),
+            List.of(),
+            RecentRequests.NONE));
+    assertThat(routeWith(new IngressFacts(1, nodes)).state()).isEqualTo(RouteInfo.DOWN);
+
+    nodes.putAll(facts().nodes());
+    assertThat(routeWith(new IngressFacts(1, nodes)).state()).isEqualTo(RouteInfo.DEGRADED);
   }
 
   @Test
@@ -223,7 +262,13 @@ class RouteViewTest {
     var silent = NodeUsage.missing("n2", "n2", Instant.EPOCH, "the node is down");
 
     assertThat(
-            new Metrics(draft.state(), group, Instant.EPOCH, facts(), List.of(usage, silent))
+            new Metrics(
+                    draft.state(),
+                    group,
+                    Instant.EPOCH,
+                    facts(),
+                    List.of(usage, silent),
+                    SwarmReports.NONE)
                 .text())
         .contains(
             "# TYPE skep_service_tasks_wanted gauge\nskep_service_tasks_wanted{service=\"web\"} ",

@@ -15,12 +15,20 @@ import skep.model.RouteSpec.Match;
 ///
 /// @param version of the newest table
 /// @param nodes by node id, for nodes with a session
-public record IngressFacts(long version, SortedMap<String, NodeFacts> nodes) {
+/// @param outcomes of the routes that had requests lately
+public record IngressFacts(
+    long version, SortedMap<String, NodeFacts> nodes, SortedMap<Match, RouteOutcomes> outcomes) {
 
   public static final IngressFacts NONE = new IngressFacts(0, new TreeMap<>());
 
   public IngressFacts {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+    outcomes = Collections.unmodifiableSortedMap(new TreeMap<>(outcomes));
+  }
+
+  /// Without recent requests.
+  public IngressFacts(long version, SortedMap<String, NodeFacts> nodes) {
+    this(version, nodes, new TreeMap<>());
   }
 
   /// The ingress of one node.

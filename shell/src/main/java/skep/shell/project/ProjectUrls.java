@@ -93,8 +93,7 @@ final class ProjectUrls {
   }
 
   private static boolean isServed(RouteInfo route) {
-    return route.state().equals(RouteInfo.SERVING)
-        || route.state().equals(RouteInfo.PARTLY_BLOCKED);
+    return route.isProxied() || route.state().equals(RouteInfo.PARTLY_BLOCKED);
   }
 
   private static List<ProjectAddress> ports(CommandContext context, StackSpecs specs) {

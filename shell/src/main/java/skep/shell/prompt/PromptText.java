@@ -2,7 +2,10 @@ package skep.shell.prompt;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import skep.client.SwarmStatus;
+import skep.view.Problem;
+import skep.view.QuorumState;
 import skep.view.QuorumText;
 import skep.view.Tone;
 import skep.watch.SwarmView;
@@ -23,9 +26,15 @@ public record PromptText(String text, Tone tone) {
           framed(context, "no swarm", Tone.WARNING, isAscii);
       case DaemonConnection.Lost lost ->
           framed(context, offline(view, lost, now, isAscii), Tone.BAD, isAscii);
+      case DaemonConnection.Live _ when view.isSilent(now) ->
+          framed(
+              context,
+              "no answer " + QuorumText.age(Duration.between(view.asOf(), now)),
+              Tone.WARNING,
+              isAscii);
       case DaemonConnection.Live _ ->
           view.status()
-              .map(status -> online(context, status, isAscii))
+              .map(status -> online(context, status, view.problemList(now), isAscii))
               .orElseGet(() -> framed(context, waiting, Tone.WARNING, isAscii));
     };
   }
@@ -39,10 +48,12 @@ public record PromptText(String text, Tone tone) {
     return isAscii ? "OFFLINE " + age : "…  reconnecting " + age;
   }
 
-  private static PromptText online(String context, SwarmStatus status, boolean isAscii) {
+  private static PromptText online(
+      String context, SwarmStatus status, List<Problem> problems, boolean isAscii) {
     var state = status.quorumState();
+    var tone = state == QuorumState.HEALTHY ? Problem.worst(problems) : state.tone();
     var count = status.reachable() + "/" + status.voters();
-    var mark = isAscii ? "" : state.tone().mark();
+    var mark = isAscii ? "" : tone.mark();
     var text =
         switch (state) {
           case HEALTHY -> mark + count;
@@ -53,7 +64,7 @@ public record PromptText(String text, Tone tone) {
           case NOT_RUNNING -> isAscii ? "NOT-RUNNING" : mark + " NOT RUNNING";
           case UNREACHABLE -> isAscii ? "UNREACHABLE" : mark + " UNREACHABLE";
         };
-    return framed(context, text, state.tone(), isAscii);
+    return framed(context, text, tone, isAscii);
   }
 
   private static PromptText framed(String context, String text, Tone tone, boolean isAscii) {

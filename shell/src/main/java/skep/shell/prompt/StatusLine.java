@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.client.SwarmStatus;
 import skep.model.Node.NodeState;
+import skep.view.Problem;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
@@ -37,8 +38,10 @@ public final class StatusLine {
                   + QuorumText.age(Duration.between(lost.since(), now))
                   + ": "
                   + lost.why());
+      case DaemonConnection.Live _ when view.isSilent(now) ->
+          parts.add("no answer for " + QuorumText.age(Duration.between(view.asOf(), now)));
       case DaemonConnection.Live live ->
-          view.status().ifPresent(status -> online(view, status, live, parts));
+          view.status().ifPresent(status -> online(view, status, live, now, parts));
     }
     var clock = CLOCK.format(now.atZone(zone));
     var line = new StringBuilder(context);
@@ -52,9 +55,21 @@ public final class StatusLine {
   }
 
   private static void online(
-      SwarmView view, SwarmStatus status, DaemonConnection.Live live, List<String> parts) {
+      SwarmView view,
+      SwarmStatus status,
+      DaemonConnection.Live live,
+      Instant now,
+      List<String> parts) {
     if (status.quorumState() != QuorumState.HEALTHY) {
       parts.add(status.state());
+    }
+    var problems = view.problemList(now);
+    if (!problems.isEmpty() && !view.isWithoutQuorum()) {
+      parts.add(
+          Problem.count(problems)
+              + " ("
+              + problems.getFirst().name()
+              + (problems.size() > 1 ? ", ...)" : ")"));
     }
     parts.add(
         status

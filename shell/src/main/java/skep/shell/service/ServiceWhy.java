@@ -29,15 +29,17 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.system.ProblemReader;
 import skep.shell.volume.VolumeClient;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.RunningImages;
 import skep.view.SafeText;
 import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
 import skep.view.VolumeText;
+import skep.watch.ProblemList;
+import skep.watch.SwarmData;
 
 /// `skep service why`: why a service is not what it should be, from what the swarm knows: where its
 /// tasks cannot go, what they said when they failed, which nodes are missing.
@@ -109,14 +111,20 @@ public final class ServiceWhy {
     if (fitsNoNode || health.running() < health.desired()) {
       nodes.forEach(this::absence);
     }
-    boolean isBroken =
-        health.state() == ServiceState.FAILING || health.state() == ServiceState.PAUSED;
-    if (isBroken && service.previousSpec().isPresent()) {
-      line("the version before comes back with: skep service rollback " + health.name());
-    }
     RunningImages.of(health).lines().forEach(this::line);
     explainData();
-    new Names().explain();
+    var problems =
+        new ProblemReader(session, (_, _) -> {})
+            .read(List.of(health), nodes, List.of()).stream()
+                .filter(problem -> problem.services().contains(health.name()))
+                .toList();
+    new Names().explain(problems.isEmpty());
+    for (var problem : problems) {
+      line("problem: " + problem.text());
+      if (!problem.fix().equals("skep service why " + health.name())) {
+        line("    " + problem.fix());
+      }
+    }
     session.console().out().flush();
     return Exit.OK;
   }
@@ -259,6 +267,11 @@ public final class ServiceWhy {
   /// Which nodes could be meant by what the service asks of them.
   private void constraints() {
     var template = health.service().spec().taskTemplate();
+    var awaited = ProblemList.awaitedNodes(health, nodes, SwarmData.NONE);
+    if (!awaited.isEmpty()) {
+      line("    waits for " + awaited.stream().map(Node::name).collect(Collectors.joining(" or ")));
+      return;
+    }
     for (var text : template.placement().constraints()) {
       var values =
           Constraint.parse(text).stream()
@@ -337,10 +350,11 @@ public final class ServiceWhy {
   private final class Names {
     private final String id = health.service().id();
 
-    void explain() {
+    /// @param isWell false: names that work are left out, since they would distract from the cause
+    void explain(boolean isWell) {
       var ids = health.service().spec().taskTemplate().networkIds();
       if (ids.isEmpty()) {
-        if (health.running() == health.desired()) {
+        if (isWell && health.running() == health.desired()) {
           line("it is in no network, so other services do not find it by name");
         }
         return;
@@ -350,7 +364,7 @@ public final class ServiceWhy {
           services.stream().map(each -> ServiceHealth.of(each, List.of(), nodes, now)).toList();
       var networks = session.list(Network.class, ApiPath.of("skep", "networks"));
       for (var network : networks) {
-        if (ids.contains(network.id())) {
+        if (isWell && ids.contains(network.id())) {
           explain(NetworkHealth.of(network, all));
         }
       }

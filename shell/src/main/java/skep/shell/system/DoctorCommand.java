@@ -23,16 +23,17 @@ import skep.client.DaemonInfo.DaemonVersion;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
-import skep.client.NetworkProblem;
 import skep.client.OutgoingCheck;
 import skep.client.ProbeReport;
-import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.client.TcpProbe;
 import skep.client.UnreachableException;
+import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
 import skep.shell.context.DirectHosts;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
@@ -46,9 +47,10 @@ import skep.shell.kit.UserError;
 import skep.shell.system.Finding.Grade;
 import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
-import skep.shell.volume.VolumeClient;
 import skep.text.JsonText;
 import skep.view.NetworkWarnings;
+import skep.view.SwarmHealth;
+import skep.view.SwarmObjects;
 
 /// `skep doctor`: looks at the daemon that is asked, at its swarm, and at this machine where that
 /// daemon is this machine's. Changes nothing; goes on when a check fails.
@@ -63,6 +65,7 @@ final class DoctorCommand {
   private final List<Finding> findings = new ArrayList<>();
   private Exit exit = Exit.OK;
   private boolean isSimulated;
+  private List<SwarmStatus.Manager> managers = List.of();
 
   /// Of the daemon's node.
   private String name = "";
@@ -154,6 +157,7 @@ final class DoctorCommand {
         "quorum",
         () -> {
           var status = status();
+          managers = status.managers();
           var now = session.pacer().now();
           if (status.state().equals("NO QUORUM")) {
             exit = Exit.NO_LEADER;
@@ -170,11 +174,8 @@ final class DoctorCommand {
             SwarmFindings.tunnels(
                 session.get("info").at("Swarm.Cluster.Spec.SkepEncryptPorts").isTrue(),
                 list(Node.class, ApiPath.of("nodes"))));
-    var problems = ApiPath.of("skep", "networks", "problems");
-    asked("networks", () -> SwarmFindings.networks(list(NetworkProblem.class, problems)));
+    asked("problems", this::problems);
     asked("networks", this::networkWarnings);
-    var volumes = new VolumeClient(session);
-    asked(VolumeFindings.CHECK, () -> VolumeFindings.of(volumes.all(), volumes.recentWarnings()));
     var sockets = ApiPath.of("skep", "engine-sockets");
     asked("sockets", () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
     var outgoing = ApiPath.of("skep", "outgoing");
@@ -201,9 +202,28 @@ final class DoctorCommand {
           "page not found".equals(e.getMessage())
               ? "the managers' skep is too old for this check"
               : String.valueOf(e.getMessage());
-      findings.add(Finding.unknown(check, why));
+      notChecked(check, why);
     } catch (UnreachableException e) {
       findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));
+    }
+  }
+
+  /// The list that all interfaces show.
+  private List<Finding> problems() {
+    var reader = new ProblemReader(session, this::notChecked);
+    var nodes = list(Node.class, ApiPath.of("nodes"));
+    var objects = new ArrayList<ClusterObject>(nodes);
+    objects.addAll(reader.list("services", Service.class, "services"));
+    objects.addAll(reader.list("services", Task.class, "tasks"));
+    var services =
+        SwarmHealth.of(SwarmObjects.of(1, objects), "", session.pacer().now()).services();
+    return reader.read(services, nodes, managers).stream().map(SwarmFindings::of).toList();
+  }
+
+  private void notChecked(String check, String why) {
+    var finding = Finding.unknown(check, why);
+    if (!findings.contains(finding)) {
+      findings.add(finding);
     }
   }
 
@@ -217,13 +237,9 @@ final class DoctorCommand {
   /// A port that a firewall blocks is listed once, with the command that opens it.
   private List<Finding> ingress() {
     var found = new ArrayList<>(SwarmFindings.ingress(list(IngressPort.class, INGRESS)));
-    asked(
-        "routes",
-        () -> {
-          var down = SwarmFindings.proxies(list(RouteInfo.class, ApiPath.of("skep", "routes")));
-          found.removeIf(finding -> finding.grade() == Grade.OK && !down.isEmpty());
-          return down;
-        });
+    if (findings.stream().anyMatch(each -> each.check().equals("ingress"))) {
+      found.removeIf(finding -> finding.grade() == Grade.OK);
+    }
     asked(
         "firewall",
         () -> {
@@ -231,10 +247,11 @@ final class DoctorCommand {
           blocked.stream()
               .filter(port -> !port.problem().isEmpty())
               .forEach(
-                  port ->
-                      found.removeIf(
-                          same ->
-                              same.grade() == Grade.OK || same.found().contains(port.problem())));
+                  port -> {
+                    found.removeIf(
+                        same -> same.grade() == Grade.OK || same.found().contains(port.problem()));
+                    findings.removeIf(same -> same.found().contains(port.problem()));
+                  });
           return FirewallWarnings.of(blocked).stream()
               .map(warning -> Finding.fail("ingress", warning.text(), warning.fix()))
               .toList();

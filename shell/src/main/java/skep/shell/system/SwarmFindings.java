@@ -10,23 +10,17 @@ import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
-import skep.client.NetworkProblem;
-import skep.client.RouteInfo;
-import skep.client.RouteInfo.RequestsOfNode;
 import skep.client.SwarmStatus;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.view.NodeHealth;
+import skep.view.Problem;
 import skep.view.Quorum;
 import skep.view.QuorumText;
+import skep.watch.ProblemList;
 
 /// Problems of a swarm, as one of its daemons reports them. Pure.
 public final class SwarmFindings {
-  /// Certificates of 90 days are renewed when half of that is over.
-  private static final Duration SOON = Duration.ofDays(7);
-
-  private static final String LOG_OF_NODE = "on %s: the daemon's log says more";
-
   private static final Duration MOST_SKEW = Duration.ofSeconds(5);
   private static final Duration WORTH_KNOWING = Duration.ofSeconds(1);
 
@@ -61,15 +55,6 @@ public final class SwarmFindings {
           case "NO QUORUM" -> Finding.fail("quorum", found, QuorumText.waysOut(quorum));
           case String _ -> Finding.fail("quorum", status.state(), "skep swarm status");
         });
-    for (var manager : status.managers()) {
-      if (manager.voter() && !manager.reachable()) {
-        findings.add(
-            Finding.fail(
-                "manager",
-                manager.name() + " does not take part",
-                "on " + manager.name() + ": skep info"));
-      }
-    }
     status.warnings().forEach(text -> findings.add(Finding.note("managers", text, "")));
     return findings;
   }
@@ -103,41 +88,43 @@ public final class SwarmFindings {
         : Finding.note("clocks", found, fix);
   }
 
-  public static List<Finding> certificates(SwarmStatus status) {
-    var findings = new ArrayList<Finding>();
-    int known = 0;
-    for (var manager : status.managers()) {
-      if (manager.certificateExpires().isEmpty()) {
-        continue;
-      }
-      known++;
-      var left = Duration.between(status.now(), manager.certificateExpires().get());
-      var fix = "on " + manager.name() + ": skep info says why it is not renewed";
-      if (left.isNegative()) {
-        findings.add(
-            Finding.fail("certificates", "that of " + manager.name() + " is expired", fix));
-      } else if (left.compareTo(SOON) < 0) {
-        findings.add(
-            Finding.note(
-                "certificates",
-                "that of %s expires in %s".formatted(manager.name(), QuorumText.age(left)),
-                fix));
-      }
-    }
-    if (known == 0) {
-      return List.of(Finding.unknown("certificates", "no manager has told when its expires"));
-    }
-    return findings.isEmpty()
-        ? List.of(Finding.ok("certificates", "good for more than " + SOON.toDays() + " days"))
-        : findings;
+  /// The row for one entry of the list of problems.
+  public static Finding of(Problem problem) {
+    var check =
+        switch (problem.subject()) {
+          case SERVICE -> "services";
+          case NODE -> "nodes";
+          case MANAGER -> "manager";
+          case PROXY, PORT -> "ingress";
+          case ROUTE -> "routes";
+          case CERTIFICATE -> "certificates";
+          case NETWORK -> "networks";
+          case VOLUME, DATA -> "volumes";
+        };
+    return problem.isError()
+        ? Finding.fail(check, problem.text(), problem.fix())
+        : Finding.note(check, problem.text(), problem.fix());
   }
 
+  /// The managers' certificates, unless one expires soon, which is in the list of problems.
+  public static List<Finding> certificates(SwarmStatus status) {
+    var soon = ProblemList.EXPIRES_SOON;
+    var ends =
+        status.managers().stream().flatMap(each -> each.certificateExpires().stream()).toList();
+    if (ends.isEmpty()) {
+      return List.of(Finding.unknown("certificates", "no manager has told when its expires"));
+    }
+    return ends.stream().anyMatch(status.now().plus(soon)::isAfter)
+        ? List.of()
+        : List.of(Finding.ok("certificates", "good for more than " + soon.toDays() + " days"));
+  }
+
+  /// Nodes that are not ready are in the list of problems.
   public static List<Finding> nodes(List<Node> nodes) {
     var findings = new ArrayList<Finding>();
     var versions = new TreeMap<String, TreeSet<String>>();
     for (var node : nodes) {
       var name = node.name();
-      var why = node.status().message();
       if (NodeHealth.lacksNetworks(node)) {
         findings.add(
             Finding.note(
@@ -147,19 +134,13 @@ public final class SwarmFindings {
                     + " ip, nft or nsenter is missing",
                 NodeHealth.GET_NETWORKS.formatted(name)));
       }
-      if (node.status().state() != NodeState.READY) {
-        findings.add(
-            Finding.fail(
-                "nodes",
-                name + " is " + node.status().state().wire() + (why.isEmpty() ? "" : ": " + why),
-                "on %s: skep doctor".formatted(name)));
-      }
       var version = node.description().engine().engineVersion();
       if (!version.isEmpty()) {
         versions.computeIfAbsent(version, _ -> new TreeSet<>()).add(name);
       }
     }
-    if (findings.isEmpty()) {
+    if (findings.isEmpty()
+        && nodes.stream().allMatch(node -> node.status().state() == NodeState.READY)) {
       findings.add(Finding.ok("nodes", "all " + nodes.size() + " are ready"));
     }
     if (versions.size() > 1) {
@@ -187,29 +168,12 @@ public final class SwarmFindings {
                 "tunnels",
                 "%s gets no tasks with published ports, which are encrypted: it %s"
                     .formatted(node.name(), obstacle.isEmpty() ? "has no tunnel yet" : obstacle),
-                LOG_OF_NODE.formatted(node.name())));
+                "on %s: the daemon's log says more".formatted(node.name())));
       }
     }
     return isEncrypted && findings.isEmpty()
         ? List.of(Finding.ok("tunnels", "published ports are encrypted between all nodes"))
         : findings;
-  }
-
-  /// @param problems as nodes report them
-  public static List<Finding> networks(List<NetworkProblem> problems) {
-    return problems.stream()
-        .map(
-            problem ->
-                problem.network().isEmpty()
-                    ? Finding.note(
-                        "networks",
-                        problem.node() + ": " + problem.explained(),
-                        LOG_OF_NODE.formatted(problem.node()))
-                    : Finding.fail(
-                        "networks",
-                        "%s on %s: %s".formatted(problem.network(), problem.node(), problem.text()),
-                        LOG_OF_NODE.formatted(problem.node())))
-        .toList();
   }
 
   /// @param tasks whose containers have the Docker Engine's own socket
@@ -230,12 +194,16 @@ public final class SwarmFindings {
     return findings;
   }
 
+  /// Ports that failed and nodes that are down are in the list of problems.
   public static List<Finding> ingress(List<IngressPort> ports) {
     var findings = new ArrayList<Finding>();
+    boolean isServed = true;
     for (var port : ports) {
       var name = port.publishedPort() + "/" + port.protocol();
       for (var node : port.nodes()) {
-        if (!node.state().equals("serving") || !node.text().isEmpty()) {
+        if (node.state().equals("failed") || node.state().equals("silent")) {
+          isServed = false;
+        } else if (!node.state().equals("serving") || !node.text().isEmpty()) {
           var found = name + " is " + node.state() + " on " + node.node();
           var why = node.text().isEmpty() ? found : found + ": " + node.text();
           var fix = "skep ingress inspect --pretty " + name;
@@ -255,23 +223,8 @@ public final class SwarmFindings {
         }
       }
     }
-    return findings.isEmpty()
+    return findings.isEmpty() && isServed
         ? List.of(Finding.ok("ingress", ports.size() + " published, served by every node"))
         : findings;
-  }
-
-  /// Nodes that serve no routes because their proxy process is down.
-  public static List<Finding> proxies(List<RouteInfo> routes) {
-    return routes.stream()
-        .flatMap(route -> route.nodes().stream())
-        .filter(node -> node.text().startsWith(RequestsOfNode.NO_PROXY))
-        .map(
-            node ->
-                Finding.fail(
-                    "ingress",
-                    node.node() + " serves no routes: " + node.text(),
-                    "read that log on " + node.node() + "; its daemon keeps trying"))
-        .distinct()
-        .toList();
   }
 }

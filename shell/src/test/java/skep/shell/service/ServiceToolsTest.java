@@ -67,6 +67,8 @@ class ServiceToolsTest {
                 1 of its tasks failed; the last about a minute ago on node1: task: non-zero exit (3)
                 | no config
             node node2 takes no tasks: its availability is drain
+            problem: web fails: exits with 3 (1/3 tasks run)
+                skep service logs web
             """);
   }
 
@@ -84,6 +86,8 @@ class ServiceToolsTest {
                 1 of its tasks failed; the last about a minute ago on node1: exit 1
             2 tasks are not made yet; the leader makes them
             node node2 takes no tasks: its availability is drain
+            problem: web fails: exit 1 (0/3 tasks run)
+                skep service logs web
             """);
   }
 

@@ -53,7 +53,13 @@ final class ServiceWhyTest {
             .on("GET /services/web", service.replace('\'', '"'))
             .on("GET /nodes", nodes.replace('\'', '"'))
             .on("GET /tasks", list.toString().replace('\'', '"'));
-    var lines = Run.of(api, "service why web").exits(0).out().lines().skip(1);
+    var lines =
+        Run.of(api, "service why web")
+            .exits(0)
+            .out()
+            .lines()
+            .skip(1)
+            .takeWhile(line -> !line.startsWith("problem: "));
     return String.join(
         " / ",
         lines

@@ -80,8 +80,8 @@ class DoctorCommandTest {
          {"NodeID":"n2","Node":"m2","Text":"the proxy does not run (it has not started)"}]\
         """;
     var routes =
-        "[{\"Route\":\"a.lan\",\"Nodes\":%1$s},{\"Route\":\"b.lan\",\"Nodes\":%1$s}]"
-            .formatted(nodes);
+        "[{\"Route\":\"a.lan\",%2$s,\"Nodes\":%1$s},{\"Route\":\"b.lan\",%2$s,\"Nodes\":%1$s}]"
+            .formatted(nodes, "\"Service\":\"web\",\"State\":\"degraded\"");
 
     var run = Run.of(swarm(3, routes), "doctor").exits(1);
 
@@ -126,21 +126,21 @@ class DoctorCommandTest {
             swarm          ok        m1 is a part of it
             host           unknown   engine, disk and boot: run skep doctor on the host
             quorum         note      DEGRADED  2/3 managers, can lose 0
-            manager        FAIL      m3 does not take part
             clocks         ok        within a second of each other
             certificates   unknown   no manager has told when its expires
-            nodes          FAIL      n4 is down: heartbeat failure
-            networks       note      m1: names lead to tasks, not to virtual addresses: nft is missing
-            networks       FAIL      app on m1: ip link add: exit 2
-            sockets        note      proxy has the Docker Engine's socket on m1, n2: it controls the host and sees no swarm
             ingress        unknown   an election is under way
+            nodes          FAIL      n4 is down: heartbeat failure
+            manager        FAIL      m3 does not take part
+            networks       FAIL      app on m1: ip link add: exit 2
+            networks       note      m1: names lead to tasks, not to virtual addresses: nft is missing
+            sockets        note      proxy has the Docker Engine's socket on m1, n2: it controls the host and sees no swarm
             probes         unknown   the managers' skep is too old for this check
 
             3 problems, 4 notes, 4 not checked
+             X nodes: n4 is down: heartbeat failure
+                 check that n4 is on and reachable, then run skep doctor there
              X manager: m3 does not take part
                  on m3: skep info
-             X nodes: n4 is down: heartbeat failure
-                 on n4: skep doctor
              X networks: app on m1: ip link add: exit 2
                  on m1: the daemon's log says more
              i program: this is skep 1.2.3, the daemon 1.2.2
@@ -229,8 +229,8 @@ class DoctorCommandTest {
 
     var rows = json.lines().map(JsonText::read).toList();
     assertThat(rows).hasSize(12);
-    assertThat(rows.get(5).get("Result").text()).isEqualTo("FAIL");
-    assertThat(rows.get(5).get("Fix").text()).isEqualTo("on m3: skep info");
+    assertThat(rows.get(8).get("Result").text()).isEqualTo("FAIL");
+    assertThat(rows.get(8).get("Fix").text()).isEqualTo("on m3: skep info");
     Run.of(swarm(2), "doctor --format '{{.Name}}={{.Result}}'").exits(1);
     assertThat(Run.of(swarm(3), "doctor --format wide").out()).contains("FOUND", "FIX");
   }
@@ -289,13 +289,12 @@ class DoctorCommandTest {
     assertThat(SwarmFindings.clocks(status, status.now().minus(Duration.ofSeconds(41))))
         .extracting(Finding::grade, Finding::fix)
         .containsExactly(tuple(Grade.FAIL, "on this machine: timedatectl set-ntp true"));
-    assertThat(SwarmFindings.certificates(Views.expiring(status, Duration.ofDays(-1))))
-        .first()
-        .isEqualTo(
-            Finding.fail(
-                "certificates",
-                "that of m1 is expired",
-                "on m1: skep info says why it is not renewed"));
+    var expired = ModelJson.write(Views.expiring(status, Duration.ofDays(-1)));
+    var api = swarm(3).on("GET /skep/status", expired);
+    api.get(ApiPath.of("skep", "status")); // the healthy response comes first
+    assertThat(Run.of(api, "doctor").exits(1).out())
+        .contains("m1 has an expired certificate", "on m1: skep info")
+        .doesNotContain("good for more");
     assertThat(SwarmFindings.certificates(Views.expiring(status, Duration.ofDays(60))))
         .extracting(Finding::grade)
         .containsExactly(Grade.OK);

@@ -11,6 +11,7 @@ import skep.model.CertificateChoice;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.watch.ProblemList;
 
 /// HTTP routes: who answers a host name, by which certificate, and how well.
 public final class RouteTables {
@@ -59,8 +60,8 @@ public final class RouteTables {
   /// A route that only redirects has no target and needs no task.
   private static Cell tasks(RouteInfo route) {
     boolean isOpen =
-        List.of(RouteInfo.SERVING, RouteInfo.ORDERING, RouteInfo.NO_CERTIFICATE)
-            .contains(route.state());
+        route.isProxied()
+            || List.of(RouteInfo.ORDERING, RouteInfo.NO_CERTIFICATE).contains(route.state());
     boolean isMissing = isOpen && route.tasks().isEmpty() && route.targetPort() != 0;
     return new Cell(String.valueOf(route.tasks().size()), isMissing ? Style.BAD : Style.PLAIN);
   }
@@ -89,7 +90,7 @@ public final class RouteTables {
           : new Cell(found.get().notAfter().isPresent() ? "expired" : "missing", Style.BAD);
     }
     boolean isInTrouble =
-        left.compareTo(TroubleTable.EXPIRES_SOON) < 0 || !found.get().problem().isEmpty();
+        left.compareTo(ProblemList.EXPIRES_SOON) < 0 || !found.get().problem().isEmpty();
     return new Cell(life(left), isInTrouble ? Style.WARN : Style.PLAIN);
   }
 
@@ -119,7 +120,11 @@ public final class RouteTables {
     }
     return notes.isEmpty()
         ? Cell.dim(String.join(",", route.options()))
-        : new Cell(String.join("; ", notes), route.refusesClients() ? Style.BAD : Style.WARN);
+        : new Cell(
+            String.join("; ", notes),
+            route.refusesClients() || route.state().equals(RouteInfo.FAILING)
+                ? Style.BAD
+                : Style.WARN);
   }
 
   private static String rate(double perSecond) {

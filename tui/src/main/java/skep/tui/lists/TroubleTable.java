@@ -1,33 +1,19 @@
 package skep.tui.lists;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import skep.client.IngressPort;
-import skep.client.RouteInfo;
-import skep.client.SwarmStatus.Manager;
-import skep.model.Certificate;
-import skep.model.Node.NodeState;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.CauseText;
-import skep.view.NodeHealth;
-import skep.view.QuorumText;
+import skep.view.Problem;
+import skep.view.Problem.Subject;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.Tone;
 
-/// List of what is wrong in the swarm, the broken before what only waits.
+/// The swarm's list of problems, each with the key that helps.
 public final class TroubleTable {
-  /// Managers renew their certificates long before.
-  static final Duration EXPIRES_SOON = Duration.ofDays(7);
-
   private TroubleTable() {}
 
   /// One thing that is wrong.
@@ -45,7 +31,11 @@ public final class TroubleTable {
       String cause,
       String log,
       Action help,
-      String does) {}
+      String does) {
+    public boolean offersRollback() {
+      return help == Action.Do.ROLL_BACK;
+    }
+  }
 
   public static Table<Trouble> of(DashRows sight) {
     return Table.of(
@@ -73,186 +63,55 @@ public final class TroubleTable {
   }
 
   private static List<Trouble> rows(DashRows sight) {
-    var rows = new ArrayList<Trouble>();
-    for (var row : sight.services()) {
-      service(sight, row).ifPresent(rows::add);
-    }
-    for (var row : sight.nodes()) {
-      node(row).ifPresent(rows::add);
-    }
-    sight.swarm().status().stream()
-        .flatMap(status -> status.managers().stream())
-        .forEach(manager -> manager(sight, manager).ifPresent(rows::add));
-    for (var port : sight.swarm().ports()) {
-      port(port).ifPresent(rows::add);
-    }
-    for (var route : sight.swarm().routes()) {
-      route(route).ifPresent(rows::add);
-    }
-    for (var certificate : sight.swarm().objects().certificates().values()) {
-      certificate(sight, certificate).ifPresent(rows::add);
-    }
-    for (var problem : sight.swarm().problems()) {
-      rows.add(
-          new Trouble(
-              Ref.node(problem.nodeId()),
-              Tone.WARNING,
-              problem.node(),
-              "",
-              (problem.network().isEmpty() ? "" : "network %s: ".formatted(problem.network()))
-                  + problem.explained(),
-              "",
-              Action.Look.DESCRIBE,
-              "describe"));
-    }
-    rows.addAll(VolumeTable.troubles(sight));
-    // The sort is stable.
-    rows.sort(Comparator.comparingInt(row -> row.tone() == Tone.BAD ? 0 : 1));
-    return rows;
+    return sight.swarm().problemList(sight.now()).stream().map(each -> row(sight, each)).toList();
   }
 
-  private static Optional<Trouble> service(DashRows sight, ServiceHealth row) {
-    boolean isWrong =
-        switch (row.state()) {
-          case FAILING, PENDING, PAUSED -> true;
-          case RUNNING, STOPPED, COMPLETE, STOPPING, STARTING, UPDATING -> false;
-        };
-    if (!isWrong) {
-      return Optional.empty();
-    }
-    boolean isUndone = row.service().previousSpec().isPresent() && !row.isHeld();
-    boolean isFailing = row.state() == ServiceState.FAILING;
-    var help =
-        isUndone ? Action.Do.ROLL_BACK : isFailing ? Action.Look.SERVICE_LOGS : Action.Look.WHY;
-    return Optional.of(
-        new Trouble(
-            Ref.of(row),
-            row.tone(),
-            row.name(),
-            row.count(),
-            CauseText.of(row),
-            isFailing
-                ? row.trouble().map(task -> sight.lastWords(task.task().id())).orElse("")
-                : "",
-            help,
-            isUndone ? "roll back" : isFailing ? "logs" : "why"));
+  private static Trouble row(DashRows sight, Problem problem) {
+    var service =
+        problem.subject() == Subject.SERVICE
+            ? sight.health().service(problem.id())
+            : Optional.<ServiceHealth>empty();
+    var failing = service.filter(row -> row.state() == ServiceState.FAILING);
+    var hint =
+        problem.isFixedByRollback()
+            ? new Hint(Action.Do.ROLL_BACK, "roll back")
+            : failing.isPresent()
+                ? new Hint(Action.Look.SERVICE_LOGS, "logs")
+                : hint(problem.subject());
+    return new Trouble(
+        ref(problem),
+        problem.tone(),
+        problem.name(),
+        service.map(ServiceHealth::count).orElse(""),
+        problem.cause(),
+        failing
+            .flatMap(ServiceHealth::trouble)
+            .map(task -> sight.lastWords(task.task().id()))
+            .orElse(""),
+        hint.action(),
+        hint.text());
   }
 
-  private static Optional<Trouble> node(NodeHealth row) {
-    var state = row.node().status().state();
-    var cause =
-        state == NodeState.READY
-            ? row.node().managerStatus().map(manager -> manager.message()).orElse("")
-            : row.word() + (row.reason().isEmpty() ? "" : ": " + row.reason());
-    return cause.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Trouble(
-                Ref.of(row),
-                state == NodeState.DOWN ? Tone.BAD : Tone.WARNING,
-                row.name(),
-                "",
-                cause,
-                "",
-                Action.Look.EVENTS_OF,
-                "events"));
+  private record Hint(Action action, String text) {}
+
+  private static Hint hint(Subject subject) {
+    return switch (subject) {
+      case SERVICE, ROUTE, CERTIFICATE, VOLUME, DATA -> new Hint(Action.Look.WHY, "why");
+      case NODE -> new Hint(Action.Look.EVENTS_OF, "events");
+      case MANAGER, PROXY, NETWORK -> new Hint(Action.Look.DESCRIBE, "describe");
+      case PORT -> new Hint(Action.Go.OPEN, "open");
+    };
   }
 
-  /// A manager that does not answer while its node seems well, or whose certificate ends soon.
-  private static Optional<Trouble> manager(DashRows sight, Manager manager) {
-    boolean isReady =
-        sight.nodes().stream()
-            .filter(row -> row.node().status().state() == NodeState.READY)
-            .anyMatch(row -> row.name().equals(manager.name()));
-    var left = manager.certificateExpires().map(end -> Duration.between(sight.now(), end));
-    String cause;
-    if (manager.voter() && !manager.reachable() && isReady) {
-      cause = "takes no part in the group of managers";
-    } else if (left.filter(Duration::isNegative).isPresent()) {
-      cause = "its certificate has expired";
-    } else if (left.filter(time -> time.compareTo(EXPIRES_SOON) < 0).isPresent()) {
-      cause = "its certificate expires in " + QuorumText.age(left.get());
-    } else {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Trouble(
-            new Ref(Ref.Kind.MANAGER, manager.id()),
-            Tone.WARNING,
-            manager.name(),
-            "",
-            cause,
-            "",
-            Action.Look.DESCRIBE,
-            "describe"));
-  }
-
-  /// One line for a port, whatever the number of nodes that do not serve it.
-  private static Optional<Trouble> port(IngressPort port) {
-    var failed = port.nodes().stream().filter(node -> node.state().equals("failed")).toList();
-    return failed.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Trouble(
-                IngressTables.ref(port),
-                Tone.BAD,
-                port.publishedPort() + "/" + port.protocol(),
-                "",
-                "%s on %s"
-                    .formatted(
-                        failed.getFirst().text(),
-                        failed.stream()
-                            .map(IngressPort.OnNode::node)
-                            .collect(Collectors.joining(", "))),
-                "",
-                Action.Go.OPEN,
-                "open"));
-  }
-
-  private static Optional<Trouble> route(RouteInfo route) {
-    var notes =
-        Stream.concat(
-                route.notes().stream(),
-                route.nodes().stream()
-                    .filter(node -> !node.text().isEmpty())
-                    .map(node -> node.node() + ": " + node.text()))
-            .collect(Collectors.joining("; "));
-    if (route.state().equals(RouteInfo.SERVING) && notes.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Trouble(
-            new Ref(Ref.Kind.ROUTE, route.route()),
-            route.refusesClients() ? Tone.BAD : Tone.WARNING,
-            route.route().isEmpty() ? route.service() : route.route(),
-            "",
-            notes.isEmpty() ? route.state() : notes,
-            "",
-            Action.Look.WHY,
-            "why"));
-  }
-
-  private static Optional<Trouble> certificate(DashRows sight, Certificate certificate) {
-    var left = certificate.notAfter().map(end -> Duration.between(sight.now(), end));
-    boolean isValid = left.filter(Duration::isPositive).isPresent();
-    boolean endsSoon = isValid && left.get().compareTo(EXPIRES_SOON) < 0;
-    if (certificate.problem().isEmpty()
-        && !endsSoon
-        && (isValid || certificate.order().isPresent())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Trouble(
-            new Ref(Ref.Kind.CERTIFICATE, certificate.name()),
-            isValid ? Tone.WARNING : Tone.BAD,
-            certificate.name(),
-            "",
-            "certificate: "
-                + (endsSoon && certificate.problem().isEmpty()
-                    ? "expires in " + QuorumText.age(left.get())
-                    : certificate.status(sight.now())),
-            "",
-            Action.Look.WHY,
-            "why"));
+  private static Ref ref(Problem problem) {
+    return switch (problem.subject()) {
+      case SERVICE, DATA -> Ref.service(problem.id());
+      case NODE, PROXY, NETWORK -> Ref.node(problem.id());
+      case MANAGER -> new Ref(Ref.Kind.MANAGER, problem.id());
+      case PORT -> new Ref(Ref.Kind.PORT, problem.id());
+      case ROUTE -> new Ref(Ref.Kind.ROUTE, problem.id());
+      case CERTIFICATE -> new Ref(Ref.Kind.CERTIFICATE, problem.name());
+      case VOLUME -> Ref.volume(problem.id());
+    };
   }
 }

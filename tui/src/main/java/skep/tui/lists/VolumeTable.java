@@ -1,18 +1,12 @@
 package skep.tui.lists;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
 import skep.tui.cells.Style;
-import skep.tui.keys.Action;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.tui.lists.TroubleTable.Trouble;
-import skep.view.ServiceHealth;
-import skep.view.Tone;
 import skep.view.VolumeText;
 
 /// The named volumes of all nodes.
@@ -52,32 +46,5 @@ public final class VolumeTable {
     return new Cell(
         VolumeText.otherCopies(volume),
         volume.copies(CopyRole.LEFTOVER).isEmpty() ? Style.DIM : Style.WARN);
-  }
-
-  /// Rows for the list of problems. A volume that holds a task back is in its service's row.
-  static List<Trouble> troubles(DashRows rows) {
-    var troubles = new ArrayList<Trouble>();
-    var unsettled =
-        rows.services().stream()
-            .filter(row -> row.trouble().isPresent())
-            .map(ServiceHealth::name)
-            .toList();
-    for (var volume : rows.swarm().data().volumes()) {
-      Optional.of(volume.problem())
-          .filter(
-              problem ->
-                  !problem.isEmpty() && volume.services().stream().noneMatch(unsettled::contains))
-          .or(() -> VolumeText.leftovers(volume))
-          .ifPresent(
-              cause -> troubles.add(warning(Ref.volume(volume.name()), volume.name(), cause)));
-    }
-    for (var warning : rows.swarm().data().warnings()) {
-      troubles.add(warning(Ref.service(warning.serviceId()), warning.service(), warning.text()));
-    }
-    return troubles;
-  }
-
-  private static Trouble warning(Ref about, String name, String cause) {
-    return new Trouble(about, Tone.WARNING, name, "", cause, "", Action.Look.WHY, "why");
   }
 }

@@ -179,8 +179,14 @@ final class Keys {
     return model.with(isOn || !here.isZoomed() ? here.focused(0).zoomed() : here.focused(0));
   }
 
+  /// The service of the problem that offers the key, else the one under the cursor.
   private static DashModel rollBack(DashModel model) {
-    var service = service(model);
+    var service =
+        Panes.offering(model.sight(), model.here()).stream()
+            .filter(TroubleTable.Trouble::offersRollback)
+            .findFirst()
+            .flatMap(row -> Navigation.subject(model.sight(), row.about()))
+            .or(() -> service(model));
     if (service.isEmpty()) {
       return model.saying("only a service can be rolled back", Style.DIM);
     }

@@ -1,5 +1,6 @@
 package skep.tui.model;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import skep.client.IngressPort;
@@ -17,6 +18,7 @@ import skep.tui.lists.StackTable;
 import skep.tui.lists.Table;
 import skep.tui.lists.TaskTable;
 import skep.tui.lists.TroubleTable;
+import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.lists.VolumeTable;
 import skep.view.TaskHealth;
 
@@ -39,6 +41,23 @@ public final class Panes {
   /// What the cursor is on.
   public static Optional<Ref> chosen(DashRows sight, Place place) {
     return table(sight, place).chosen(place.list());
+  }
+
+  /// The problems on the screen whose key acts on them: the one of the object under the cursor, and
+  /// one that a rollback fixes, wherever the cursor is.
+  public static List<Trouble> offering(DashRows sight, Place place) {
+    int index = place.view().panes().indexOf(Pane.TROUBLES);
+    if (index < 0 || (place.isZoomed() && place.pane() != Pane.TROUBLES)) {
+      return List.of();
+    }
+    var rows = TroubleTable.of(sight).as(place.lists().get(index)).items();
+    var chosen = chosen(sight, place);
+    var offering = new ArrayList<Trouble>();
+    rows.stream().filter(row -> chosen.equals(Optional.of(row.about()))).forEach(offering::add);
+    if (offering.stream().noneMatch(Trouble::offersRollback)) {
+      rows.stream().filter(Trouble::offersRollback).findFirst().ifPresent(offering::add);
+    }
+    return offering;
   }
 
   /// How many rows there are without the filter.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.compose.SpecDifference;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -375,7 +376,7 @@ public final class ProposedActions {
         List.of("service restart --detach " + name));
   }
 
-  private static List<String> rollback(ServiceHealth row) {
+  private List<String> rollback(ServiceHealth row) {
     var effects = new ArrayList<String>();
     var now = row.service().spec();
     row.service()
@@ -395,6 +396,13 @@ public final class ProposedActions {
                     "%s: %d -> %d replicas"
                         .formatted(row.name(), now.mode().replicas(), before.mode().replicas()));
               }
+              var networks = sight.swarm().objects().networks();
+              SpecDifference.of(
+                      now, before, id -> networks.containsKey(id) ? networks.get(id).name() : id)
+                  .stream()
+                  .filter(
+                      line -> !line.startsWith("Image:") && !line.startsWith("Mode.Replicated."))
+                  .forEach(line -> effects.add(row.name() + ": " + line));
             });
     effects.add(
         "%s: its settings are again those from before the last update".formatted(row.name()));

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import skep.client.SwarmStatus;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -12,6 +13,8 @@ import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
 import skep.tui.model.DashModel;
 import skep.view.DisplayWidth;
+import skep.view.Problem;
+import skep.view.QuorumState;
 import skep.view.Tone;
 import skep.watch.SwarmView.DaemonConnection;
 
@@ -19,6 +22,8 @@ import skep.watch.SwarmView.DaemonConnection;
 final class Header {
   /// @param rank what goes first when there is no room: the highest
   private record Part(String text, Style style, int rank) {}
+
+  private static final Part SILENT = new Part("◐ NO ANSWER", Style.WARN, 0);
 
   private Header() {}
 
@@ -33,7 +38,7 @@ final class Header {
 
   /// The state in a few words, for a screen that has no room for more.
   static Line brief(DashRows sight) {
-    var state = state(sight);
+    var state = sight.swarm().isSilent(sight.now()) ? SILENT : state(sight);
     long running = sight.services().stream().mapToLong(row -> row.running()).sum();
     return Line.of(state.text(), state.style())
         .plus("  " + quorum(sight) + "  %d tasks run".formatted(running));
@@ -43,14 +48,18 @@ final class Header {
     var swarm = sight.swarm();
     var parts = new ArrayList<Part>();
     parts.add(new Part(name(sight), Style.STRONG, 0));
-    parts.add(state(sight));
+    // A paused screen holds an old view on purpose.
+    boolean isSilent = model.swarm().isSilent(model.now());
+    parts.add(isSilent ? SILENT : state(sight));
     var quorum = quorum(sight);
     if (!quorum.isEmpty()) {
       parts.add(new Part(quorum, Style.PLAIN, 1));
     }
     boolean isKnown = asOf(sight).isAfter(Instant.EPOCH);
     if (isKnown
-        && (swarm.isWithoutQuorum() || swarm.connection() instanceof DaemonConnection.Lost)) {
+        && (isSilent
+            || swarm.isWithoutQuorum()
+            || swarm.connection() instanceof DaemonConnection.Lost)) {
       parts.add(
           new Part(
               "data %s, %s old".formatted(sight.timeOfDay(asOf(sight)), sight.age(asOf(sight))),
@@ -96,14 +105,26 @@ final class Header {
               Style.ALARM,
               0);
       case DaemonConnection.Live _ ->
-          sight.swarm().status().map(Header::state).orElse(new Part("… ", Style.DIM, 0));
+          sight
+              .swarm()
+              .status()
+              .map(status -> state(status, sight))
+              .orElse(new Part("… ", Style.DIM, 0));
     };
   }
 
-  private static Part state(SwarmStatus status) {
-    var tone = status.quorumState().tone();
-    return new Part(
-        tone.mark() + " " + status.state(), tone == Tone.BAD ? Style.ALARM : Style.of(tone), 0);
+  /// Green only if the managers are healthy and the list of problems is empty.
+  private static Part state(SwarmStatus status, DashRows sight) {
+    var problems = sight.swarm().problemList(sight.now());
+    var quorum = status.quorumState();
+    var tone = quorum.tone();
+    var text = status.state();
+    if (!problems.isEmpty() && tone != Tone.BAD) {
+      var count = Problem.count(problems).toUpperCase(Locale.ROOT);
+      text = quorum == QuorumState.HEALTHY ? count : text + ", " + count;
+      tone = Problem.worst(problems);
+    }
+    return new Part(tone.mark() + " " + text, tone == Tone.BAD ? Style.ALARM : Style.of(tone), 0);
   }
 
   private static String quorum(DashRows sight) {
@@ -129,7 +150,7 @@ final class Header {
   /// last that was heard of it.
   private static Instant asOf(DashRows sight) {
     var swarm = sight.swarm();
-    return swarm.connection() instanceof DaemonConnection.Lost
+    return swarm.connection() instanceof DaemonConnection.Lost || swarm.isSilent(sight.now())
         ? swarm.asOf()
         : swarm.status().map(SwarmStatus::asOf).orElse(swarm.asOf());
   }

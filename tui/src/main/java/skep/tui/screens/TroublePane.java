@@ -12,6 +12,7 @@ import skep.tui.lists.Table;
 import skep.tui.lists.TroubleTable;
 import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.model.DashModel;
+import skep.tui.model.Panes;
 import skep.tui.model.Panes.Pane;
 import skep.view.DisplayWidth;
 
@@ -29,6 +30,7 @@ final class TroublePane {
   private static final int LEAST_LOG = 12;
 
   private final List<Trouble> rows;
+  private final List<Trouble> offering;
   private final Table<Trouble> table;
   private final DashModel model;
   private final int name;
@@ -40,6 +42,7 @@ final class TroublePane {
     this.model = model;
     this.table = TroubleTable.of(sight).as(here.lists().getFirst());
     this.rows = table.items();
+    this.offering = Panes.offering(sight, here);
     this.name = Math.min(LONGEST_NAME, widest(Trouble::name));
     this.count = widest(Trouble::count);
     this.help = widest(this::help) + 1; // does not touch the frame
@@ -123,6 +126,9 @@ final class TroublePane {
     x += DisplayWidth.of(row.cause()) + GAP;
     if (!row.log().isEmpty() && end - x >= LEAST_LOG) {
       Line.of("\"" + row.log() + "\"", Style.DIM).draw(frame, x, y, end);
+    }
+    if (!offering.contains(row)) {
+      return;
     }
     int right = line.right() - help;
     right = frame.put(right, y, model.keys().key(row.help()), Style.KEY);

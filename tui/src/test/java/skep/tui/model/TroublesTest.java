@@ -32,7 +32,7 @@ final class TroublesTest {
         .extracting(row -> "%s %s: %s".formatted(row.name(), row.count(), row.cause()).strip())
         .containsExactly(
             "mail 0/1: No such image: shop/mail:9, 14 times",
-            "pay 0/2: exits with 1, 14 times",
+            "pay 0/2: exited 14 times (code 1)",
             "8080/tcp : another program has the port on m2",
             "batch 0/2: no node fits node.labels.disk==ssd",
             "m2 : network vault: its kernel has no WireGuard: modprobe wireguard");
@@ -46,7 +46,7 @@ final class TroublesTest {
 
     assertThat(troubles(model))
         .allSatisfy(row -> assertThat(rows).anyMatch(line -> line.contains(row.name())));
-    assertThat(rows).anyMatch(row -> row.contains("exits with 1, 14 times  \"no such table"));
+    assertThat(rows).anyMatch(row -> row.contains("exited 14 times (code 1)  \"no such table"));
   }
 
   @Test

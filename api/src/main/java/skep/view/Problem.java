@@ -1,0 +1,77 @@
+package skep.view;
+
+import java.util.List;
+import java.util.Locale;
+
+/// One cause of trouble in a swarm, as every interface shows it.
+///
+/// @param id of the affected object, unique within the kind; of a route, a port and a volume its
+///   name
+/// @param tone [Tone#BAD] if something does not work, [Tone#WARNING] if it only needs attention
+/// @param cause in a few words, for a line that begins with the name
+/// @param text a full sentence that includes the name
+/// @param fix the command that helps, or what else to do
+/// @param services names of the services that it affects
+public record Problem(
+    Subject subject,
+    String id,
+    String name,
+    Tone tone,
+    String cause,
+    String text,
+    String fix,
+    List<String> services) {
+
+  private static final String ROLLBACK = "skep service rollback ";
+
+  /// What has the problem.
+  public enum Subject {
+    SERVICE,
+    NODE,
+    MANAGER,
+    /// The HTTP proxy of a node; the id is the node's.
+    PROXY,
+    PORT,
+    ROUTE,
+    CERTIFICATE,
+    /// The overlay networks of a node; the id is the node's.
+    NETWORK,
+    VOLUME,
+    /// Data outside of volumes that a task has left behind; the id is the service's.
+    DATA;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public Problem {
+    services = List.copyOf(services);
+  }
+
+  /// The fix for a problem that the last update of `service` has caused.
+  public static String rollbackOf(String service) {
+    return ROLLBACK + service;
+  }
+
+  public boolean isFixedByRollback() {
+    return fix.startsWith(ROLLBACK);
+  }
+
+  public boolean isError() {
+    return tone == Tone.BAD;
+  }
+
+  /// The tone of the worst problem; [Tone#GOOD] only if there is none.
+  public static Tone worst(List<Problem> problems) {
+    if (problems.isEmpty()) {
+      return Tone.GOOD;
+    }
+    return problems.stream().anyMatch(Problem::isError) ? Tone.BAD : Tone.WARNING;
+  }
+
+  /// `1 problem`, `3 problems`
+  public static String count(List<Problem> problems) {
+    return problems.size() + (problems.size() == 1 ? " problem" : " problems");
+  }
+}

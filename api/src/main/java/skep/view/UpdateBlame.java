@@ -1,0 +1,61 @@
+package skep.view;
+
+import java.time.Duration;
+import java.time.Instant;
+import skep.model.Service;
+import skep.view.ServiceHealth.ServiceState;
+
+/// Decides whether a service's last update is the likely cause of its trouble. Only then does any
+/// interface suggest a rollback.
+public final class UpdateBlame {
+  /// Failures that begin later than this after an update has completed have another cause.
+  private static final Duration PROBATION = Duration.ofMinutes(10);
+
+  private UpdateBlame() {}
+
+  /// Whether the last update explains why tasks fail or find no node.
+  public static boolean explains(ServiceHealth health) {
+    var service = health.service();
+    if (health.isHeld() || health.trouble().filter(TaskHealth::isInterrupted).isPresent()) {
+      return false;
+    }
+    if (health.state() == ServiceState.PENDING && !changesPlacement(service)) {
+      return false;
+    }
+    var since = health.trouble().map(row -> row.task().createdAt()).orElse(service.updatedAt());
+    return isRecent(service, since);
+  }
+
+  /// Whether an update that changed the tasks was under way at `time`, or had just completed. The
+  /// previous spec of a service that was rolled back is the bad one.
+  public static boolean isRecent(Service service, Instant time) {
+    var template = service.spec().taskTemplate();
+    boolean changesTasks =
+        service
+            .previousSpec()
+            .map(before -> before.taskTemplate().withForceUpdate(template.forceUpdate()))
+            .filter(before -> !before.equals(template))
+            .isPresent();
+    return changesTasks
+        && service.updateStatus().stream()
+            .noneMatch(
+                update ->
+                    update.isRollback()
+                        || update
+                            .completedAt()
+                            .filter(end -> !update.isPaused() && end.plus(PROBATION).isBefore(time))
+                            .isPresent());
+  }
+
+  private static boolean changesPlacement(Service service) {
+    var now = service.spec().taskTemplate();
+    return service
+        .previousSpec()
+        .map(before -> before.taskTemplate())
+        .filter(
+            before ->
+                !before.placement().equals(now.placement())
+                    || !before.resources().equals(now.resources()))
+        .isPresent();
+  }
+}

@@ -1,0 +1,213 @@
+package skep.watch;
+
+import static java.util.stream.Collectors.joining;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.IngressPort;
+import skep.client.RouteInfo;
+import skep.client.RouteInfo.RequestsOfNode;
+import skep.model.Certificate;
+import skep.model.Node;
+import skep.view.Problem;
+import skep.view.Problem.Subject;
+import skep.view.QuorumText;
+import skep.view.ServiceHealth;
+import skep.view.Tone;
+import skep.view.UpdateBlame;
+
+/// The part of [ProblemList] about ports, proxies, routes and certificates.
+///
+/// @param absent nodes that are not ready, which have a problem of their own
+record IngressProblems(
+    List<ServiceHealth> services,
+    List<Node> absent,
+    Collection<Certificate> certificates,
+    SwarmReports reports,
+    Instant now) {
+
+  /// What one node reports about the port or route of a service.
+  private record Fault(String nodeId, String node, String text, String service, boolean isError) {
+    boolean isProxyDown() {
+      return text.startsWith(RequestsOfNode.NO_PROXY);
+    }
+  }
+
+  List<Problem> all() {
+    var problems = new ArrayList<Problem>();
+    var faults = new TreeMap<String, List<Fault>>();
+    for (var fault : proxyFaults()) {
+      faults.computeIfAbsent(fault.nodeId(), _ -> new ArrayList<>()).add(fault);
+    }
+    faults.values().forEach(ofNode -> problems.add(proxy(ofNode)));
+    reports.ports().forEach(port -> port(port).ifPresent(problems::add));
+    var ofCertificates = certificates.stream().flatMap(each -> certificate(each).stream()).toList();
+    reports.routes().forEach(route -> route(route, ofCertificates).ifPresent(problems::add));
+    problems.addAll(ofCertificates);
+    return problems;
+  }
+
+  private boolean isAbsent(String nodeId) {
+    return absent.stream().anyMatch(node -> node.id().equals(nodeId));
+  }
+
+  private List<Fault> proxyFaults() {
+    var faults = new ArrayList<Fault>();
+    for (var route : reports.routes()) {
+      boolean isBlocked =
+          route.state().equals(RouteInfo.BLOCKED) || route.state().equals(RouteInfo.PARTLY_BLOCKED);
+      for (var node : route.nodes()) {
+        // A ready node is without a session for a moment after each election.
+        if (!node.text().isEmpty() && !node.text().equals(RequestsOfNode.NO_SESSION)) {
+          faults.add(
+              new Fault(node.nodeId(), node.node(), node.text(), route.service(), isBlocked));
+        }
+      }
+    }
+    for (var port : reports.ports()) {
+      port.nodes().stream()
+          .map(node -> new Fault(node.nodeId(), node.node(), node.text(), port.service(), true))
+          .filter(Fault::isProxyDown)
+          .forEach(faults::add);
+    }
+    faults.removeIf(fault -> isAbsent(fault.nodeId()));
+    return faults;
+  }
+
+  /// One problem for a node, however many routes it fails to serve.
+  private static Problem proxy(List<Fault> faults) {
+    var first = faults.getFirst();
+    var down = faults.stream().filter(Fault::isProxyDown).findFirst();
+    var texts = new TreeSet<String>();
+    faults.forEach(fault -> texts.addAll(List.of(fault.text().split("; ", -1))));
+    var cause =
+        down.map(fault -> "serves no routes: " + fault.text())
+            .orElse("does not serve all routes: " + String.join("; ", texts));
+    return new Problem(
+        Subject.PROXY,
+        first.nodeId(),
+        first.node(),
+        down.isPresent() || faults.stream().anyMatch(Fault::isError) ? Tone.BAD : Tone.WARNING,
+        cause,
+        first.node() + " " + cause,
+        down.isPresent()
+            ? "read that log on " + first.node() + "; its daemon keeps trying"
+            : "skep route ls",
+        faults.stream().map(Fault::service).distinct().toList());
+  }
+
+  /// One problem for a port, however many nodes fail to serve it.
+  private Optional<Problem> port(IngressPort port) {
+    var failed =
+        port.nodes().stream()
+            .filter(node -> node.state().equals("failed") && !isAbsent(node.nodeId()))
+            .filter(node -> !node.text().startsWith(RequestsOfNode.NO_PROXY))
+            .toList();
+    if (failed.isEmpty()) {
+      return Optional.empty();
+    }
+    var name = port.publishedPort() + "/" + port.protocol();
+    var why = failed.getFirst().text();
+    var where = failed.stream().map(IngressPort.OnNode::node).collect(joining(", "));
+    return Optional.of(
+        new Problem(
+            Subject.PORT,
+            name,
+            name,
+            Tone.BAD,
+            why + " on " + where,
+            "%s is failed on %s: %s".formatted(name, where, why),
+            "skep ingress inspect --pretty " + name,
+            List.of(port.service())));
+  }
+
+  private Optional<Problem> route(RouteInfo route, List<Problem> ofCertificates) {
+    var state = route.state();
+    boolean isFailing = state.equals(RouteInfo.FAILING);
+    var health =
+        services.stream().filter(row -> row.service().id().equals(route.serviceId())).findFirst();
+    var notes = new ArrayList<>(route.notes());
+    // The tasks are starting, or their service has the problem.
+    if (health.filter(row -> !row.state().isSettled()).isPresent()
+        && (notes.remove(RouteInfo.NO_TASK) || isFailing)
+        && (isFailing || notes.isEmpty())
+        && (route.tasks().isEmpty() || health.get().trouble().isPresent())) {
+      return Optional.empty();
+    }
+    var host = route.route().replaceFirst("/.*", "");
+    var ofHost =
+        certificates.stream()
+            .filter(each -> isFor(each, host))
+            .filter(each -> ofCertificates.stream().anyMatch(one -> one.id().equals(each.id())))
+            .toList();
+    if (!ofHost.isEmpty() && !isFailing && !state.equals(RouteInfo.CLOSED)) {
+      return Optional.empty();
+    }
+    boolean isError =
+        isFailing || state.equals(RouteInfo.CLOSED) || state.equals(RouteInfo.NO_CERTIFICATE);
+    boolean isUnserved =
+        List.of(RouteInfo.ORDERING, RouteInfo.SLEEPING, RouteInfo.UNUSED).contains(state);
+    if (!isError && !isUnserved && notes.isEmpty()) {
+      return Optional.empty();
+    }
+    var name = route.route().isEmpty() ? route.service() : route.route();
+    var cause = notes.isEmpty() ? state : String.join("; ", notes);
+    var fix =
+        route.route().isEmpty() ? "skep route ls" : "skep route inspect --pretty " + route.route();
+    if (isFailing) {
+      fix =
+          health.filter(row -> UpdateBlame.isRecent(row.service(), now)).isPresent()
+              ? Problem.rollbackOf(route.service())
+              : "skep service logs " + route.service();
+    }
+    return Optional.of(
+        new Problem(
+            Subject.ROUTE,
+            name,
+            name,
+            isError ? Tone.BAD : Tone.WARNING,
+            cause,
+            name + ": " + cause,
+            fix,
+            List.of(route.service())));
+  }
+
+  private static boolean isFor(Certificate certificate, String host) {
+    return certificate.name().equals(host) || certificate.isFor(host);
+  }
+
+  private Optional<Problem> certificate(Certificate certificate) {
+    var left = certificate.notAfter().map(end -> Duration.between(now, end));
+    boolean isValid = left.filter(Duration::isPositive).isPresent();
+    boolean endsSoon = isValid && left.get().compareTo(ProblemList.EXPIRES_SOON) < 0;
+    boolean isRefused = !certificate.problem().isEmpty();
+    if (!isRefused && !endsSoon && (isValid || certificate.order().isPresent())) {
+      return Optional.empty();
+    }
+    var name = certificate.name();
+    var status =
+        endsSoon && !isRefused
+            ? "valid, but expires in " + QuorumText.age(left.get())
+            : certificate.status(now);
+    return Optional.of(
+        new Problem(
+            Subject.CERTIFICATE,
+            certificate.id(),
+            name,
+            isValid ? Tone.WARNING : Tone.BAD,
+            "certificate: " + status,
+            name + (isRefused && !isValid ? " is missing: " : " is ") + status,
+            "skep certificate inspect " + name,
+            reports.routes().stream()
+                .filter(route -> isFor(certificate, route.route().replaceFirst("/.*", "")))
+                .map(RouteInfo::service)
+                .distinct()
+                .toList()));
+  }
+}

@@ -1,0 +1,329 @@
+package skep.watch;
+
+import static java.util.stream.Collectors.joining;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeSet;
+import skep.client.SwarmStatus.Manager;
+import skep.model.Certificate;
+import skep.model.Constraint;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeInfo.VolumeType;
+import skep.view.CauseText;
+import skep.view.NaturalOrder;
+import skep.view.NodeHealth;
+import skep.view.Problem;
+import skep.view.Problem.Subject;
+import skep.view.QuorumText;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
+import skep.view.Tone;
+import skep.view.UpdateBlame;
+import skep.view.VolumeText;
+
+/// Decides what is wrong in a swarm, for the dashboard, the prompt, `doctor`, `why`, the metrics
+/// and the webhook. A pure function of the current state, so a problem ends with its cause. What
+/// follows from another problem is part of that one.
+public final class ProblemList {
+  /// Certificates are renewed long before.
+  public static final Duration EXPIRES_SOON = Duration.ofDays(7);
+
+  private final List<ServiceHealth> services;
+  private final List<Node> nodes;
+  private final List<Node> absent;
+  private final SwarmReports reports;
+  private final Instant now;
+  private final List<Problem> problems = new ArrayList<>();
+
+  private ProblemList(
+      List<ServiceHealth> services, Collection<Node> nodes, SwarmReports reports, Instant now) {
+    this.services = services;
+    this.nodes = List.copyOf(nodes);
+    this.absent =
+        nodes.stream()
+            .filter(node -> node.status().state() != NodeState.READY)
+            .sorted(Comparator.comparing(Node::name, NaturalOrder.ORDER))
+            .toList();
+    this.reports = reports;
+    this.now = now;
+  }
+
+  /// Errors first, then warnings.
+  public static List<Problem> of(
+      List<ServiceHealth> services,
+      Collection<Node> nodes,
+      Collection<Certificate> certificates,
+      SwarmReports reports,
+      Instant now) {
+    var list = new ProblemList(services, nodes, reports, now);
+    list.absent.forEach(list::absentNode);
+    services.stream().filter(row -> row.state() == ServiceState.FAILING).forEach(list::service);
+    list.managers();
+    list.problems.addAll(
+        new IngressProblems(services, list.absent, certificates, reports, now).all());
+    services.stream().filter(row -> row.state() != ServiceState.FAILING).forEach(list::service);
+    list.networks();
+    list.data();
+    // The sort is stable.
+    list.problems.sort(Comparator.comparing(problem -> !problem.isError()));
+    return List.copyOf(list.problems);
+  }
+
+  /// The nodes that are not ready and without which the service cannot run: they have its task or
+  /// its data, or only they meet its constraints.
+  public static List<Node> awaitedNodes(
+      ServiceHealth health, Collection<Node> nodes, SwarmData data) {
+    if (health.state() != ServiceState.PENDING) {
+      return List.of();
+    }
+    var ids = new TreeSet<String>();
+    health.tasks().stream()
+        .filter(task -> task.isStranded())
+        .forEach(task -> task.task().nodeId().ifPresent(ids::add));
+    if (health.isHeld()) {
+      data.volumesOf(health.name()).stream()
+          .filter(volume -> !volume.problem().isEmpty())
+          .flatMap(volume -> volume.copies(CopyRole.HOME).stream())
+          .forEach(home -> ids.add(home.nodeId()));
+    }
+    var constraints = health.service().spec().taskTemplate().placement().constraints();
+    var fitting = nodes.stream().filter(node -> Constraint.allMet(constraints, node)).toList();
+    if (!constraints.isEmpty()
+        && fitting.stream().noneMatch(node -> node.status().state() == NodeState.READY)) {
+      fitting.forEach(node -> ids.add(node.id()));
+    }
+    return nodes.stream()
+        .filter(node -> ids.contains(node.id()) && node.status().state() != NodeState.READY)
+        .toList();
+  }
+
+  private void absentNode(Node node) {
+    var waiting =
+        services.stream()
+            .filter(health -> awaitedNodes(health, nodes, reports.data()).contains(node))
+            .map(ServiceHealth::name)
+            .toList();
+    var state = node.status().state();
+    var message = node.status().message();
+    var detail =
+        message.equals(NodeHealth.GOODBYE) ? "it was shut down or has left the swarm" : message;
+    var rest =
+        (detail.isEmpty() ? "" : ": " + detail)
+            + (waiting.isEmpty()
+                ? ""
+                : "; %s %s for it"
+                    .formatted(String.join(", ", waiting), waiting.size() == 1 ? "waits" : "wait"));
+    problems.add(
+        new Problem(
+            Subject.NODE,
+            node.id(),
+            node.name(),
+            state == NodeState.DOWN ? Tone.BAD : Tone.WARNING,
+            state.wire().toUpperCase(Locale.ROOT) + rest,
+            node.name() + " is " + state.wire() + rest,
+            "check that %s is on and reachable, then run skep doctor there".formatted(node.name()),
+            waiting));
+  }
+
+  private static boolean isUnwell(ServiceHealth health) {
+    return switch (health.state()) {
+      case FAILING, PENDING, PAUSED -> true;
+      case RUNNING, STOPPED, COMPLETE, STOPPING, STARTING, UPDATING -> false;
+    };
+  }
+
+  private void service(ServiceHealth health) {
+    if (!isUnwell(health)
+        || !awaitedNodes(health, nodes, reports.data()).isEmpty()
+        || waitsForUnwellService(health)) {
+      return;
+    }
+    var name = health.name();
+    var cause = CauseText.of(health);
+    boolean isFailing = health.state() == ServiceState.FAILING;
+    var verb = health.state() == ServiceState.PAUSED ? "is paused" : isFailing ? "fails" : "waits";
+    var count =
+        health.service().spec().mode().isJob()
+            ? "%d/%d tasks completed".formatted(health.completed(), health.desired())
+            : health.count() + " tasks run";
+    var affected = new ArrayList<>(List.of(name));
+    services.stream()
+        .filter(other -> awaitedServices(other).contains(name))
+        .forEach(other -> affected.add(other.name()));
+    problems.add(
+        new Problem(
+            Subject.SERVICE,
+            health.service().id(),
+            name,
+            isBroken(health) ? Tone.BAD : Tone.WARNING,
+            cause,
+            "%s %s: %s (%s)".formatted(name, verb, cause, count),
+            UpdateBlame.explains(health)
+                ? Problem.rollbackOf(name)
+                : (isFailing ? "skep service logs " : "skep service why ") + name,
+            affected));
+  }
+
+  /// A service whose tasks all run after one failure works, and so may one that waits for another
+  /// to start.
+  private static boolean isBroken(ServiceHealth health) {
+    if (health.isCrashLoop()) {
+      return health.tasks().stream().filter(task -> task.isFailed()).limit(2).count() > 1
+          || health.tasks().stream().anyMatch(task -> task.task().attempt() > 1);
+    }
+    return health.state() == ServiceState.FAILING
+        || (health.state() == ServiceState.PENDING && awaitedServices(health).isEmpty());
+  }
+
+  private static List<String> awaitedServices(ServiceHealth health) {
+    return health.state() != ServiceState.PENDING
+        ? List.of()
+        : health.service().spec().dependsOn().keySet().stream()
+            .filter(name -> health.reason().contains("waits for " + name + " "))
+            .toList();
+  }
+
+  /// A service that itself only waits for another does not count: services may wait in a circle.
+  private boolean waitsForUnwellService(ServiceHealth health) {
+    var awaited = awaitedServices(health);
+    return !awaited.isEmpty()
+        && services.stream()
+            .filter(other -> awaited.contains(other.name()))
+            .anyMatch(other -> isUnwell(other) && awaitedServices(other).isEmpty());
+  }
+
+  private void managers() {
+    var explained = new TreeSet<String>();
+    absent.forEach(node -> explained.add(node.name()));
+    for (var node : nodes) {
+      var message = node.managerStatus().map(status -> status.message()).orElse("");
+      if (!message.isEmpty() && explained.add(node.name())) {
+        problems.add(
+            new Problem(
+                Subject.NODE,
+                node.id(),
+                node.name(),
+                Tone.WARNING,
+                message,
+                node.name() + ": " + message,
+                "skep swarm status",
+                List.of()));
+      }
+    }
+    reports.managers().stream()
+        .filter(manager -> !explained.contains(manager.name()))
+        .forEach(this::manager);
+  }
+
+  private void manager(Manager manager) {
+    var left = manager.certificateExpires().map(end -> Duration.between(now, end));
+    if (manager.voter() && !manager.reachable()) {
+      manager(manager, Tone.BAD, "does not take part");
+    } else if (left.filter(Duration::isNegative).isPresent()) {
+      manager(manager, Tone.BAD, "has an expired certificate");
+    } else if (left.filter(time -> time.compareTo(EXPIRES_SOON) < 0).isPresent()) {
+      manager(
+          manager, Tone.WARNING, "has a certificate that expires in " + QuorumText.age(left.get()));
+    }
+  }
+
+  private void manager(Manager manager, Tone tone, String cause) {
+    var name = manager.name();
+    problems.add(
+        new Problem(
+            Subject.MANAGER,
+            manager.id(),
+            name,
+            tone,
+            cause,
+            name + " " + cause,
+            "on " + name + ": skep info",
+            List.of()));
+  }
+
+  /// One problem for the networks that fail on a node for the same reason.
+  private void networks() {
+    var seen = new TreeSet<String>();
+    for (var report : reports.networks()) {
+      if (isAbsent(report.nodeId()) || !seen.add(report.nodeId() + " " + report.explained())) {
+        continue;
+      }
+      var names =
+          reports.networks().stream()
+              .filter(other -> other.nodeId().equals(report.nodeId()))
+              .filter(other -> other.explained().equals(report.explained()))
+              .map(other -> other.network())
+              .collect(joining(", "));
+      boolean isBroken = !report.network().isEmpty();
+      problems.add(
+          new Problem(
+              Subject.NETWORK,
+              report.nodeId(),
+              report.node(),
+              isBroken ? Tone.BAD : Tone.WARNING,
+              (isBroken ? "network " + names + ": " : "") + report.explained(),
+              (isBroken ? names + " on " : "") + report.node() + ": " + report.explained(),
+              "on %s: the daemon's log says more".formatted(report.node()),
+              List.of()));
+    }
+  }
+
+  private boolean isAbsent(String nodeId) {
+    return absent.stream().anyMatch(node -> node.id().equals(nodeId));
+  }
+
+  private void data() {
+    for (var volume : reports.data().volumes()) {
+      var obstacle = Optional.of(volume.problem()).filter(text -> !text.isEmpty());
+      if (obstacle.isPresent() && !isExplained(volume)) {
+        boolean isNeeded = volume.type() == VolumeType.LOCAL && !volume.services().isEmpty();
+        volume(volume, isNeeded ? Tone.BAD : Tone.WARNING, obstacle.get());
+      } else {
+        VolumeText.leftovers(volume).ifPresent(text -> volume(volume, Tone.WARNING, text));
+      }
+    }
+    for (var warning : reports.data().warnings()) {
+      problems.add(
+          new Problem(
+              Subject.DATA,
+              warning.serviceId(),
+              warning.service(),
+              Tone.WARNING,
+              warning.text(),
+              warning.text(),
+              "skep service why " + warning.service(),
+              List.of(warning.service())));
+    }
+  }
+
+  /// Whether the problem of its home, or of a service that it holds back, covers the volume.
+  private boolean isExplained(VolumeInfo volume) {
+    return volume.copies(CopyRole.HOME).stream().anyMatch(home -> isAbsent(home.nodeId()))
+        || services.stream()
+            .anyMatch(health -> health.isHeld() && volume.services().contains(health.name()));
+  }
+
+  private void volume(VolumeInfo volume, Tone tone, String text) {
+    var name = volume.name();
+    problems.add(
+        new Problem(
+            Subject.VOLUME,
+            name,
+            name,
+            tone,
+            text,
+            text,
+            "skep volume inspect --pretty " + name,
+            volume.services()));
+  }
+}

@@ -1,0 +1,35 @@
+package skep.api.problems;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import skep.api.ManagerAccess;
+import skep.api.ingress.IngressView;
+import skep.api.ingress.RouteView;
+import skep.api.networks.NetworkEndpoints;
+import skep.api.view.VolumeView;
+import skep.api.volumes.DataWarnings;
+import skep.watch.SwarmData;
+import skep.watch.SwarmReports;
+
+/// Collects on the leader the reports that clients read through the API. The managers' status is
+/// left out, because it takes a request to each of them.
+public final class LeaderReports {
+  private LeaderReports() {}
+
+  public static CompletableFuture<SwarmReports> read(ManagerAccess manager, Instant now) {
+    return manager
+        .ingress()
+        .thenCombine(
+            NetworkEndpoints.reported(manager),
+            (facts, networks) -> {
+              var state = manager.state();
+              return new SwarmReports(
+                  List.of(),
+                  new IngressView(state, facts).ports(),
+                  new RouteView(state, facts).routes(now),
+                  networks,
+                  new SwarmData(new VolumeView(state).all(), DataWarnings.recentMoves(state, now)));
+            });
+  }
+}

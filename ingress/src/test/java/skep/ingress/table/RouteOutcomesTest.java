@@ -1,0 +1,40 @@
+package skep.ingress.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.ingress.table.RouteOutcomes.Outcome;
+
+final class RouteOutcomesTest {
+  /// @param reports each `SECOND:FAILED/REQUESTS`
+  /// @param since second of the newest task's start
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          one error on a quiet route,   1:1/1,                          0, 2,  false
+          a minority fails,             1:40/100,                       0, 2,  false
+          most fail,                    1:60/100,                       0, 2,  true
+          a quiet route adds up,        1:1/1 11:1/1 21:1/1 31:2/2,     0, 32, true
+          one good node among bad ones, 1:90/90 2:90/90 3:0/30,         0, 3,  true
+          a busy route recovers soon,   1:900/900 3:0/30 5:0/30 7:0/30, 0, 7,  false
+          no requests for a minute,     1:50/50,                        0, 62, false
+          the tasks were replaced,      1:50/50,                        2, 3,  false
+          """)
+  void a_route_fails_when_most_of_its_latest_requests_did(
+      String title, String reports, int since, int now, boolean isFailing) {
+    var outcomes = RouteOutcomes.NONE;
+    for (var report : reports.split(" ", -1)) {
+      var parts = report.split("[:/]", -1);
+      var time = Instant.ofEpochSecond(Long.parseLong(parts[0]));
+      outcomes =
+          outcomes.with(new Outcome(time, Long.parseLong(parts[2]), Long.parseLong(parts[1])));
+    }
+
+    var failure = outcomes.failure(Instant.ofEpochSecond(since), Instant.ofEpochSecond(now));
+
+    assertThat(failure.isPresent()).as(title).isEqualTo(isFailing);
+  }
+}

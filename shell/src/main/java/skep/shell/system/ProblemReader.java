@@ -1,0 +1,54 @@
+package skep.shell.system;
+
+import java.util.List;
+import java.util.function.BiConsumer;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.DataWarning;
+import skep.client.IngressPort;
+import skep.client.NetworkProblem;
+import skep.client.RouteInfo;
+import skep.client.SwarmStatus.Manager;
+import skep.model.Certificate;
+import skep.model.Node;
+import skep.model.VolumeInfo;
+import skep.shell.kit.CommandContext;
+import skep.view.Problem;
+import skep.view.ServiceHealth;
+import skep.watch.ProblemList;
+import skep.watch.SwarmData;
+import skep.watch.SwarmReports;
+
+/// Reads the input of [ProblemList] once, for a command.
+///
+/// @param refused receives the name of each part that the daemon refuses, and why. A part that an
+///   earlier version lacks is empty
+public record ProblemReader(CommandContext session, BiConsumer<String, String> refused) {
+  private static final int NOT_FOUND = 404;
+
+  public List<Problem> read(
+      List<ServiceHealth> services, List<Node> nodes, List<Manager> managers) {
+    var reports =
+        new SwarmReports(
+            managers,
+            list("ingress", IngressPort.class, "skep", "ingress"),
+            list("routes", RouteInfo.class, "skep", "routes"),
+            list("networks", NetworkProblem.class, "skep", "networks", "problems"),
+            new SwarmData(
+                list("volumes", VolumeInfo.class, "skep", "volumes"),
+                list("volumes", DataWarning.class, "skep", "data-warnings")));
+    var certificates = list("certificates", Certificate.class, "certificates");
+    return ProblemList.of(services, nodes, certificates, reports, session.pacer().now());
+  }
+
+  <T> List<T> list(String part, Class<T> type, String... path) {
+    try {
+      return session.list(type, ApiPath.of(path));
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        refused.accept(part, String.valueOf(e.getMessage()));
+      }
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,270 @@
+package skep.shell;
+
+import static skep.shell.Views.NOW;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.api.usage.Metrics;
+import skep.client.DataWarning;
+import skep.client.IngressPort;
+import skep.client.NetworkProblem;
+import skep.client.RouteInfo;
+import skep.ingress.table.IngressFacts;
+import skep.model.Certificate;
+import skep.model.Certificate.CertificateSource;
+import skep.model.ClusterObject;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceMode;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec.Placement;
+import skep.model.VolumeInfo;
+import skep.model.Webhook;
+import skep.notices.NoticeReconciler;
+import skep.notices.NoticeReconciler.TroubleChange;
+import skep.store.ClusterState;
+import skep.store.Draft;
+import skep.view.GroupView;
+import skep.view.GroupView.RaftRole;
+import skep.view.SwarmObjects;
+import skep.watch.ProblemList;
+import skep.watch.SwarmData;
+import skep.watch.SwarmReports;
+import skep.watch.SwarmView;
+import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.SwarmNews;
+
+/// A healthy swarm into which tests inject faults: nodes `m1` and `n2`, a stopped service `db`, and
+/// `web` with one task, a port, a route and a certificate. It gives each interface its input.
+final class FaultySwarm {
+  final List<NetworkProblem> networks = new ArrayList<>();
+  final List<DataWarning> warnings = new ArrayList<>();
+  private final Service db = Views.service("db", 0);
+  private Service web = Views.service("web", 1);
+  private List<Node> nodes = List.of(Views.node("m1", "ready"), Views.node("n2", "ready"));
+  private List<Task> tasks = List.of(task("t0", TaskState.RUNNING, "", NOW.minusSeconds(5)));
+  private List<VolumeInfo> volumes = List.of();
+  private Certificate certificate =
+      Certificate.of("c1", NOW, "shop.lan", CertificateSource.ACME)
+          .withNotAfter(Optional.of(NOW.plus(Duration.ofDays(60))));
+  private String routeState = "serving";
+  private String routeNote = "";
+  private String proxyText = "";
+  private String portState = "serving";
+  private String portText = "";
+
+  private static Task task(String id, TaskState state, String error, Instant created) {
+    return Views.task("web", 1, "m1", state.isTerminal() ? "shutdown" : "running", "new", "")
+        .withId(id)
+        .withCreatedAt(created)
+        .withStatus(TaskStatus.of(NOW.minusSeconds(5), state, "").withErr(error));
+  }
+
+  FaultySwarm task(TaskState state, String error) {
+    tasks = List.of(task("t0", state, error, NOW.minusSeconds(5)));
+    return route("serving", RouteInfo.NO_TASK);
+  }
+
+  FaultySwarm waiting(String reason) {
+    task(TaskState.PENDING, reason);
+    tasks = List.of(tasks.getFirst().withNodeId(Optional.empty()));
+    return this;
+  }
+
+  /// Tasks ran for minutes and failed with these errors; the next has just started.
+  FaultySwarm restartedAfter(String... errors) {
+    var slot = new ArrayList<>(List.of(tasks.getFirst().withAttempt(errors.length)));
+    for (int i = 0; i < errors.length; i++) {
+      slot.add(
+          task("old" + i, TaskState.FAILED, errors[i], NOW.minusSeconds(300L - i)).withAttempt(i));
+    }
+    tasks = slot;
+    return this;
+  }
+
+  FaultySwarm job() {
+    web =
+        web.withSpec(
+            web.spec()
+                .withMode(
+                    json(
+                        ServiceMode.class,
+                        "{'ReplicatedJob':{'TotalCompletions':1,'MaxConcurrent':1}}")));
+    return this;
+  }
+
+  FaultySwarm updated(String state, Instant time) {
+    var template = web.spec().taskTemplate();
+    var before = template.withContainerSpec(template.containerSpec().withImage("nginx:1.26"));
+    var end = Optional.of(time).filter(_ -> !state.equals(UpdateStatus.UPDATING));
+    web =
+        web.withPreviousSpec(Optional.of(web.spec().withTaskTemplate(before)))
+            .withUpdateStatus(
+                Optional.of(new UpdateStatus(state, Optional.of(time), end, "", 1, 0)));
+    return this;
+  }
+
+  FaultySwarm constraint(String text) {
+    var placement = Placement.ANYWHERE.withConstraints(List.of(text));
+    web =
+        web.withSpec(
+            web.spec().withTaskTemplate(web.spec().taskTemplate().withPlacement(placement)));
+    return this;
+  }
+
+  FaultySwarm nodeDown() {
+    nodes = List.of(nodes.getFirst(), Views.node("n2", "down"));
+    var text = RouteInfo.RequestsOfNode.NO_SESSION;
+    return proxy(text).port("silent", text);
+  }
+
+  FaultySwarm route(String state, String note) {
+    routeState = state;
+    routeNote = note;
+    return this;
+  }
+
+  /// What `n2` says about the route.
+  FaultySwarm proxy(String text) {
+    proxyText = text;
+    return this;
+  }
+
+  /// What `n2` says about the port.
+  FaultySwarm port(String state, String text) {
+    portState = state;
+    portText = text;
+    return this;
+  }
+
+  FaultySwarm certificate(String problem, Optional<Instant> end) {
+    certificate = certificate.withProblem(problem).withNotAfter(end);
+    return this;
+  }
+
+  /// @param role of the copy on `n2`
+  FaultySwarm volume(String problem, String role) {
+    volumes =
+        List.of(
+            json(
+                VolumeInfo.class,
+                """
+                {'Name':'data','Type':'local','State':'ok','Problem':'%s','Services':['web'],
+                 'Copies':[{'NodeID':'n2-id','Node':'n2','NodeState':'ready','Role':'%s'}]}
+                """
+                    .formatted(problem, role)));
+    return this;
+  }
+
+  private static <T> T json(Class<T> type, String text) {
+    return ModelJson.read(type, text.replace('\'', '"'));
+  }
+
+  private SwarmReports reports() {
+    var port =
+        """
+        {'PublishedPort':8080,'Protocol':'tcp','ServiceID':'web-id','Service':'web',
+         'Nodes':[{'NodeID':'n2-id','Node':'n2','Address':'','State':'%s','Text':'%s'}]}
+        """
+            .formatted(portState, portText);
+    var route =
+        """
+        {'Route':'shop.lan','ServiceID':'web-id','Service':'web','Tls':'auto','State':'%s',
+         'Notes':[%s],'Nodes':[{'NodeID':'n2-id','Node':'n2','Text':'%s'}]}
+        """
+            .formatted(routeState, routeNote.isEmpty() ? "" : "'" + routeNote + "'", proxyText);
+    return new SwarmReports(
+        List.of(),
+        List.of(json(IngressPort.class, port)),
+        List.of(json(RouteInfo.class, route)),
+        networks,
+        new SwarmData(volumes, warnings));
+  }
+
+  private List<ClusterObject> objects() {
+    var objects = new ArrayList<ClusterObject>(nodes);
+    objects.addAll(List.of(db, web, certificate));
+    objects.addAll(tasks);
+    return objects;
+  }
+
+  SwarmView view() {
+    var reports = reports();
+    var live = new DaemonConnection.Live("m1", Duration.ofMillis(8), "");
+    return SwarmView.UNKNOWN.after(
+        List.of(
+            new SwarmNews.Observed(
+                Views.status(3), reports.ports(), reports.routes(), networks, live),
+            new SwarmNews.Loaded(SwarmObjects.of(1, objects())),
+            new SwarmNews.DataRead(reports.data())),
+        NOW);
+  }
+
+  FakeApi api() {
+    var reports = reports();
+    return new FakeApi()
+        .on("GET /version", "{\"Version\":\"1.2.3\"}")
+        .on("GET /info", "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\"}}")
+        .on("GET /skep/status", ModelJson.write(Views.status(3)))
+        .on("GET /nodes", ModelJson.write(nodes))
+        .on("GET /services", ModelJson.write(List.of(db, web)))
+        .on("GET /services/web", ModelJson.write(web))
+        .on("GET /tasks", ModelJson.write(tasks))
+        .on("GET /certificates", ModelJson.write(List.of(certificate)))
+        .on("GET /skep/ingress", ModelJson.write(reports.ports()))
+        .on("GET /skep/routes", ModelJson.write(reports.routes()))
+        .on("GET /skep/networks/problems", ModelJson.write(networks))
+        .on("GET /skep/volumes", ModelJson.write(volumes))
+        .on("GET /skep/data-warnings", ModelJson.write(warnings));
+  }
+
+  private ClusterState state() {
+    var draft = new Draft(ClusterState.EMPTY);
+    objects().forEach(draft::put);
+    return draft.state();
+  }
+
+  String metrics() {
+    var group =
+        new GroupView(
+            "n1",
+            RaftRole.LEADER,
+            1,
+            Optional.of("n1"),
+            Duration.ZERO,
+            1,
+            1,
+            List.of(),
+            Optional.empty());
+    return new Metrics(state(), group, NOW, IngressFacts.NONE, List.of(), reports()).text();
+  }
+
+  /// The webhook after this state has lasted for two minutes.
+  Webhook notices(Webhook before) {
+    var webhook = before;
+    SortedMap<String, TroubleChange> changes = new TreeMap<>();
+    for (int minute = 0; minute <= 2; minute++) {
+      var now = NOW.plusSeconds(60L * minute);
+      var plan =
+          NoticeReconciler.plan(
+              state(),
+              webhook,
+              changes,
+              now,
+              () -> "id",
+              services -> ProblemList.of(services, nodes, List.of(certificate), reports(), now));
+      webhook = plan.webhook();
+      changes = plan.changes();
+    }
+    return webhook;
+  }
+}
