@@ -22,7 +22,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
-import skep.ingress.http.AuthMessages.Field;
+import skep.ingress.http.AuthMessages.AuthField;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.model.RouteGuards.AuthAddress;
 import skep.model.RouteGuards.ForwardAuth;
@@ -56,7 +56,7 @@ public final class AuthClient implements AutoCloseable {
 
   /// The final response of an auth server.
   @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
-  public record AuthResponse(int status, List<Field> fields, byte[] body) {}
+  public record AuthResponse(int status, List<AuthField> fields, byte[] body) {}
 
   private record Endpoint(String host, int port) {}
 
@@ -103,7 +103,7 @@ public final class AuthClient implements AutoCloseable {
   /// @param service the tasks behind the address; empty: its host is dialled
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   public CompletableFuture<AuthResponse> ask(
-      ForwardAuth auth, Optional<AuthService> service, List<Field> fields) {
+      ForwardAuth auth, Optional<AuthService> service, List<AuthField> fields) {
     var address = auth.server();
     var endpoints =
         service
@@ -134,7 +134,7 @@ public final class AuthClient implements AutoCloseable {
   }
 
   private record Call(
-      AuthAddress address, List<Endpoint> endpoints, List<Field> fields, long deadlineNanos) {}
+      AuthAddress address, List<Endpoint> endpoints, List<AuthField> fields, long deadlineNanos) {}
 
   /// Tasks take turns.
   private List<Endpoint> endpoints(AuthService service) {
@@ -186,12 +186,12 @@ public final class AuthClient implements AutoCloseable {
     if (response.getStatus() < 200) {
       throw new IllegalStateException("it sent the interim status " + response.getStatus());
     }
-    var fields = new ArrayList<Field>();
+    var fields = new ArrayList<AuthField>();
     for (var header : response.getHeaders()) {
       var value = header.getValue() == null ? "" : header.getValue();
       boolean isRelative = header.getHeader() == HttpHeader.LOCATION && !value.matches("\\w+://.*");
       fields.add(
-          new Field(
+          new AuthField(
               header.getName(),
               isResolved && isRelative
                   ? response.getRequest().getURI().resolve(URI.create(value)).toString()

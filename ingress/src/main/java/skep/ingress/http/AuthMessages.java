@@ -37,7 +37,7 @@ public final class AuthMessages {
           "x-real-ip");
 
   /// One header line.
-  public record Field(String name, String value) {
+  public record AuthField(String name, String value) {
     /// The name in lower case and with `-` for `_`, which CGI's variables do not tell apart.
     String key() {
       return keyOf(name);
@@ -47,27 +47,28 @@ public final class AuthMessages {
   private AuthMessages() {}
 
   /// The headers of the request to the auth server.
-  public static List<Field> request(ForwardAuth auth, RequestHead request, RequestOrigin origin) {
-    var fields = new ArrayList<Field>();
+  public static List<AuthField> request(
+      ForwardAuth auth, RequestHead request, RequestOrigin origin) {
+    var fields = new ArrayList<AuthField>();
     // Authelia prefers X-Original-URL to the headers below, so a client must not choose it.
-    request.eachPassedOn((name, value) -> fields.add(new Field(name, value)));
+    request.eachPassedOn((name, value) -> fields.add(new AuthField(name, value)));
     fields.removeIf(field -> field.key().startsWith("x-original-"));
     var own =
         List.of(
-            new Field("X-Forwarded-Method", request.method()),
-            new Field("X-Forwarded-Proto", origin.isTls() ? "https" : "http"),
-            new Field("X-Forwarded-Host", request.canonicalAuthority()),
-            new Field("X-Forwarded-Port", request.port(origin.isTls())),
-            new Field("X-Forwarded-Uri", request.targetWithout(auth.strip())),
-            new Field("X-Forwarded-For", origin.address()),
-            new Field("X-Real-IP", origin.address()));
+            new AuthField("X-Forwarded-Method", request.method()),
+            new AuthField("X-Forwarded-Proto", origin.isTls() ? "https" : "http"),
+            new AuthField("X-Forwarded-Host", request.canonicalAuthority()),
+            new AuthField("X-Forwarded-Port", request.port(origin.isTls())),
+            new AuthField("X-Forwarded-Uri", request.targetWithout(auth.strip())),
+            new AuthField("X-Forwarded-For", origin.address()),
+            new AuthField("X-Real-IP", origin.address()));
     fields.addAll(own);
     auth.setHeaders()
         .forEach(
             (name, value) -> {
               fields.removeIf(field -> field.key().equals(keyOf(name)));
               if (!value.isEmpty()) {
-                fields.add(new Field(name, value));
+                fields.add(new AuthField(name, value));
               }
             });
     var wanted = auth.requestHeaders().stream().map(AuthMessages::keyOf).toList();
@@ -82,10 +83,11 @@ public final class AuthMessages {
 
   /// Replaces the headers that `auth` vouches for with those of its 2xx response. A client's own
   /// copy is removed even if the response has none.
-  public static List<Field> granted(ForwardAuth auth, List<Field> request, List<Field> response) {
+  public static List<AuthField> granted(
+      ForwardAuth auth, List<AuthField> request, List<AuthField> response) {
     var isVouched = vouched(auth);
     var granted = response.stream().filter(isVouched).toList();
-    var names = granted.stream().map(Field::key).toList();
+    var names = granted.stream().map(AuthField::key).toList();
     var fields = new ArrayList<>(request);
     fields.removeIf(
         field -> OWN.contains(field.key()) ? names.contains(field.key()) : isVouched.test(field));
@@ -94,12 +96,12 @@ public final class AuthMessages {
   }
 
   /// The same for the head that a task gets.
-  public static byte[] granted(ForwardAuth auth, byte[] head, List<Field> response) {
+  public static byte[] granted(ForwardAuth auth, byte[] head, List<AuthField> response) {
     var lines = new String(head, ISO_8859_1).split("\r\n");
-    var fields = new ArrayList<Field>();
+    var fields = new ArrayList<AuthField>();
     for (int i = 1; i < lines.length; i++) {
       int colon = lines[i].indexOf(':');
-      fields.add(new Field(lines[i].substring(0, colon), lines[i].substring(colon + 2)));
+      fields.add(new AuthField(lines[i].substring(0, colon), lines[i].substring(colon + 2)));
     }
     return (lines[0] + "\r\n" + text(granted(auth, fields, response)) + "\r\n")
         .getBytes(ISO_8859_1);
@@ -107,12 +109,12 @@ public final class AuthMessages {
 
   /// The auth server's refusal as the client gets it: a redirect to a login page, a challenge or an
   /// error.
-  public static OwnResponse denied(int status, List<Field> response, byte[] body) {
+  public static OwnResponse denied(int status, List<AuthField> response, byte[] body) {
     var fields = response.stream().filter(field -> !FRAMING.contains(field.key())).toList();
     return new OwnResponse(status, text(fields), new String(body, ISO_8859_1));
   }
 
-  private static Predicate<Field> vouched(ForwardAuth auth) {
+  private static Predicate<AuthField> vouched(ForwardAuth auth) {
     var names = auth.responseHeaders().stream().map(AuthMessages::keyOf).toList();
     Predicate<String> pattern =
         auth.responsePattern().isEmpty()
@@ -125,7 +127,7 @@ public final class AuthMessages {
                 || pattern.test(field.name()));
   }
 
-  private static String text(List<Field> fields) {
+  private static String text(List<AuthField> fields) {
     var writer = new HeadWriter();
     fields.forEach(field -> writer.line(field.name(), field.value()));
     return writer.toString();

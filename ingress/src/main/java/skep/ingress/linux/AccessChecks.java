@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import skep.ingress.ServedRoute;
 import skep.ingress.auth.AuthClient.AuthResponse;
 import skep.ingress.http.AuthMessages;
-import skep.ingress.http.AuthMessages.Field;
+import skep.ingress.http.AuthMessages.AuthField;
 import skep.ingress.http.OwnResponse;
 import skep.ingress.http.RequestHead;
 import skep.ingress.http.RequestOrigin;
@@ -40,7 +40,7 @@ final class AccessChecks {
   private final List<AuthService> services;
 
   /// For each auth server, the headers of its request.
-  private final List<List<Field>> questions = new ArrayList<>();
+  private final List<List<AuthField>> questions = new ArrayList<>();
 
   private AccessChecks(HttpLoop http, RouteSpec spec, List<AuthService> services) {
     this.http = http;
