@@ -29,6 +29,8 @@ public record Problem(
     SERVICE,
     NODE,
     MANAGER,
+    /// A disk of a node; the id is the node's.
+    DISK,
     /// The HTTP proxy of a node; the id is the node's.
     PROXY,
     PORT,

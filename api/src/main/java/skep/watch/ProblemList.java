@@ -68,6 +68,7 @@ public final class ProblemList {
     var list = new ProblemList(services, nodes, reports, now);
     list.absent.forEach(list::absentNode);
     services.stream().filter(row -> row.state() == ServiceState.FAILING).forEach(list::service);
+    nodes.forEach(list::disk);
     list.managers();
     list.problems.addAll(
         new IngressProblems(services, list.absent, certificates, reports, now).all());
@@ -133,6 +134,25 @@ public final class ProblemList {
             node.name() + " is " + state.wire() + rest,
             "check that %s is on and reachable, then run skep doctor there".formatted(node.name()),
             waiting));
+  }
+
+  private void disk(Node node) {
+    node.description()
+        .fullDisk()
+        .filter(_ -> !isAbsent(node.id()))
+        .map(NodeHealth::diskProblem)
+        .ifPresent(
+            cause ->
+                problems.add(
+                    new Problem(
+                        Subject.DISK,
+                        node.id(),
+                        node.name(),
+                        Tone.BAD,
+                        cause + ": see `skep node df`",
+                        node.name() + " " + cause,
+                        NodeHealth.FREE_DISK,
+                        List.of())));
   }
 
   private static boolean isUnwell(ServiceHealth health) {

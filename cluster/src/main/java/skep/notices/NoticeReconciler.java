@@ -40,6 +40,7 @@ public final class NoticeReconciler {
   /// The event when there is no trouble.
   private static final String NONE = "";
 
+  private static final String DISK_FULL = "disk-full";
   private static final String FAILING = "failing";
 
   /// Failed attempts to renew a certificate before somebody should know.
@@ -95,7 +96,8 @@ public final class NoticeReconciler {
     var services = state.services().values().stream().map(this::health).toList();
     var open = new TreeSet<String>();
     for (var problem : listing.apply(services)) {
-      var about = new About(problem.subject().word(), problem.id(), problem.name());
+      var kind = problem.subject() == Problem.Subject.DISK ? "node" : problem.subject().word();
+      var about = new About(kind, problem.id(), problem.name());
       if (open.add(about.key())) {
         begin(about, problem, services);
       }
@@ -130,6 +132,7 @@ public final class NoticeReconciler {
     Optional<String> event =
         switch (problem.subject()) {
           case NODE -> Optional.of("down").filter(_ -> problem.isError());
+          case DISK -> Optional.of(DISK_FULL);
           // A paused update has a notice of its own.
           case SERVICE ->
               services.stream()
@@ -151,10 +154,14 @@ public final class NoticeReconciler {
     var noun =
         switch (problem.subject()) {
           case SERVICE, NODE, MANAGER, PORT, ROUTE, CERTIFICATE, NETWORK -> about.kind() + " ";
-          case PROXY -> "node ";
+          case DISK, PROXY -> "node ";
           case VOLUME, DATA -> "";
         };
-    event.ifPresentOrElse(word -> compare(about, word, noun + problem.text()), () -> keep(about));
+    var text =
+        noun
+            + problem.text()
+            + (problem.subject() == Problem.Subject.DISK ? ": " + problem.fix() : "");
+    event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
   }
 
   /// A trouble that the receiver knows of is no longer in the list. Nothing is sent about a node,
@@ -162,12 +169,17 @@ public final class NoticeReconciler {
   private void end(String key) {
     var kind = key.substring(0, key.indexOf('/'));
     var id = key.substring(kind.length() + 1);
+    boolean wasFull = DISK_FULL.equals(webhook.troubles().get(key));
     switch (kind) {
       case "node" ->
           state
               .node(id)
               .ifPresent(
-                  node -> recover(node, node.status().state() == NodeState.READY, "is back"));
+                  node ->
+                      recover(
+                          node,
+                          node.status().state() == NodeState.READY,
+                          wasFull ? "has free disk space again" : "is back"));
       case "service" ->
           state
               .service(id)

@@ -121,6 +121,15 @@ final class FaultySwarm {
     return this;
   }
 
+  FaultySwarm fullDisk() {
+    var node = nodes.getLast();
+    nodes =
+        List.of(
+            nodes.getFirst(),
+            node.withDescription(node.description().withFullDisk(Optional.of("/data"))));
+    return this;
+  }
+
   FaultySwarm nodeDown() {
     nodes = List.of(nodes.getFirst(), Views.node("n2", "down"));
     var text = RouteInfo.RequestsOfNode.NO_SESSION;

@@ -78,6 +78,14 @@ final class ProblemsEverywhereTest {
 
   static Stream<Fault> faults() {
     return Stream.of(
+        new Fault(
+            "disk is full",
+            FaultySwarm::fullDisk,
+            Tone.BAD,
+            "nearly full disk at /data",
+            "skep node df",
+            "disk-full",
+            false),
         error(
             "task crashes", s -> s.task(TaskState.FAILED, EXIT_1), "exits with 1", LOGS, "failing"),
         error(

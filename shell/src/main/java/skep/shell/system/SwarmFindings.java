@@ -94,6 +94,7 @@ public final class SwarmFindings {
         switch (problem.subject()) {
           case SERVICE -> "services";
           case NODE -> "nodes";
+          case DISK -> "disks";
           case MANAGER -> "manager";
           case PROXY, PORT -> "ingress";
           case ROUTE -> "routes";

@@ -98,7 +98,7 @@ public final class TroubleTable {
     return switch (subject) {
       case SERVICE, ROUTE, CERTIFICATE, VOLUME, DATA -> new Hint(Action.Look.WHY, "why");
       case NODE -> new Hint(Action.Look.EVENTS_OF, "events");
-      case MANAGER, PROXY, NETWORK -> new Hint(Action.Look.DESCRIBE, "describe");
+      case MANAGER, DISK, PROXY, NETWORK -> new Hint(Action.Look.DESCRIBE, "describe");
       case PORT -> new Hint(Action.Go.OPEN, "open");
     };
   }
@@ -106,7 +106,7 @@ public final class TroubleTable {
   private static Ref ref(Problem problem) {
     return switch (problem.subject()) {
       case SERVICE, DATA -> Ref.service(problem.id());
-      case NODE, PROXY, NETWORK -> Ref.node(problem.id());
+      case NODE, DISK, PROXY, NETWORK -> Ref.node(problem.id());
       case MANAGER -> new Ref(Ref.Kind.MANAGER, problem.id());
       case PORT -> new Ref(Ref.Kind.PORT, problem.id());
       case ROUTE -> new Ref(Ref.Kind.ROUTE, problem.id());
