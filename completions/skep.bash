@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context image ingress middleware network node route secret service stack swarm volume completion daemon dash demo dial-stdio doctor down events exec info install logs ps restart run scale stop top up version'
+    choices='bootstrap certificate config context image ingress middleware network node route secret service stack swarm volume completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps restart run scale start stop top up version'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -112,7 +112,7 @@ _skep() {
     choices='create inspect ls rm update'
     ;;
   service)
-    choices='create edit exec inspect logs ls ps restart rm rollback scale stop update wait why'
+    choices='create edit exec inspect logs ls ps restart rm rollback scale start stop update wait why'
     ;;
   stack)
     choices='config deploy diff ls ps rm services'
@@ -411,6 +411,10 @@ _skep() {
     flags='--detach -d --dry-run --timeout --help'
     takes=' --timeout '
     ;;
+  'service start')
+    flags='--detach -d --dry-run --timeout --help'
+    takes=' --timeout '
+    ;;
   'service stop')
     flags='--detach -d --dry-run --timeout --help'
     takes=' --timeout '
@@ -539,6 +543,9 @@ _skep() {
     choices='bash zsh fish'
     flags='--help'
     ;;
+  'cp')
+    flags='--follow-link -L --help'
+    ;;
   'daemon')
     flags='--help'
     stops='1'
@@ -570,6 +577,9 @@ _skep() {
     takes=' --env -e --user -u --workdir -w --env-file --detach-keys '
     stops='1'
     ;;
+  'forward')
+    flags='--help'
+    ;;
   'info')
     flags='--format -f --help'
     takes=' --format -f '
@@ -596,6 +606,10 @@ _skep() {
     stops='1'
     ;;
   'scale')
+    flags='--detach -d --dry-run --timeout --help'
+    takes=' --timeout '
+    ;;
+  'start')
     flags='--detach -d --dry-run --timeout --help'
     takes=' --timeout '
     ;;

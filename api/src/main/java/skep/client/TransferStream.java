@@ -124,6 +124,15 @@ public final class TransferStream implements AutoCloseable {
     return bytes;
   }
 
+  /// For an end that neither reads nor writes for a while.
+  ///
+  /// @throws IOException if either end has closed the stream, or the connection is lost
+  public void requireConnected() throws IOException {
+    synchronized (state) {
+      requireOpen();
+    }
+  }
+
   /// Closes the stream; the peer gets an {@link IOException} with this message after the data that
   /// was already written. Does not block.
   public void fail(String message) {

@@ -66,16 +66,8 @@ final class LocalExecs implements AutoCloseable {
             429, AT_ONCE_MAX + " commands run in this node's tasks already, which is the limit");
       }
     }
-    var request =
-        new ExecRequest(
-            spec.command(),
-            spec.isTty(),
-            spec.hasInput(),
-            spec.env(),
-            spec.user(),
-            spec.directory());
     var task = call.query().getOrDefault("task", "");
-    var process = ContainerCalls.await(streams.exec(task, request));
+    var process = ContainerCalls.await(streams.exec(task, request(spec)));
     var bytes = new byte[ID_BYTES];
     RANDOM.nextBytes(bytes);
     var id = HexFormat.of().formatHex(bytes);
@@ -85,6 +77,11 @@ final class LocalExecs implements AutoCloseable {
     CompletableFuture.delayedExecutor(ATTACH_SECONDS, TimeUnit.SECONDS)
         .execute(() -> closeUnread(id));
     return ApiResponse.json(201, new ExecCreated(id));
+  }
+
+  static ExecRequest request(ExecSpec spec) {
+    return new ExecRequest(
+        spec.command(), spec.isTty(), spec.hasInput(), spec.env(), spec.user(), spec.directory());
   }
 
   private void closeUnread(String id) {
@@ -224,8 +221,12 @@ final class LocalExecs implements AutoCloseable {
     private static String line(ExecEvent event) {
       return ModelJson.write(
           switch (event) {
-            case ExecEvent.Output(var isError, var base64) ->
-                new ExecLine(isError ? LogLine.ERR : LogLine.OUT, base64, 0, "");
+            case ExecEvent.Output(var isError, var bytes) ->
+                new ExecLine(
+                    isError ? LogLine.ERR : LogLine.OUT,
+                    Base64.getEncoder().encodeToString(bytes),
+                    0,
+                    "");
             case ExecEvent.Exited(var code) -> new ExecLine(ExecLine.EXIT, "", code, "");
           });
     }

@@ -127,6 +127,11 @@ public interface Engine {
     return Optional.empty();
   }
 
+  /// Empty for an engine whose containers have no files and ports.
+  default Optional<ContainerAccess> access() {
+    return Optional.empty();
+  }
+
   /// Logs, commands and usage of the containers.
   default TaskStreams streams() {
     return TaskStreams.NONE;

@@ -12,7 +12,7 @@ import skep.engine.TaskStreams.EngineFeed;
 public final class QueueFeed<T> implements EngineFeed<T> {
   private static final int AT_ONCE = 500;
 
-  private final int limit;
+  private int limit;
   private final Runnable onClose;
   private final ArrayDeque<T> waiting = new ArrayDeque<>();
   private Optional<EngineException> failure = Optional.empty();
@@ -39,6 +39,25 @@ public final class QueueFeed<T> implements EngineFeed<T> {
     waiting.addLast(item);
     notifyAll();
     return true;
+  }
+
+  /// Waits until {@link #put} would not block; false if it still would.
+  public synchronized boolean awaitRoom(Duration atMost) throws InterruptedException {
+    long deadline = System.nanoTime() + atMost.toNanos();
+    while (waiting.size() >= limit && !isClosed) {
+      long leftMs = (deadline - System.nanoTime()) / 1_000_000;
+      if (leftMs <= 0) {
+        return false;
+      }
+      wait(leftMs);
+    }
+    return true;
+  }
+
+  /// Lets this many items wait from now on.
+  public synchronized void setLimit(int items) {
+    limit = items;
+    notifyAll();
   }
 
   /// Like {@link #put}, but fails the reader instead of blocking when the queue is full.

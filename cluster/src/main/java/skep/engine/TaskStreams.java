@@ -78,8 +78,9 @@ public interface TaskStreams {
 
     /// Some output.
     ///
-    /// @param base64 of at most 16 KB
-    record Output(boolean isError, String base64) implements ExecEvent {}
+    /// @param bytes at most 16 KB
+    @SuppressWarnings("ArrayRecordComponent") // never compared or used as a key
+    record Output(boolean isError, byte[] bytes) implements ExecEvent {}
 
     /// The command has ended; the last event.
     record Exited(int code) implements ExecEvent {}

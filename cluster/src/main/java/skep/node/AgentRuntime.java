@@ -26,6 +26,7 @@ import skep.client.PushedImages;
 import skep.client.TransferGrant;
 import skep.containers.ContainerCalls;
 import skep.containers.MountCalls;
+import skep.containers.TaskPipes;
 import skep.containers.VolumeCalls;
 import skep.delivery.NodeImages;
 import skep.engine.Engine;
@@ -107,6 +108,11 @@ final class AgentRuntime implements AutoCloseable {
     this.transfers = NodeTransfers.create(tls, api, dialled);
     this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
     transfers.register(MountSources.PULL, new MountCalls(means.engine())::pull);
+    new TaskPipes(
+            means.engine().streams(),
+            means.engine().access(),
+            imageDirectory.resolveSibling("spool"))
+        .register(transfers::register);
     this.images =
         means
             .engine()

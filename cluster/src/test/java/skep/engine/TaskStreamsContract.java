@@ -9,7 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -80,8 +79,8 @@ public interface TaskStreamsContract extends EngineContract {
   private static String text(List<ExecEvent> events) {
     var bytes = new ByteArrayOutputStream();
     for (var event : events) {
-      if (event instanceof Output(var _, var base64)) {
-        bytes.writeBytes(Base64.getDecoder().decode(base64));
+      if (event instanceof Output(var _, var piece)) {
+        bytes.writeBytes(piece);
       }
     }
     return bytes.toString(UTF_8);

@@ -1,12 +1,12 @@
 package skep.shell;
 
-import skep.shell.image.ImageCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import skep.shell.bootstrap.BootstrapCommands;
 import skep.shell.context.ContextCommands;
+import skep.shell.image.ImageCommands;
 import skep.shell.ingress.CertificateCommands;
 import skep.shell.ingress.IngressCommands;
 import skep.shell.ingress.MiddlewareCommands;
@@ -18,8 +18,10 @@ import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
 import skep.shell.project.DownCommand;
 import skep.shell.project.UpCommand;
+import skep.shell.service.PortForward;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.ServiceRun;
+import skep.shell.service.TaskCopy;
 import skep.shell.stack.FileCommands;
 import skep.shell.stack.StackCommands;
 import skep.shell.swarm.SwarmCommands;
@@ -40,7 +42,9 @@ public final class Commands {
     others.add(DashCommand.command("dash", DashCommand.SUMMARY));
     others.add(DashCommand.command("top", "The same as skep dash"));
     others.add(EventsCommand.command());
+    others.add(PortForward.command());
     others.add(ServiceRun.command());
+    others.add(TaskCopy.command());
     others.add(UpCommand.command());
     others.add(DownCommand.command());
     commands.addAll(both(others, SystemCommands.all(Commands::table)));

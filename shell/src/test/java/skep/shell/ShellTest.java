@@ -82,6 +82,7 @@ class ShellTest {
 
             Commands:
               completion   Print a completion script for a shell
+              cp           Copy files or directories between this machine and a task
               daemon       Run this machine's node until told to stop
               dash         Show the whole swarm live, and run it, in a full-screen terminal
               demo         Run a whole swarm on this machine, to try things out
@@ -90,6 +91,7 @@ class ShellTest {
               down         Remove the Compose project in this directory, and keep its data
               events       Show what changed in the swarm, oldest first
               exec         The same as skep service exec
+              forward      Reach a port of a service from this machine, until Ctrl-C
               info         Display system-wide information
               install      Install this program, its completions and manual pages
               logs         The same as skep service logs
@@ -97,6 +99,7 @@ class ShellTest {
               restart      The same as skep service restart
               run          Run a command in a new container like those of a service
               scale        The same as skep service scale
+              start        The same as skep service start
               stop         The same as skep service stop
               top          The same as skep dash
               up           Build and deploy the Compose project in this directory

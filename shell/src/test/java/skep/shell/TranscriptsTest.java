@@ -72,6 +72,8 @@ class TranscriptsTest {
               Map.entry("service rm", "web"),
               Map.entry("service rollback", "-d web"),
               Map.entry("service scale", "-d web=3"),
+              Map.entry("service start", "-d web"),
+              Map.entry("start", "-d web"),
               Map.entry("service stop", "-d web"),
               Map.entry("stop", "-d web"),
               Map.entry("service update", "-d --image nginx:2 web"),

@@ -1,7 +1,5 @@
 package skep.engine.docker;
 
-import skep.model.PushedImage;
-import skep.engine.EngineImages;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -28,8 +26,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import skep.engine.ContainerAccess;
 import skep.engine.Engine;
 import skep.engine.EngineDialer;
+import skep.engine.EngineImages;
 import skep.engine.EngineMounts;
 import skep.engine.EngineVolumes;
 import skep.engine.TaskContainer;
@@ -37,6 +37,7 @@ import skep.engine.TaskNetworks;
 import skep.engine.TaskStreams;
 import skep.model.Fields;
 import skep.model.NodeDescription;
+import skep.model.PushedImage;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.overlay.plan.BridgeNetwork;
@@ -62,6 +63,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private final DockerClient patient;
 
   private final DockerStreams streams;
+  private final HeldOutputs outputs;
   private final DockerNetworks networks;
   private final DockerVolumes volumes;
   private final DockerMounts mounts;
@@ -99,6 +101,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             () -> firstUserId,
             store.localTags()::of);
     this.streams = new DockerStreams(client, patient, config, clusterId, threads);
+    this.outputs = new HeldOutputs(config);
   }
 
   /// The engine at `DOCKER_HOST`, or at `/var/run/docker.sock`. Does not connect yet.
@@ -310,8 +313,13 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   @Override
+  public Optional<ContainerAccess> access() {
+    return Optional.of(new DockerAccess(streams, outputs));
+  }
+
+  @Override
   public CompletableFuture<Void> start(String containerId) {
-    return asyncRun(() -> networks.start(containerId));
+    return asyncRun(() -> networks.start(containerId, outputs));
   }
 
   @Override

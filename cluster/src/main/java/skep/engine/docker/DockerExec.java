@@ -8,39 +8,111 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.core.DockerClientConfig;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
-import java.util.Base64;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.QueueFeed;
 import skep.engine.TaskStreams.EngineFeed;
 import skep.engine.TaskStreams.ExecEvent;
 import skep.engine.TaskStreams.ExecProcess;
+import skep.model.Fields;
 
-/// A command in a container, over a connection of its own.
+/// A command in a container, or the container's own process, over a connection of its own.
 final class DockerExec implements ExecProcess {
   private static final int EVENTS_WAITING_MAX = 64;
   private static final int PIECE_BYTES_MAX = 16 << 10;
 
+  /// Holds what the Engine and the kernel have buffered when a process ends.
+  private static final int EVENTS_AT_END_MAX = 512;
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final int EXIT_POLLS_MAX = 100;
+
   private final DockerClient client;
-  private final DockerClientConfig config;
   private final Executor threads;
-  private final String id;
-  private final boolean isTty;
+  private final Subject subject;
   private final CompletableFuture<ExecConnection> connection = new CompletableFuture<>();
   private final QueueFeed<ExecEvent> events = new QueueFeed<>(EVENTS_WAITING_MAX, this::close);
 
+  /// Asked for when the reader first falls behind.
+  private Optional<CompletableFuture<ProcessState>> stalled = Optional.empty();
+
+  /// The process at the other end of the connection.
+  private interface Subject {
+    ExecConnection connect() throws IOException;
+
+    ProcessState inspect();
+
+    void resize(int rows, int columns);
+  }
+
+  /// @param exitCode empty while it runs
+  private record ProcessState(long pid, Optional<Long> exitCode) {
+    static ProcessState of(@Nullable Boolean isRunning, @Nullable Long pid, @Nullable Long code) {
+      return new ProcessState(
+          Fields.or(pid, 0L),
+          Optional.ofNullable(code).filter(_ -> !Boolean.TRUE.equals(isRunning)));
+    }
+  }
+
+  private DockerExec(DockerStreams engine, Subject subject) {
+    this.client = engine.client();
+    this.threads = engine.threads();
+    this.subject = subject;
+  }
+
   /// @param id Docker's id of the command
-  DockerExec(
-      DockerClient client, DockerClientConfig config, Executor threads, String id, boolean isTty) {
-    this.client = client;
-    this.config = config;
-    this.threads = threads;
-    this.id = id;
-    this.isTty = isTty;
+  static DockerExec ofCommand(DockerStreams engine, String id, boolean isTty) {
+    return new DockerExec(
+        engine,
+        new Subject() {
+          @Override
+          public ExecConnection connect() throws IOException {
+            return ExecConnection.open(engine.config(), id, isTty);
+          }
+
+          @Override
+          public ProcessState inspect() {
+            var exec = engine.client().inspectExecCmd(id).exec();
+            return ProcessState.of(exec.isRunning(), exec.getPidLong(), exec.getExitCodeLong());
+          }
+
+          @Override
+          public void resize(int rows, int columns) {
+            engine.client().resizeExecCmd(id).withSize(rows, columns).exec();
+          }
+        });
+  }
+
+  /// The first process of a container; takes no input.
+  static DockerExec ofContainer(DockerStreams engine, String id, ExecConnection attached) {
+    return new DockerExec(
+        engine,
+        new Subject() {
+          @Override
+          public ExecConnection connect() {
+            return attached;
+          }
+
+          @Override
+          public ProcessState inspect() {
+            var state = engine.client().inspectContainerCmd(id).exec().getState();
+            return ProcessState.of(state.getRunning(), state.getPidLong(), state.getExitCodeLong());
+          }
+
+          @Override
+          public void resize(int rows, int columns) {
+            // It has no terminal.
+          }
+        });
   }
 
   @Override
@@ -49,13 +121,12 @@ final class DockerExec implements ExecProcess {
   }
 
   private void run() {
-    try (var open = ExecConnection.open(config, id, isTty)) {
+    try (var open = subject.connect()) {
       if (!connection.complete(open)) {
         return;
       }
       open.read(this::heard);
-      var exit = client.inspectExecCmd(id).exec().getExitCodeLong();
-      events.put(new ExecEvent.Exited(exit == null ? 0 : exit.intValue()));
+      events.put(new ExecEvent.Exited(exitCode()));
       events.end();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -67,6 +138,41 @@ final class DockerExec implements ExecProcess {
     }
   }
 
+  /// The output also ends when the Engine restarts, which is no success.
+  private int exitCode() throws IOException, InterruptedException {
+    for (int i = 0; i < EXIT_POLLS_MAX; i++) {
+      var code = subject.inspect().exitCode();
+      if (code.isPresent()) {
+        return code.get().intValue();
+      }
+      Thread.sleep(POLL);
+    }
+    throw new IOException("the engine closed the output before the command ended");
+  }
+
+  /// The Engine discards output that is still unread 2 s after the process has ended. So from then
+  /// on it is read without waiting for a slow reader. The Engine does not respond to an inspection
+  /// during those seconds; the host's process table does.
+  private void awaitRoom() throws InterruptedException {
+    while (!events.awaitRoom(POLL)) {
+      if (stalled.isEmpty()) {
+        stalled = Optional.of(CompletableFuture.supplyAsync(subject::inspect, threads));
+      } else if (!isAlive(stalled.get())) {
+        events.setLimit(EVENTS_AT_END_MAX);
+        return;
+      }
+    }
+  }
+
+  private static boolean isAlive(CompletableFuture<ProcessState> inspection)
+      throws InterruptedException {
+    try {
+      return ProcessHandle.of(inspection.get(500, TimeUnit.MILLISECONDS).pid()).isPresent();
+    } catch (ExecutionException | TimeoutException _) {
+      return false;
+    }
+  }
+
   private void failed(EngineException why) {
     connection.completeExceptionally(why);
     events.fail(why);
@@ -75,7 +181,8 @@ final class DockerExec implements ExecProcess {
   private void heard(boolean isError, byte[] bytes) throws InterruptedException {
     for (int at = 0; at < bytes.length; at += PIECE_BYTES_MAX) {
       var piece = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + PIECE_BYTES_MAX));
-      events.put(new ExecEvent.Output(isError, Base64.getEncoder().encodeToString(piece)));
+      awaitRoom();
+      events.put(new ExecEvent.Output(isError, piece));
     }
   }
 
@@ -108,7 +215,7 @@ final class DockerExec implements ExecProcess {
   @Override
   public void resize(int rows, int columns) {
     try {
-      client.resizeExecCmd(id).withSize(rows, columns).exec();
+      subject.resize(rows, columns);
     } catch (DockerException endedOrNotBegun) {
       return;
     }
@@ -148,14 +255,24 @@ final class DockerExec implements ExecProcess {
     /// @throws IOException with Docker's message when Docker refuses
     static ExecConnection open(DockerClientConfig config, String execId, boolean isTty)
         throws IOException {
+      var body = "{\"Detach\":false,\"Tty\":" + isTty + "}";
+      return upgrade(config, "/exec/" + execId + "/start", body, isTty);
+    }
+
+    /// Connects to the output of a container without a terminal.
+    static ExecConnection attach(DockerClientConfig config, String id) throws IOException {
+      return upgrade(config, "/containers/" + id + "/attach?stream=1&stdout=1&stderr=1", "", false);
+    }
+
+    private static ExecConnection upgrade(
+        DockerClientConfig config, String path, String body, boolean isTty) throws IOException {
       var wire = DockerWire.dial(config);
       boolean isOpen = false;
       try {
-        var body = "{\"Detach\":false,\"Tty\":" + isTty + "}";
         var head =
-            "POST /exec/"
-                + execId
-                + "/start HTTP/1.1\r\nHost: docker\r\nContent-Type: application/json\r\n"
+            "POST "
+                + path
+                + " HTTP/1.1\r\nHost: docker\r\nContent-Type: application/json\r\n"
                 + "Connection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: "
                 + body.length()
                 + "\r\n\r\n";
@@ -199,7 +316,9 @@ final class DockerExec implements ExecProcess {
         if (length < 0 || length > FRAME_BYTES_MAX) {
           throw new IOException("the engine sent a piece of " + length + " bytes");
         }
-        sink.take(stream == ERR, in.readNBytes(length));
+        var bytes = new byte[length];
+        in.readFully(bytes);
+        sink.take(stream == ERR, bytes);
       }
     }
 

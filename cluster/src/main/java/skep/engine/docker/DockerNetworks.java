@@ -179,11 +179,11 @@ final class DockerNetworks {
   }
 
   /// Starts a task's container, and completes what Docker's API cannot ask for.
-  void start(String containerId) {
+  void start(String containerId, HeldOutputs outputs) {
     var created = client.inspectContainerCmd(containerId).exec();
     var resolver = TaskResolver.of(created, this::directory);
-    resolver.ifPresentOrElse(
-        own -> own.during(() -> startOnce(containerId)), () -> startOnce(containerId));
+    Runnable start = () -> outputs.start(created, () -> startOnce(containerId));
+    resolver.ifPresentOrElse(own -> own.during(start), start);
     if (created.getNetworkSettings().getNetworks().size() > 1) {
       BoundAddresses.redirect(client.inspectContainerCmd(containerId).exec());
     }

@@ -142,7 +142,7 @@ record DockerStreams(
     if (!request.directory().isEmpty()) {
       command.withWorkingDir(request.directory());
     }
-    return new DockerExec(client, config, threads, command.exec().getId(), request.isTty());
+    return DockerExec.ofCommand(this, command.exec().getId(), request.isTty());
   }
 
   private List<Container> containersOfSwarm() {
@@ -185,7 +185,7 @@ record DockerStreams(
             });
   }
 
-  private String containerOf(String taskId) {
+  String containerOf(String taskId) {
     var labels = Map.of(Labels.SWARM_ID, clusterId, Labels.TASK_ID, taskId);
     return client.listContainersCmd().withShowAll(true).withLabelFilter(labels).exec().stream()
         .map(Container::getId)

@@ -73,13 +73,19 @@ record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
   ///
   /// @param timeout for all of it
   String upload(String path, ArchiveSource archive, Duration timeout) throws IOException {
+    return upload("POST", path, archive, timeout);
+  }
+
+  String upload(String method, String path, ArchiveSource archive, Duration timeout)
+      throws IOException {
     try (var wire = DockerWire.dial(config)) {
       var timer =
           ForkJoinPool.commonPool()
               .schedule(() -> cut(wire), timeout.toSeconds(), TimeUnit.SECONDS);
       try {
         var head =
-            "POST "
+            method
+                + " "
                 + path
                 + " HTTP/1.1\r\nHost: docker\r\nConnection: close\r\nContent-Type: application/x-tar\r\nTransfer-Encoding: chunked\r\n\r\n";
         wire.out().write(head.getBytes(ISO_8859_1));

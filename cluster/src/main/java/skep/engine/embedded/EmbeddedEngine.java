@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -556,9 +555,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     }
 
     private void output(byte[] bytes, boolean isError) {
-      put(
-          new ExecEvent.Output(
-              isError && !request.isTty(), Base64.getEncoder().encodeToString(bytes)));
+      put(new ExecEvent.Output(isError && !request.isTty(), bytes));
     }
 
     private void put(ExecEvent event) {

@@ -17,15 +17,15 @@ import skep.command.NativeCalls;
 
 /// A named network namespace of Linux, for opening sockets and deleting connections in it. A socket
 /// stays in the namespace where it was opened, and any thread can use it.
-final class NetworkNamespace implements OverlayResolver.Opener {
+public final class NetworkNamespace implements OverlayResolver.Opener {
   private static final int O_RDONLY_CLOEXEC = 0x80000;
   private static final int CLONE_NEWNET = 0x40000000;
   private static final int EPERM = 1;
 
   private final Path file;
 
-  /// @param file below /run/netns
-  NetworkNamespace(Path file) {
+  /// @param file such as one below /run/netns
+  public NetworkNamespace(Path file) {
     this.file = file;
   }
 

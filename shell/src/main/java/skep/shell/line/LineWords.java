@@ -28,7 +28,9 @@ public final class LineWords {
 
   /// Commands of Docker for containers that are skep's for services, when `docker` is not in front.
   private static final Set<String> OF_CONTAINERS =
-      Set.of("exec", "image", "logs", "ps", "restart", "rm", "run", "stop", "top", "volume");
+      Set.of(
+          "cp", "exec", "image", "logs", "ps", "restart", "rm", "run", "start", "stop", "top",
+          "volume");
 
   private final CommandTable table;
   private final TreeMap<String, String> aliases = new TreeMap<>();

@@ -55,8 +55,17 @@ final class ProjectAddresses {
                 + (isDefault(port) ? "" : ":" + port.publishedPort());
     boolean isLoopback = name.startsWith("127.") || name.equals("[::1]");
     return isLoopback && !port.hostIps().isEmpty()
-        ? new ProjectAddress(service, address + " on the nodes only", 0)
+        ? new ProjectAddress(
+            service, address + " on the nodes only" + forwardHint(service, port), 0)
         : new ProjectAddress(service, address, rank(port));
+  }
+
+  private static String forwardHint(String service, PortConfig port) {
+    if (!port.protocol().equals("tcp")) {
+      return "";
+    }
+    var local = port.publishedPort() == port.targetPort() ? "" : port.publishedPort() + ":";
+    return "; from here: skep forward %s %s%d".formatted(service, local, port.targetPort());
   }
 
   /// How likely the port is the application's web server; 0: it is none.

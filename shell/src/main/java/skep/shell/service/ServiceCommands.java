@@ -44,7 +44,8 @@ import skep.view.VolumeText;
 public final class ServiceCommands {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[-_]*[A-Za-z0-9]+)*");
   private static final int MAX_NAME = 63;
-  private static final List<String> SHORTCUTS = List.of("exec", "logs", "restart", "scale", "stop");
+  private static final List<String> SHORTCUTS =
+      List.of("exec", "logs", "restart", "scale", "start", "stop");
   private static final List<String> FILTERS = List.of("id", "label", "mode", "name");
 
   private ServiceCommands() {}
@@ -113,6 +114,12 @@ public final class ServiceCommands {
             .examples("skep service scale web=5 api=3")
             .dryRunEach()
             .runs(ServiceCommands::runScale),
+        Command.of("service start", "Start stopped services with their earlier number of tasks")
+            .takes(Positionals.some("SERVICE [SERVICE...]"))
+            .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
+            .examples("skep service start web")
+            .dryRunEach()
+            .runs(ServiceCommands::runStart),
         Command.of("service stop", "Stop the tasks of one or more replicated services")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
             .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
@@ -303,6 +310,13 @@ public final class ServiceCommands {
         arguments.positionals(),
         ServiceCommands::serviceOfTask,
         (name, service) -> {
+          if (StoppedReplicas.isStopped(service.get("Spec"))) {
+            throw new UserError(
+                Exit.CONFLICT,
+                "service %s is stopped, so it has no task to restart"
+                    .formatted(serviceOfTask(name)),
+                "`skep start %s` starts it".formatted(serviceOfTask(name)));
+          }
           if (serviceOfTask(name).equals(name)) {
             restart(session, service);
           } else {
@@ -335,11 +349,28 @@ public final class ServiceCommands {
         arguments,
         arguments.positionals(),
         (name, service) -> {
-          scale(session, name, service, 0);
+          requireReplicas(name, service);
+          var spec = StoppedReplicas.stopped(service.get("Spec"));
+          post(session, service, spec, "registryAuthFrom", "spec");
           session.line(name);
-          long before = service.at("Spec.Mode.Replicated.Replicas").number();
-          if (before > 0) {
-            session.warn("`skep scale %s=%d` starts it again".formatted(name, before));
+          if (service.at("Spec.Mode.Replicated.Replicas").number() > 0) {
+            session.warn("`skep start %s` starts it again".formatted(name));
+          }
+        });
+  }
+
+  private static Exit runStart(CommandContext session, Arguments arguments) {
+    return changeEach(
+        session,
+        arguments,
+        arguments.positionals(),
+        (name, service) -> {
+          if (StoppedReplicas.isStopped(service.get("Spec"))) {
+            long replicas = StoppedReplicas.earlier(service);
+            scale(session, name, service, replicas);
+            session.line(name + " scaled to " + replicas);
+          } else {
+            session.line(name + " is not stopped; nothing was changed");
           }
         });
   }
@@ -385,6 +416,12 @@ public final class ServiceCommands {
   }
 
   private static void scale(CommandContext session, String name, Value service, long replicas) {
+    requireReplicas(name, service);
+    var spec = StoppedReplicas.scaled(service.get("Spec"), replicas);
+    post(session, service, spec, "registryAuthFrom", "spec");
+  }
+
+  private static void requireReplicas(String name, Value service) {
     var mode = service.at("Spec.Mode");
     if (!mode.get("Replicated").isPresent() && !mode.get("ReplicatedJob").isPresent()) {
       throw new UserError(
@@ -392,8 +429,6 @@ public final class ServiceCommands {
           name + ": scale can only be used with replicated or replicated-job mode",
           "");
     }
-    var spec = ServiceSpecEdit.scaled(service.get("Spec"), replicas);
-    post(session, service, spec, "registryAuthFrom", "spec");
   }
 
   private static Map<String, Long> scaleOf(String specifier) {

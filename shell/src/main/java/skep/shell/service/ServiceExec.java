@@ -32,15 +32,16 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Failure;
 import skep.shell.kit.RawTerminal;
-import skep.shell.kit.TaskRows.TaskNames;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.PassedOnExit;
-import skep.text.Value;
 
 /// `skep service exec`: runs a command in a task's container, wherever that is, and ends with the
 /// command's own exit code.
 public final class ServiceExec {
   private static final Duration POLL = Duration.ofMillis(200);
+
+  /// In base64 it must fit what a node takes at once.
+  private static final int CHUNK = 16 << 10;
 
   private final CommandContext session;
   private final String taskId;
@@ -68,9 +69,12 @@ public final class ServiceExec {
   }
 
   private static Exit run(CommandContext session, Arguments arguments) {
-    checkTerminal(session, arguments);
     var words = arguments.positionals();
-    var taskId = task(session, words.getFirst()).get("ID").text();
+    if (words.get(1).startsWith("-") && !words.get(1).equals("--")) {
+      throw misplacedOption("exec", words);
+    }
+    checkTerminal(session, arguments);
+    var task = TaskTarget.find(session, words.getFirst());
     var spec =
         new ExecSpec(
             command(words),
@@ -79,7 +83,14 @@ public final class ServiceExec {
             arguments.texts("--env"),
             arguments.text("--user"),
             arguments.text("--workdir"));
-    return run(session, taskId, spec);
+    return run(session, task, spec);
+  }
+
+  /// For an option that stands after the name of the service.
+  static UserError misplacedOption(String verb, List<String> words) {
+    return UserError.usage(
+        "options go first: %s would be taken for the command".formatted(words.get(1)),
+        "write `skep %s [OPTIONS] %s COMMAND`".formatted(verb, words.getFirst()));
   }
 
   /// @throws UserError when the command is to have a terminal, and there is none
@@ -98,44 +109,24 @@ public final class ServiceExec {
   }
 
   /// Runs a command in the container of a task.
-  static Exit run(CommandContext session, String taskId, ExecSpec spec) {
+  static Exit run(CommandContext session, TaskTarget task, ExecSpec spec) {
+    // The leader explains why a task that is not up takes no command.
+    var exit = task.isUp() ? ExecTransfer.exec(session, task, spec) : Optional.<Exit>empty();
+    return exit.orElseGet(() -> runThroughLeader(session, task.id(), spec));
+  }
+
+  /// Slow, but every version can do it.
+  private static Exit runThroughLeader(CommandContext session, String taskId, ExecSpec spec) {
     var created =
         session.api().post(ApiPath.of("skep", "tasks", taskId, "exec"), ModelJson.write(spec));
     var id = ModelJson.read(ExecCreated.class, created).id();
     return new ServiceExec(session, taskId, id).attach(spec.isTty(), spec.hasInput());
   }
 
-  /// A task by id or name, or the first running one of a service.
-  private static Value task(CommandContext session, String name) {
-    try {
-      var service = session.get("services", name);
-      var id = service.get("ID").text();
-      var path = ApiPath.of("tasks").filter("service", id).filter("desired-state", "running");
-      var tasks = session.get(path).items();
-      // A task that was kept on a Down node has an error.
-      var first =
-          tasks.stream()
-              .filter(TaskNames::isRunning)
-              .filter(task -> task.at("Status.Err").text().isEmpty())
-              .findFirst();
-      return first.orElseThrow(
-          () ->
-              new UserError(
-                  Exit.CONFLICT,
-                  "no task of service " + name + " is running",
-                  "`skep service why " + name + "` says why"));
-    } catch (ApiException e) {
-      if (Failure.of(e).exit() != Exit.NOT_FOUND) {
-        throw e;
-      }
-    }
-    return TaskNames.find(session, name);
-  }
-
   private Exit attach(boolean isTty, boolean hasInput) {
     var terminal = isTty && hasInput ? RawTerminal.open() : Optional.<RawTerminal>empty();
     try (var feed = session.api().stream(path("exec"));
-        var input = new ExecInput(this::send, this::resize, terminal.isPresent())) {
+        var input = new ExecInput(this::send, this::resize, terminal.isPresent(), CHUNK, _ -> {})) {
       if (hasInput || isTty) {
         input.start(hasInput, isTty);
       }
@@ -180,7 +171,7 @@ public final class ServiceExec {
     return Exit.OK;
   }
 
-  private static UserError lost(String why) {
+  static UserError lost(String why) {
     return new UserError(
         Exit.FAILED,
         "the command was lost: " + why,
@@ -229,15 +220,14 @@ public final class ServiceExec {
   /// The user's input, on its way to a command in a container, and the size of the terminal, looked
   /// at twice a second.
   static final class ExecInput implements AutoCloseable {
-    /// In base64 it must fit what a node takes at once.
-    private static final int CHUNK = 16 << 10;
-
     private static final long LOOK_MS = 10;
     private static final long SIZE_MS = 500;
 
     private final Sender sender;
     private final Consumer<RawTerminal.Size> sizes;
     private final boolean isTerminal;
+    private final int chunk;
+    private final Consumer<String> onFailure;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /// Takes input.
@@ -248,7 +238,16 @@ public final class ServiceExec {
     }
 
     /// @param isTerminal whether a person types it
-    ExecInput(Sender sender, Consumer<RawTerminal.Size> sizes, boolean isTerminal) {
+    /// @param chunk most bytes to send at once
+    /// @param onFailure is told why the input cannot be read
+    ExecInput(
+        Sender sender,
+        Consumer<RawTerminal.Size> sizes,
+        boolean isTerminal,
+        int chunk,
+        Consumer<String> onFailure) {
+      this.chunk = chunk;
+      this.onFailure = onFailure;
       this.sender = sender;
       this.sizes = sizes;
       this.isTerminal = isTerminal;
@@ -264,7 +263,7 @@ public final class ServiceExec {
     }
 
     private void copy() {
-      var buffer = new byte[CHUNK];
+      var buffer = new byte[chunk];
       long at = 0;
       try {
         for (int n = read(System.in, buffer); closed.getCount() > 0; n = read(System.in, buffer)) {
@@ -275,7 +274,7 @@ public final class ServiceExec {
           at += n;
         }
       } catch (IOException e) {
-        return; // as if nothing more was typed
+        onFailure.accept("cannot read standard input: " + e.getMessage());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -289,7 +288,7 @@ public final class ServiceExec {
           return -1;
         }
       }
-      return in.read(buffer, 0, isTerminal ? Math.min(buffer.length, in.available()) : CHUNK);
+      return in.read(buffer, 0, isTerminal ? Math.min(buffer.length, in.available()) : chunk);
     }
 
     private void watchSize() {

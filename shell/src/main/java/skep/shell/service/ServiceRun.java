@@ -1,5 +1,6 @@
 package skep.shell.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.many;
 import static skep.shell.kit.Command.Option.value;
@@ -15,6 +16,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ExecSpec;
 import skep.client.LogLine;
+import skep.client.TaskTransfers;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.model.RouteLabels;
@@ -42,6 +44,8 @@ public final class ServiceRun {
   /// The last lines of a container may come after the news of its end.
   private static final Duration LAST_LINES = Duration.ofSeconds(2);
 
+  private static final Duration END_REPORT = Duration.ofMinutes(1);
+
   private static final int NAME_MAX = 63;
   private static final String CONTAINER = "TaskTemplate.ContainerSpec";
   private static final String STACK = "com.docker.stack.namespace";
@@ -49,6 +53,7 @@ public final class ServiceRun {
   private final CommandContext session;
   private final String id;
   private String reportedWait = "";
+  private boolean isAltered;
 
   private ServiceRun(CommandContext session, String id) {
     this.session = session;
@@ -73,6 +78,10 @@ public final class ServiceRun {
 
   private static Exit run(CommandContext session, Arguments arguments) {
     var words = arguments.positionals();
+    // Other words with a dash may be meant for the image's entrypoint.
+    if (List.of("-it", "-ti").contains(words.get(1))) {
+      throw ServiceExec.misplacedOption("run", words);
+    }
     boolean isAttached = arguments.isOn("--interactive") || arguments.isOn("--tty");
     if (isAttached) {
       ServiceExec.checkTerminal(session, arguments);
@@ -99,7 +108,7 @@ public final class ServiceRun {
       return isAttached
           ? ServiceExec.run(
               session,
-              task.id(),
+              target(task),
               new ExecSpec(
                   command,
                   arguments.isOn("--tty"),
@@ -107,7 +116,7 @@ public final class ServiceRun {
                   List.of(),
                   "",
                   ""))
-          : run.output(task);
+          : run.print(task);
     } catch (InterruptedException _) {
       return Exit.INTERRUPTED;
     } finally {
@@ -151,13 +160,17 @@ public final class ServiceRun {
                 CONTAINER + ".Healthcheck",
                 Value.noFields().with("Test", Value.ofTexts(List.of("NONE"))))
             .with(CONTAINER + ".Env", Value.ofTexts(variables));
+    var attached = new LinkedHashMap<>(spec.at(CONTAINER + ".Labels").fields());
+    attached.put(TaskTransfers.ATTACH_LABEL, Value.of("true"));
     return command.isEmpty()
         ? spec.with(CONTAINER + ".Command", Value.ofTexts(List.of("cat")))
             .with(CONTAINER + ".Args", Value.nothing())
             .with(CONTAINER + ".OpenStdin", true)
             .with(CONTAINER + ".TTY", false)
             .with(CONTAINER + ".StopSignal", "SIGKILL")
-        : spec.with(CONTAINER + ".Args", Value.ofTexts(command)).with(CONTAINER + ".TTY", false);
+        : spec.with(CONTAINER + ".Args", Value.ofTexts(command))
+            .with(CONTAINER + ".TTY", false)
+            .with(CONTAINER + ".Labels", new Value.Fields(attached));
   }
 
   private static Map<String, Value> withoutRoutes(Value labels) {
@@ -193,7 +206,35 @@ public final class ServiceRun {
     return session.list(Task.class, ApiPath.of("tasks").filter("service", id)).stream().findFirst();
   }
 
-  private Exit output(Task started) throws InterruptedException {
+  private static TaskTarget target(Task task) {
+    return new TaskTarget(task.id(), task.nodeId().orElse(""), task.state() == TaskState.RUNNING);
+  }
+
+  private Exit print(Task started) throws InterruptedException {
+    boolean hasContainer =
+        started.state() == TaskState.RUNNING || started.status().containerStatus().isPresent();
+    var exit =
+        hasContainer && started.nodeId().isPresent()
+            ? ExecTransfer.output(session, target(started))
+            : Optional.<Exit>empty();
+    if (exit.isEmpty()) {
+      return printLog(started);
+    }
+    // A command that was stopped from outside may exit with 0 too.
+    if (exit.get() != Exit.OK || session.console().out().checkError()) {
+      return exit.get();
+    }
+    return exit(
+        new Wait(session.pacer(), END_REPORT, POLL)
+            .found(
+                () -> task().filter(task -> task.state().isTerminal()),
+                () -> {
+                  throw ServiceExec.lost("its node has not reported its end");
+                }));
+  }
+
+  /// For nodes that do not hold the output. The Engine's log replaces bytes that are not UTF-8.
+  private Exit printLog(Task started) throws InterruptedException {
     var query =
         ApiPath.of("tasks", started.id(), "logs")
             .with("format", "json")
@@ -207,6 +248,12 @@ public final class ServiceRun {
         boolean isOver = task.state().isTerminal();
         hasMore = hasMore && copy(feed, isOver ? LAST_LINES : POLL);
         if (isOver) {
+          if (isAltered && task.state() == TaskState.COMPLETE) {
+            throw new UserError(
+                Exit.FAILED,
+                "the command ran, but its binary output is damaged: it was read from the log",
+                "upgrade skep on all nodes, or use `skep run -i`, which carries exact bytes");
+          }
           return exit(task);
         }
         if (!hasMore) {
@@ -239,6 +286,10 @@ public final class ServiceRun {
       if (line.isWritten()) {
         var console = session.console();
         var to = line.stream().equals(LogLine.ERR) ? console.err() : console.out();
+        isAltered |=
+            line.stream().equals(LogLine.OUT)
+                && !console.isTerminal()
+                && new String(line.bytes(), UTF_8).contains("\uFFFD");
         to.writeBytes(line.bytes());
         if (!line.isPartial()) {
           to.print('\n');

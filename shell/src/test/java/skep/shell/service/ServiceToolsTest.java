@@ -204,6 +204,10 @@ class ServiceToolsTest {
   }
 
   private static FakeApi runs(String state, int code) {
+    return runs(state, code, "migrated");
+  }
+
+  private static FakeApi runs(String state, int code, String output) {
     var ended =
         task("t9", 1, state, "shutdown", "")
             .replace("\"Err\"", "\"ContainerStatus\":{\"ExitCode\":%d},\"Err\"".formatted(code));
@@ -215,9 +219,10 @@ class ServiceToolsTest {
         .on(
             "GET /tasks/t9/logs",
             """
-            {"Time":"2026-01-01T11:58:00Z","Stream":"stdout","TaskID":"t9","Text":"migrated"}
+            {"Time":"2026-01-01T11:58:00Z","Stream":"stdout","TaskID":"t9","Text":"%s"}
             {"Time":"2026-01-01T11:58:00Z","Stream":"end"}\
-            """)
+            """
+                .formatted(output))
         .on("DELETE /services/s9", "");
   }
 
@@ -231,6 +236,13 @@ class ServiceToolsTest {
         .contains("\"Name\":\"web-run-", "\"Args\":[\"./migrate\",\"--all\"]", "\"Env\":[\"A=1\"]")
         .contains("\"ReplicatedJob\":{\"TotalCompletions\":1}", "\"Condition\":\"none\"");
     assertThat(api.calls.getLast()).isEqualTo("DELETE /services/s9");
+  }
+
+  @Test
+  void a_run_whose_output_was_damaged_by_the_log_of_an_older_node_fails() {
+    var api = runs("complete", 0, "PGDMP\uFFFD");
+
+    assertThat(Run.of(api, "run web pg_dump -Fc").exits(1).err()).contains("output is damaged");
   }
 
   @Test
@@ -253,7 +265,8 @@ class ServiceToolsTest {
     var spec = ServiceRun.spec(service, List.of("true"), List.of());
 
     assertThat(spec.get("Labels").fields()).containsOnlyKeys("team");
-    assertThat(spec.at("TaskTemplate.ContainerSpec.Labels").fields()).containsOnlyKeys("team");
+    assertThat(spec.at("TaskTemplate.ContainerSpec.Labels").fields())
+        .containsOnlyKeys("team", "skep.run.attach");
   }
 
   @Test

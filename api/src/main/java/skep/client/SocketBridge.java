@@ -1,0 +1,68 @@
+package skep.client;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.Socket;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Joins a TCP connection and a transfer, with half-close in both directions.
+public final class SocketBridge {
+  private SocketBridge() {}
+
+  /// Copies until both directions have ended, and closes the socket. A failure resets the
+  /// connection, so that its peer does not take truncated data for complete.
+  public static void join(Socket socket, TransferStream stream) throws IOException {
+    try (socket) {
+      socket.setTcpNoDelay(true);
+      var sending = new FutureTask<>(() -> send(socket, stream));
+      Thread.ofPlatform().daemon().name("skep-forward").start(sending);
+      try {
+        stream.in().transferTo(socket.getOutputStream());
+        socket.shutdownOutput();
+        awaitSent(sending, stream);
+      } catch (IOException e) {
+        socket.setSoLinger(true, 0);
+        throw e;
+      }
+    }
+  }
+
+  private static boolean send(Socket socket, TransferStream stream) {
+    try {
+      var in = socket.getInputStream();
+      var buffer = new byte[TransferFrame.PAYLOAD_BYTES_MAX];
+      for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+        stream.out().write(buffer, 0, n);
+      }
+      stream.out().close();
+      return true;
+    } catch (IOException e) {
+      stream.fail(String.valueOf(e.getMessage()));
+      return false;
+    }
+  }
+
+  private static void awaitSent(FutureTask<Boolean> sending, TransferStream stream)
+      throws IOException {
+    try {
+      while (true) {
+        try {
+          if (!sending.get(1, TimeUnit.SECONDS)) {
+            throw new IOException("the connection broke");
+          }
+          return;
+        } catch (TimeoutException _) {
+          stream.requireConnected();
+        }
+      }
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package skep.containers;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import skep.client.ExecChannel;
+import skep.client.ExecChannel.Packet;
+import skep.client.ExecSpec;
+import skep.client.SocketBridge;
+import skep.client.TaskTransfers;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.engine.ContainerAccess;
+import skep.engine.Engine.EngineException;
+import skep.engine.TaskStreams;
+import skep.engine.TaskStreams.ExecEvent;
+import skep.engine.TaskStreams.ExecProcess;
+import skep.model.ModelJson;
+import skep.transfer.TransferHandler;
+
+/// Serves the kinds of {@link TaskTransfers} on the task's node.
+///
+/// @param access empty for an engine that only simulates containers
+/// @param spool directory for archives on their way into a container
+public record TaskPipes(TaskStreams streams, Optional<ContainerAccess> access, Path spool) {
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  /// The spool shares a disk with the node's state.
+  private static final long FREE_BYTES_MIN = 256L << 20;
+
+  @FunctionalInterface
+  private interface Pipe {
+    void serve(String taskId, TransferRequest request, TransferStream stream)
+        throws IOException, InterruptedException;
+  }
+
+  public void register(BiConsumer<String, TransferHandler> transfers) {
+    transfers.accept(TaskTransfers.EXEC, handler((task, _, stream) -> exec(task, stream)));
+    transfers.accept(TaskTransfers.OUTPUT, handler((task, _, stream) -> output(task, stream)));
+    transfers.accept(TaskTransfers.CONNECT, handler(this::connect));
+    transfers.accept(TaskTransfers.STAT, handler(this::stat));
+    transfers.accept(TaskTransfers.READ, handler(this::read));
+    transfers.accept(TaskTransfers.WRITE, handler(this::write));
+  }
+
+  private static TransferHandler handler(Pipe pipe) {
+    return (grant, stream) -> {
+      try {
+        pipe.serve(grant.request().param(TaskTransfers.TASK), grant.request(), stream);
+      } catch (EngineException | IllegalArgumentException e) {
+        throw new IOException(e.getMessage(), e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("the node's daemon is stopping");
+      }
+    };
+  }
+
+  private void exec(String taskId, TransferStream stream) throws IOException, InterruptedException {
+    var spec = ModelJson.read(ExecSpec.class, stream.readText());
+    if (spec.command().isEmpty()) {
+      throw new IOException("no command was given");
+    }
+    var channel = new ExecChannel(stream);
+    try (var process = ContainerCalls.await(streams.exec(taskId, LocalExecs.request(spec)))) {
+      process.start();
+      Thread.ofPlatform().daemon().name("skep-exec-input").start(() -> input(channel, process));
+      copyOutput(process, channel, stream);
+    }
+  }
+
+  private void output(String taskId, TransferStream stream)
+      throws IOException, InterruptedException {
+    var channel = new ExecChannel(stream);
+    var held = access.flatMap(containers -> containers.takeOutput(taskId));
+    if (held.isEmpty()) {
+      channel.send(Packet.ofNumbers(ExecChannel.NOT_ATTACHED));
+      return;
+    }
+    try (var process = held.get()) {
+      process.start();
+      copyOutput(process, channel, stream);
+    }
+  }
+
+  private static void input(ExecChannel channel, ExecProcess process) {
+    try {
+      while (true) {
+        var packet = channel.read();
+        switch (packet.type()) {
+          case ExecChannel.INPUT -> process.write(packet.payload());
+          case ExecChannel.INPUT_END -> process.closeInput();
+          case ExecChannel.RESIZE -> process.resize(packet.number(0), packet.number(1));
+          default -> {} // of a later version
+        }
+      }
+    } catch (IOException | EngineException ended) {
+      // The output reports how the command or the transfer ended.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void copyOutput(ExecProcess process, ExecChannel channel, TransferStream stream)
+      throws IOException, InterruptedException {
+    try (var feed = process.events()) {
+      for (var events = feed.next(POLL); events.isPresent(); events = feed.next(POLL)) {
+        stream.requireConnected();
+        for (var event : events.get()) {
+          channel.write(
+              switch (event) {
+                case ExecEvent.Output(var isError, var bytes) ->
+                    new Packet(isError ? ExecChannel.STDERR : ExecChannel.STDOUT, bytes);
+                case ExecEvent.Exited(var code) -> Packet.ofNumbers(ExecChannel.EXIT, code);
+              });
+        }
+        channel.flush();
+      }
+    }
+  }
+
+  private void connect(String taskId, TransferRequest request, TransferStream stream)
+      throws IOException {
+    var containers = containers();
+    var port = request.param(TaskTransfers.PORT);
+    if (port.isEmpty()) {
+      stream.writeText("");
+      return;
+    }
+    try (var socket = containers.connect(taskId, Integer.parseInt(port))) {
+      stream.writeText("");
+      SocketBridge.join(socket, stream);
+    }
+  }
+
+  private void stat(String taskId, TransferRequest request, TransferStream stream)
+      throws IOException {
+    stream.writeText(ModelJson.write(containers().stat(taskId, request.param(TaskTransfers.PATH))));
+  }
+
+  private void read(String taskId, TransferRequest request, TransferStream stream)
+      throws IOException {
+    var out = new BufferedOutputStream(stream.out(), BUFFER_BYTES);
+    containers().archive(taskId, request.param(TaskTransfers.PATH), out);
+    out.flush();
+  }
+
+  /// The engine writes files under their final names, so it gets only a complete archive.
+  private void write(String taskId, TransferRequest request, TransferStream stream)
+      throws IOException {
+    var containers = containers();
+    var disk = Files.getFileStore(Files.createDirectories(spool));
+    long reserve = Math.min(FREE_BYTES_MIN, disk.getTotalSpace() / 20);
+    var path = spool.resolve(UUID.randomUUID() + ".tar");
+    try (var file = FileChannel.open(path, CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE)) {
+      var out = Channels.newOutputStream(file);
+      var buffer = new byte[BUFFER_BYTES];
+      for (int n = stream.in().read(buffer); n >= 0; n = stream.in().read(buffer)) {
+        // The container's copy is usually on the same disk.
+        if (disk.getUsableSpace() < reserve + file.position()) {
+          throw new IOException("the node needs free disk space for twice the size of the copy");
+        }
+        out.write(buffer, 0, n);
+      }
+      containers.extract(
+          taskId, request.param(TaskTransfers.PATH), Channels.newInputStream(file.position(0)));
+    }
+    stream.writeText("");
+  }
+
+  private ContainerAccess containers() throws IOException {
+    return access.orElseThrow(
+        () -> new IOException("this node's containers are simulated, without files or ports"));
+  }
+}

@@ -1,0 +1,28 @@
+package skep.engine;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.util.Optional;
+import skep.client.TaskTransfers.PathStat;
+import skep.engine.TaskStreams.ExecProcess;
+
+/// Output, ports and files of this swarm's containers. Every method blocks, and may also throw
+/// {@link Engine.EngineException}.
+public interface ContainerAccess {
+  /// The exact output of a container with {@link skep.client.TaskTransfers#ATTACH_LABEL}, from its
+  /// first byte. Present once, within a minute of the start.
+  Optional<ExecProcess> takeOutput(String taskId);
+
+  /// Connects to a TCP port of the container, published or not.
+  Socket connect(String taskId, int port) throws IOException;
+
+  PathStat stat(String taskId, String path) throws IOException;
+
+  /// Writes a tar archive whose top entry is the last element of `path`.
+  void archive(String taskId, String path, OutputStream to) throws IOException;
+
+  /// Unpacks a tar archive in an existing directory.
+  void extract(String taskId, String directory, InputStream archive) throws IOException;
+}

@@ -1,0 +1,132 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// `run`, `exec`, `cp` and `forward` on a manager, for a task on a worker with a real Engine.
+@Tag("lab")
+@Tag("slow")
+final class PipesTest {
+  private static Optional<Skep> hosts = Optional.empty();
+
+  @BeforeAll
+  static void form() {
+    hosts = Optional.of(Skep.onFreshHosts(2));
+    var skep = hosts.orElseThrow();
+    skep.form("worker");
+    sh(
+        """
+       skep network create app
+       skep service create -q --name web --network app --constraint node.role==worker \
+         --stop-grace-period 1s --update-monitor 1ms %s
+       head -c 5000000 /dev/urandom > random
+       """
+            .formatted(skep.image("nginx")));
+  }
+
+  private static String sh(String script) {
+    var prefix = "set -e; mkdir -p /tmp/pipes; cd /tmp/pipes\n";
+    return hosts
+        .orElseThrow()
+        .host(1)
+        .exec(Duration.ofSeconds(60), "bash", "-c", prefix + script)
+        .ok();
+  }
+
+  @Test
+  void run_prints_exact_bytes_and_passes_on_the_exit_code() {
+    var printed =
+        sh(
+            """
+            skep run web sh -c 'printf "\\377\\376\\200abc"; echo oops >&2; exit 7' > out 2> err || echo $?
+            od -An -tx1 out; cat err
+            skep run web /nosuch 2> err || test -s err && echo refused
+            skep service ls --format '{{.Name}}'
+            """);
+
+    assertThat(printed).isEqualTo("7\n ff fe 80 61 62 63\noops\nrefused\nweb");
+  }
+
+  /// The writer is killed while it is blocked, so every buffer is full when the command exits.
+  @Test
+  void a_reader_that_pauses_loses_nothing() {
+    var printed =
+        sh(
+            """
+            fill='(i=0; while printf %4096s x; do i=$((i+1)); echo $i >&2; done) 2> /tmp/n &
+              sleep 4; kill -9 $!; tail -n 1 /tmp/n >&2'
+            for verb in exec run; do
+              skep $verb web sh -c "$fill" 2> $verb.n | (head -c 4096; sleep 10; cat) | wc -c > $verb.c &
+            done
+            wait
+            for verb in exec run; do
+              test $(($(cat $verb.c) / 4096)) = $(tail -n 1 $verb.n) && echo all || cat $verb.c $verb.n
+            done
+            """);
+
+    assertThat(printed).isEqualTo("all\nall");
+  }
+
+  @Test
+  void exec_carries_exact_bytes_both_ways() {
+    var printed =
+        sh(
+            """
+            skep exec -i web cat < random | cmp - random
+            skep exec -i web head -c 3 < random | wc -c
+            skep exec web yes | head -n 1
+            skep exec -t web tty | cut -c 1-9
+            skep exec web /nosuch > /dev/null 2>&1 || echo failed
+            """);
+
+    assertThat(printed).isEqualTo("3\ny\n/dev/pts/\nfailed");
+  }
+
+  @Test
+  void cp_copies_both_ways() {
+    var printed =
+        sh(
+            """
+            mkdir -p 'site/sub dir' back; cp random 'site/sub dir/ü+%'; ln -s /etc/passwd site/link
+            echo 'echo ran' > site/tool; chmod 755 site/tool
+            skep cp site web:/tmp/new
+            skep cp site web:/tmp/new
+            skep cp site/. web:/tmp/new
+            skep exec web sh -c 'ls /tmp/new; /tmp/new/tool; ln -s /tmp/new/site /tmp/to-site'
+            skep cp web:/tmp/new/site back
+            diff -r --no-dereference site back/site
+            skep cp site/tool web:/tmp/to-site/renamed
+            skep cp -L web:/tmp/to-site followed; test -x followed/renamed
+            skep cp web:/tmp/new/tool copy; cat copy
+            skep cp web:/nosuch . 2>&1 || true
+            ls -A . back | grep -c skep-cp || true
+            """);
+
+    assertThat(printed)
+        .isEqualTo(
+            "link\nsite\nsub dir\ntool\nran\necho ran\nerror: no such file or directory: web:/nosuch\n0");
+  }
+
+  @Test
+  void forward_reaches_an_unpublished_port_and_follows_a_new_task() {
+    var printed =
+        sh(
+            """
+            skep forward web 18080:80 18081:81 > log 2>&1 & trap "kill $!" EXIT
+            until test -s log; do sleep 0.2; done
+            curl -fsS 127.0.0.1:18080 > first
+            skep forward web 18080:80 2>&1 | head -n 1
+            curl -fs 127.0.0.1:18081 || grep -c 'nothing accepts' log
+            skep stop web > /dev/null 2>&1; skep start web > /dev/null 2>&1
+            curl -fsS --retry 5 --retry-all-errors 127.0.0.1:18080 > second
+            cmp -s first second || grep -c 'index page' second
+            """);
+
+    assertThat(printed).isEqualTo("error: local port 18080 is in use\n1\n1");
+  }
+}

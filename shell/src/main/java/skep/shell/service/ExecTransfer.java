@@ -1,0 +1,128 @@
+package skep.shell.service;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.PrintStream;
+import java.util.Map;
+import java.util.Optional;
+import skep.client.ApiException;
+import skep.client.ExecChannel;
+import skep.client.ExecChannel.Packet;
+import skep.client.ExecSpec;
+import skep.client.TaskTransfers;
+import skep.client.TransferStream;
+import skep.model.ModelJson;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.RawTerminal;
+import skep.shell.kit.UserError.PassedOnExit;
+import skep.shell.service.ServiceExec.ExecInput;
+
+/// A command's bytes over a transfer. Each method returns empty if the swarm cannot do that, as
+/// with nodes or managers of older versions; nothing has been started or printed then.
+final class ExecTransfer {
+  private ExecTransfer() {}
+
+  /// Runs a command in the task's container.
+  static Optional<Exit> exec(CommandContext session, TaskTarget task, ExecSpec spec) {
+    return open(session, task, TaskTransfers.EXEC).flatMap(stream -> exec(session, stream, spec));
+  }
+
+  private static Optional<Exit> exec(CommandContext session, TransferStream stream, ExecSpec spec) {
+    var terminal =
+        spec.isTty() && spec.hasInput() ? RawTerminal.open() : Optional.<RawTerminal>empty();
+    var channel = new ExecChannel(stream);
+    try (stream;
+        var input =
+            new ExecInput(
+                (bytes, _, isEnd) ->
+                    send(
+                        channel,
+                        new Packet(isEnd ? ExecChannel.INPUT_END : ExecChannel.INPUT, bytes)),
+                size ->
+                    send(
+                        channel, Packet.ofNumbers(ExecChannel.RESIZE, size.rows(), size.columns())),
+                terminal.isPresent(),
+                ExecChannel.PAYLOAD_BYTES_MAX,
+                why -> {
+                  session.warn(why);
+                  stream.close();
+                })) {
+      stream.writeText(ModelJson.write(spec));
+      input.start(spec.hasInput(), spec.isTty());
+      return print(session, channel);
+    } catch (IOException e) {
+      return Optional.of(failed(e));
+    } finally {
+      terminal.ifPresent(RawTerminal::close);
+    }
+  }
+
+  /// Prints the output of the task's own process.
+  static Optional<Exit> output(CommandContext session, TaskTarget task) {
+    return open(session, task, TaskTransfers.OUTPUT)
+        .flatMap(
+            stream -> {
+              try (stream) {
+                return print(session, new ExecChannel(stream));
+              } catch (IOException e) {
+                return Optional.of(failed(e));
+              }
+            });
+  }
+
+  private static Optional<TransferStream> open(
+      CommandContext session, TaskTarget task, String kind) {
+    try {
+      return Optional.of(task.open(session, kind, Map.of()));
+    } catch (ApiException _) {
+      // If the cause is not a version, the other way is refused too, and reports it.
+      return Optional.empty();
+    }
+  }
+
+  private static boolean send(ExecChannel channel, Packet packet) {
+    try {
+      channel.send(packet);
+      return true;
+    } catch (IOException _) {
+      return false; // the output reports it
+    }
+  }
+
+  private static Optional<Exit> print(CommandContext session, ExecChannel channel)
+      throws IOException {
+    var console = session.console();
+    // An error: nobody reads on, as behind `| head`.
+    while (!console.out().checkError()) {
+      var packet = channel.read();
+      switch (packet.type()) {
+        case ExecChannel.STDOUT -> write(console.out(), packet);
+        case ExecChannel.STDERR -> write(console.err(), packet);
+        case ExecChannel.NOT_ATTACHED -> {
+          return Optional.empty();
+        }
+        case ExecChannel.EXIT -> {
+          if (packet.number(0) != 0) {
+            throw new PassedOnExit(packet.number(0));
+          }
+          return Optional.of(Exit.OK);
+        }
+        default -> {} // of a later version
+      }
+    }
+    return Optional.of(Exit.OK);
+  }
+
+  private static void write(PrintStream to, Packet packet) {
+    to.write(packet.payload(), 0, packet.payload().length);
+    to.flush();
+  }
+
+  private static Exit failed(IOException e) {
+    if (e instanceof InterruptedIOException) {
+      return Exit.INTERRUPTED;
+    }
+    throw ServiceExec.lost(String.valueOf(e.getMessage()));
+  }
+}

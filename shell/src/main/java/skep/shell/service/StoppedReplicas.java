@@ -1,0 +1,46 @@
+package skep.shell.service;
+
+import java.util.LinkedHashMap;
+import skep.text.Value;
+
+/// The number of replicas that `stop` takes away and `start` brings back. It is kept in a label of
+/// the service, so it outlasts updates in between and needs no new stored format.
+final class StoppedReplicas {
+  private static final String LABEL = "skep.stopped.replicas";
+  private static final String REPLICAS = "Mode.Replicated.Replicas";
+  private static final String COMPLETIONS = "Mode.ReplicatedJob.TotalCompletions";
+
+  private StoppedReplicas() {}
+
+  static boolean isStopped(Value spec) {
+    return (spec.at(REPLICAS).isPresent() || spec.at(COMPLETIONS).isPresent()) && count(spec) == 0;
+  }
+
+  private static long count(Value spec) {
+    return spec.at(spec.at(COMPLETIONS).isPresent() ? COMPLETIONS : REPLICAS).number();
+  }
+
+  /// The spec without replicas; a second stop keeps the number of the first.
+  static Value stopped(Value spec) {
+    var labels = new LinkedHashMap<>(spec.get("Labels").fields());
+    if (count(spec) > 0) {
+      labels.put(LABEL, Value.of(String.valueOf(count(spec))));
+    }
+    return ServiceSpecEdit.scaled(spec, 0).with("Labels", new Value.Fields(labels));
+  }
+
+  /// The spec with this many replicas, and no earlier number.
+  static Value scaled(Value spec, long replicas) {
+    var scaled = ServiceSpecEdit.scaled(spec, replicas);
+    var labels = new LinkedHashMap<>(spec.get("Labels").fields());
+    return labels.remove(LABEL) == null ? scaled : scaled.with("Labels", new Value.Fields(labels));
+  }
+
+  /// The number before `stop` or before the last update, or else 1.
+  static long earlier(Value service) {
+    var label = service.at("Spec.Labels").get(LABEL).text();
+    return label.matches("[1-9]\\d{0,8}")
+        ? Long.parseLong(label)
+        : Math.max(1, count(service.get("PreviousSpec")));
+  }
+}

@@ -1,0 +1,188 @@
+package skep.shell.service;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static skep.shell.kit.Command.Option.flag;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
+import skep.client.TaskTransfers;
+import skep.client.TaskTransfers.PathStat;
+import skep.client.TransferStream;
+import skep.model.ModelJson;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.service.CopyPath.Found;
+import skep.tree.TarPacker;
+import skep.tree.TarUnpacker;
+import skep.tree.Utf8Paths;
+
+/// `skep cp`: copies a file or directory between this machine and a task.
+public final class TaskCopy {
+  private final CommandContext session;
+  private final TaskTarget task;
+  private final CopyPath from;
+  private final CopyPath to;
+  private final boolean followsLink;
+
+  /// A path in the container, and what is there.
+  private record Remote(String path, Found found) {
+    String name() {
+      return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    String parent() {
+      return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    }
+  }
+
+  private TaskCopy(CommandContext session, CopyPath from, CopyPath to, boolean followsLink) {
+    this.session = session;
+    this.task = TaskTarget.find(session, from.isLocal() ? to.task() : from.task());
+    this.from = from;
+    this.to = to;
+    this.followsLink = followsLink || from.mustBeDirectory();
+  }
+
+  public static Command command() {
+    return Command.of("cp", "Copy files or directories between this machine and a task")
+        .takes(new Positionals("[SERVICE:]SOURCE [SERVICE:]DESTINATION", 2, 2, false))
+        .flags(flag("--follow-link", "-L", "Copy what SOURCE points to if it is a symbolic link"))
+        .lacks("--archive!")
+        .examples("skep cp db:/tmp/shop.dump .", "skep cp site/. web.2:/usr/share/nginx/html")
+        .runs(TaskCopy::run);
+  }
+
+  private static Exit run(CommandContext session, Arguments arguments) {
+    var from = CopyPath.parse(arguments.positional(0));
+    var to = CopyPath.parse(arguments.positional(1));
+    if (from.isLocal() == to.isLocal()) {
+      throw UserError.usage(
+          "exactly one of the two paths must be in a task",
+          "write it as SERVICE:/path, and a local name with a colon as ./a:b");
+    }
+    var copy = new TaskCopy(session, from, to, arguments.isOn("--follow-link"));
+    try {
+      if (from.isLocal()) {
+        copy.upload();
+      } else {
+        copy.download();
+      }
+      return Exit.OK;
+    } catch (InterruptedIOException _) {
+      return Exit.INTERRUPTED;
+    } catch (IOException e) {
+      var file = e instanceof FileSystemException at ? at.getFile() + ": " : "";
+      throw new UserError(
+          Exit.FAILED,
+          "cannot copy %s to %s: %s%s".formatted(from, to, file, FileTrouble.reason(e)),
+          "");
+    }
+  }
+
+  private void download() throws IOException {
+    var source = remote(from.inContainer(), followsLink);
+    if (source.name().isEmpty()) {
+      throw UserError.usage("cannot copy a container's whole file system", "name a path below /");
+    }
+    var target = Utf8Paths.of(to.path()).toAbsolutePath();
+    if (Files.exists(target)) {
+      if (!Files.isDirectory(target) && !Files.isRegularFile(target)) {
+        throw new IOException("the destination is neither a file nor a directory");
+      }
+      target = target.toRealPath();
+    }
+    if (from.goesInside(source.found(), to, local(target))) {
+      target = target.resolve(Utf8Paths.of(new Remote(from.inContainer(), source.found()).name()));
+    } else if (!Files.exists(target)) {
+      target = target.normalize();
+      if (!Files.isDirectory(target.resolveSibling(""))) {
+        throw noParent();
+      }
+    }
+    try (var unpacker = new TarUnpacker(target);
+        var stream = open(TaskTransfers.READ, source.path());
+        var _ = session.pacer().onInterrupt(() -> discard(stream, unpacker))) {
+      unpacker.unpack(stream.in(), source.name(), this::skipped);
+    }
+  }
+
+  private void discard(TransferStream stream, TarUnpacker unpacker) {
+    stream.close();
+    try {
+      unpacker.close();
+    } catch (IOException e) {
+      session.warn("cannot delete the temporary files: " + e.getMessage());
+    }
+  }
+
+  private void upload() throws IOException {
+    var typed = Utf8Paths.of(from.path()).toAbsolutePath();
+    var source = followsLink && Files.exists(typed) ? typed.toRealPath() : typed;
+    var target = remote(to.inContainer(), true);
+    var directory = target.path();
+    var name = "";
+    if (from.goesInside(local(source), to, target.found())) {
+      name = new Remote(Utf8Paths.text(typed), Found.FILE).name();
+    } else if (target.found() != Found.DIRECTORY) {
+      directory = target.parent();
+      name = target.name();
+      if (remote(directory, true).found() != Found.DIRECTORY) {
+        throw noParent();
+      }
+    }
+    if (Files.readAttributes(source, BasicFileAttributes.class, NOFOLLOW_LINKS).isOther()) {
+      throw new IOException("the source is neither a file nor a directory");
+    }
+    try (var stream = open(TaskTransfers.WRITE, directory)) {
+      TarPacker.pack(source, name, stream.out(), this::skipped);
+      stream.out().close();
+      var _ = stream.readText();
+    }
+  }
+
+  private UserError noParent() {
+    return new UserError(
+        Exit.NOT_FOUND,
+        "the parent directory of %s does not exist".formatted(to),
+        "create it first");
+  }
+
+  private void skipped(String name) {
+    session.warn("skipped %s: it is a socket, pipe or device".formatted(name));
+  }
+
+  private static Found local(Path path) {
+    if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+      return Found.DIRECTORY;
+    }
+    return Files.notExists(path, NOFOLLOW_LINKS) ? Found.NOTHING : Found.FILE;
+  }
+
+  private Remote remote(String path, boolean isFollowing) throws IOException {
+    PathStat stat;
+    try (var stream = open(TaskTransfers.STAT, path)) {
+      stat = ModelJson.read(PathStat.class, stream.readText());
+    }
+    if (isFollowing && !stat.linkTarget().isEmpty()) {
+      return remote(new CopyPath("", stat.linkTarget()).inContainer(), false);
+    }
+    if (!stat.exists()) {
+      return new Remote(path, Found.NOTHING);
+    }
+    return new Remote(path, stat.isDirectory() ? Found.DIRECTORY : Found.FILE);
+  }
+
+  private TransferStream open(String kind, String path) {
+    return task.open(session, kind, Map.of(TaskTransfers.PATH, path));
+  }
+}

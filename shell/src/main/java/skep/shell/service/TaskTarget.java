@@ -1,0 +1,64 @@
+package skep.shell.service;
+
+import java.util.Map;
+import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.TaskTransfers;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.Failure;
+import skep.shell.kit.TaskRows.TaskNames;
+import skep.shell.kit.UserError;
+import skep.text.Value;
+
+/// The task that a command works in.
+///
+/// @param nodeId empty if it has no node yet
+/// @param isUp whether it is starting or running
+record TaskTarget(String id, String nodeId, boolean isUp) {
+  /// A task by id or name, or the first running one of a service.
+  static TaskTarget find(CommandContext session, String name) {
+    var task = task(session, name);
+    return new TaskTarget(
+        task.get("ID").text(),
+        task.get("NodeID").text(),
+        TaskNames.isRunning(task) || task.at("Status.State").text().equals("starting"));
+  }
+
+  private static Value task(CommandContext session, String name) {
+    try {
+      var id = session.get("services", name).get("ID").text();
+      var path = ApiPath.of("tasks").filter("service", id).filter("desired-state", "running");
+      // A task that was kept on a Down node has an error.
+      return session.get(path).items().stream()
+          .filter(TaskNames::isRunning)
+          .filter(task -> task.at("Status.Err").text().isEmpty())
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new UserError(
+                      Exit.CONFLICT,
+                      "no task of service " + name + " is running",
+                      "`skep service why " + name + "` says why"));
+    } catch (ApiException e) {
+      if (Failure.of(e).exit() != Exit.NOT_FOUND) {
+        throw e;
+      }
+    }
+    return TaskNames.find(session, name);
+  }
+
+  /// Opens one of {@link TaskTransfers} to the task's node.
+  TransferStream open(CommandContext session, String kind, Map<String, String> params) {
+    if (nodeId.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT, "the task is on no node yet", "`skep ps` shows which tasks run");
+    }
+    var all = new TreeMap<>(params);
+    all.put(TaskTransfers.TASK, id);
+    return session.api().transfer(new TransferRequest(nodeId, kind, all));
+  }
+}
