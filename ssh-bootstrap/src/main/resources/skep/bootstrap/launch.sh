@@ -129,6 +129,11 @@ heap_limit() {
 small_g1="-XX:+UseG1GC -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=4 -XX:MinHeapFreeRatio=10
   -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=30000"
 
+# Only C2 uses the processor's AES instructions, so it gets the ciphers early, and all else late.
+fast_ciphers="-XX:CompileThresholdScaling=4 -XX:CompileCommand=quiet
+  -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.025
+  -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.025"
+
 options=
 case ${1-} in
 daemon)
@@ -137,13 +142,10 @@ daemon)
   # tells for good which version runs
   if [ -f "$jar" ]; then jar=$(readlink -f "$jar"); fi
   heap_limit
-  # Why G1 and both compilers: docs/design/capacity.md. Only C2 uses the processor's AES instructions,
-  # so it gets the ciphers early, and all else late.
+  # Why G1 and both compilers: docs/design/capacity.md.
   options="
     $small_g1 -Xms16m -Xmx${heap}m -XX:MaxNewSize=$((heap < 512 ? 16 : 32))m -XX:MaxGCPauseMillis=100
-    -XX:CompileThresholdScaling=4 -XX:CompileCommand=quiet
-    -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.025
-    -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.025
+    $fast_ciphers
     -XX:ReservedCodeCacheSize=64m -XX:+UseCompactObjectHeaders -Xss512k -XX:TrimNativeHeapInterval=10000
     -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
@@ -211,6 +213,15 @@ esac
 case $rehearsal:$compiler in
 shell:* | dash:* | *:) ;;
 *) compiler="$compiler -XX:CompileThresholdScaling=10" ;;
+esac
+# These carry bulk data, often over SSH.
+case ${1-} in
+--context) verb="${3-} ${4-}" ;;
+--context=*) verb="${2-} ${3-}" ;;
+*) verb="${1-} ${2-}" ;;
+esac
+case $verb in
+"cp "* | "exec "* | "forward "* | "run "* | "service exec") compiler=$fast_ciphers ;;
 esac
 
 # On Linux there is but one selector provider, which spares the JVM a search; a constructor that is

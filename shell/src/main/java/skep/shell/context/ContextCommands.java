@@ -247,7 +247,7 @@ public final class ContextCommands {
   }
 
   private static void copy(InputStream from, OutputStream to) throws IOException {
-    var buffer = new byte[8192];
+    var buffer = new byte[64 << 10];
     for (int n = from.read(buffer); n >= 0; n = from.read(buffer)) {
       to.write(buffer, 0, n);
       to.flush();
