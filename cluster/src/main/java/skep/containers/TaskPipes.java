@@ -35,7 +35,11 @@ import skep.transfer.TransferHandler;
 ///
 /// @param access empty for an engine that only simulates containers
 /// @param spool directory for archives on their way into a container
-public record TaskPipes(TaskStreams streams, Optional<ContainerAccess> access, Path spool) {
+public record TaskPipes(
+    TaskStreams streams,
+    Optional<ContainerAccess> access,
+    ContainerAccess.NamespaceDialer namespaces,
+    Path spool) {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final int BUFFER_BYTES = 256 << 10;
 
@@ -141,7 +145,7 @@ public record TaskPipes(TaskStreams streams, Optional<ContainerAccess> access, P
       stream.writeText("");
       return;
     }
-    try (var socket = containers.connect(taskId, Integer.parseInt(port))) {
+    try (var socket = containers.connect(taskId, Integer.parseInt(port), namespaces)) {
       stream.writeText("");
       SocketBridge.join(socket, stream);
     }

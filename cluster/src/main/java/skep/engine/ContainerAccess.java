@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import skep.client.TaskTransfers.PathStat;
 import skep.engine.TaskStreams.ExecProcess;
 
@@ -15,8 +17,17 @@ public interface ContainerAccess {
   /// first byte. Present once, within a minute of the start.
   Optional<ExecProcess> takeOutput(String taskId);
 
+  /// Enters network namespaces.
+  @FunctionalInterface
+  interface NamespaceDialer {
+    /// Runs `dial` inside the namespace that `file` names.
+    ///
+    /// @throws IOException when it cannot be entered
+    Optional<Socket> dialInside(Path file, Callable<Optional<Socket>> dial) throws IOException;
+  }
+
   /// Connects to a TCP port of the container, published or not.
-  Socket connect(String taskId, int port) throws IOException;
+  Socket connect(String taskId, int port, NamespaceDialer namespaces) throws IOException;
 
   PathStat stat(String taskId, String path) throws IOException;
 

@@ -36,6 +36,7 @@ import skep.model.Epoch;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
 import skep.overlay.Overlay;
+import skep.overlay.linux.NetworkNamespace;
 import skep.session.AgentMessage;
 import skep.transfer.Transfers;
 import skep.transport.WebSocketConnector;
@@ -111,6 +112,7 @@ final class AgentRuntime implements AutoCloseable {
     new TaskPipes(
             means.engine().streams(),
             means.engine().access(),
+            (file, dial) -> new NetworkNamespace(file).call(dial),
             imageDirectory.resolveSibling("spool"))
         .register(transfers::register);
     this.images =

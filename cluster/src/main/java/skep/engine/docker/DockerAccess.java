@@ -26,7 +26,6 @@ import skep.engine.ContainerAccess;
 import skep.engine.TaskStreams.ExecProcess;
 import skep.model.Fields;
 import skep.model.ModelJson;
-import skep.overlay.linux.NetworkNamespace;
 
 /// Output, ports and files of containers on a Docker Engine.
 record DockerAccess(DockerStreams streams, HeldOutputs outputs) implements ContainerAccess {
@@ -61,14 +60,14 @@ record DockerAccess(DockerStreams streams, HeldOutputs outputs) implements Conta
   /// From inside the container's network namespace, which also reaches a server that binds only the
   /// loopback address. Where the daemon cannot enter it, through a bridge that this host is on.
   @Override
-  public Socket connect(String taskId, int port) throws IOException {
+  public Socket connect(String taskId, int port, NamespaceDialer namespaces) throws IOException {
     var id = containerOf(taskId);
     var container = typed(() -> streams.client().inspectContainerCmd(id).exec());
     if (!Boolean.TRUE.equals(container.getState().getRunning())) {
       throw new IOException("the task's container is not running");
     }
     var settings = container.getNetworkSettings();
-    var namespace = new NetworkNamespace(Path.of(Fields.text(settings.getSandboxKey())));
+    var namespace = Path.of(Fields.text(settings.getSandboxKey()));
     var addresses = new ArrayList<>(List.of("127.0.0.1"));
     var bridged = new ArrayList<String>();
     for (var network : settings.getNetworks().values()) {
@@ -83,7 +82,7 @@ record DockerAccess(DockerStreams streams, HeldOutputs outputs) implements Conta
     addresses.add("::1");
     Optional<Socket> socket;
     try {
-      socket = namespace.call(() -> connectAny(addresses, port));
+      socket = namespaces.dialInside(namespace, () -> connectAny(addresses, port));
     } catch (IOException cannotEnter) {
       if (bridged.isEmpty()) {
         throw cannotEnter;
