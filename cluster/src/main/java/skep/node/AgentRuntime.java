@@ -29,6 +29,7 @@ import skep.client.TransferGrant;
 import skep.containers.ContainerCalls;
 import skep.containers.MountCalls;
 import skep.containers.RegistryCalls;
+import skep.containers.TaskPipes;
 import skep.containers.VolumeCalls;
 import skep.delivery.NodeImages;
 import skep.engine.Engine;
@@ -39,6 +40,7 @@ import skep.model.Epoch;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
 import skep.overlay.Overlay;
+import skep.overlay.linux.NetworkNamespace;
 import skep.session.AgentMessage;
 import skep.transfer.Transfers;
 import skep.transport.WebSocketConnector;
@@ -116,6 +118,12 @@ final class AgentRuntime implements AutoCloseable {
         MountSources.PULL,
         (_, stream) -> new MountCalls(means.engine()).pull(stream, registries::withLogin));
     means.engine().disks().ifPresent(disks -> disks.watchState(stateDirectory));
+    new TaskPipes(
+            means.engine().streams(),
+            means.engine().access(),
+            (file, dial) -> new NetworkNamespace(file).call(dial),
+            imageDirectory.resolveSibling("spool"))
+        .register(transfers::register);
     this.images =
         means
             .engine()

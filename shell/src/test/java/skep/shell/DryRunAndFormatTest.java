@@ -40,6 +40,7 @@ final class DryRunAndFormatTest {
       install | --prefix DIR/prefix
       logs, restart, stop, service inspect, service logs, service ps | web
       service restart, service rm, service rollback, service stop | web
+      start, service start | idle
       network create, volume create | new
       network inspect, network rm | spare
       node activate | node2
@@ -91,6 +92,7 @@ final class DryRunAndFormatTest {
     node pause node2
     swarm update --autolock
     service create -d --name site -p web.test:80/https registry.test/web:1
+    service create -d --name idle --replicas 0 registry.test/web:1
     middleware import DIR/traefik.toml
     image push --input DIR/image.tar app:1
     network create spare

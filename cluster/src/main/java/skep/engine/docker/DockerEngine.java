@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import skep.engine.ContainerAccess;
 import skep.engine.Engine;
 import skep.engine.EngineDialer;
 import skep.engine.EngineDisks;
@@ -65,6 +66,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private final DockerClient patient;
 
   private final DockerStreams streams;
+  private final HeldOutputs outputs;
   private final DockerNetworks networks;
   private final DockerVolumes volumes;
   private final DockerMounts mounts;
@@ -107,6 +109,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             () -> firstUserId,
             store.localTags()::of);
     this.streams = new DockerStreams(client, patient, config, clusterId, threads);
+    this.outputs = new HeldOutputs(config);
   }
 
   /// The engine at `DOCKER_HOST`, or at `/var/run/docker.sock`. Does not connect yet.
@@ -320,8 +323,13 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   @Override
+  public Optional<ContainerAccess> access() {
+    return Optional.of(new DockerAccess(streams, outputs));
+  }
+
+  @Override
   public CompletableFuture<Void> start(String containerId) {
-    return asyncRun(() -> networks.start(containerId));
+    return asyncRun(() -> networks.start(containerId, outputs));
   }
 
   @Override
