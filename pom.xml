@@ -39,6 +39,7 @@
     <lanterna.version>3.1.5</lanterna.version>
     <microraft.version>0.7</microraft.version>
     <netty.tcnative.version>2.0.86.Final</netty.tcnative.version>
+    <cron.utils.version>9.2.1</cron.utils.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.engine.version>3.0.1</snakeyaml.engine.version>
@@ -150,6 +151,11 @@
         <groupId>com.github.mwiede</groupId>
         <artifactId>jsch</artifactId>
         <version>${jsch.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron.utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

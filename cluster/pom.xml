@@ -13,6 +13,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.cronutils</groupId>
+      <artifactId>cron-utils</artifactId>
+    </dependency>
+    <dependency>
       <groupId>skep</groupId>
       <artifactId>skep-api</artifactId>
     </dependency>

@@ -90,6 +90,7 @@ class FloorsTest {
     "skep.overlay"
   };
   private static final String[] DECISION_PACKAGES = {
+    "skep.cron",
     "skep.firewall.rules..",
     "skep.orchestrator..",
     "skep.allocator..",
@@ -113,6 +114,7 @@ class FloorsTest {
     "skep.text..",
     "skep.model..",
     "skep.store..",
+    "skep.cron",
     "skep.firewall.rules..",
     "skep.orchestrator..",
     "skep.allocator..",
@@ -293,6 +295,7 @@ class FloorsTest {
     onlyIn("org.jgroups..", "skep.raft..", "skep.transport..");
     onlyIn("io.microraft..", "skep.raft..");
     onlyIn("org.bouncycastle..", "skep.ca..", "skep.backup..", "skep.ingress.password..");
+    onlyIn("com.cronutils..", "skep.cron");
     onlyIn("io.netty..", "skep.ingress.boring..");
     onlyIn(
         "org.eclipse.jetty..",

@@ -10,6 +10,7 @@ import java.util.Map;
 import skep.node.DaemonMain;
 import skep.node.ResolverProcess;
 import skep.proxy.ProxyMain;
+import skep.shell.ContextFlag;
 import skep.shell.NodeEntries;
 import skep.shell.ProcessOutput;
 import skep.shell.Program;
@@ -77,7 +78,7 @@ public final class Main {
 
   private static DaemonEndpoint endpoint(List<String> words, Console console) {
     try {
-      return DaemonEndpoint.of(words, console.environment());
+      return DaemonEndpoint.of(ContextFlag.first(words), console.environment());
     } catch (UserError e) {
       console.warn("error: " + e.getMessage());
       console.warn("hint:  " + e.hint());

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import skep.compose.StackSpecs.Document;
 import skep.model.ContainerOption;
+import skep.model.JobSchedule;
 import skep.spec.PortSpec;
 import skep.spec.SelinuxRelabel;
 import skep.spec.ServiceLinks;
@@ -125,6 +126,11 @@ final class ServiceConverter {
       ignored("network_mode", "the service is in the networks of the stack");
     }
     var serviceLabels = new TreeMap<>(labels(stack, deploy, "labels").fields());
+    serviceLabels.putAll(ScheduleLabels.of(service));
+    var otherScheduler = ScheduleLabels.warning(service);
+    if (!otherScheduler.isEmpty()) {
+      faults.warn(place("labels"), path("labels"), otherScheduler);
+    }
     serviceLabels.put(IMAGE_LABEL, Value.of(image));
     return new Document()
         .with("Name", StackSpecs.serviceName(stack, name))
@@ -420,6 +426,7 @@ final class ServiceConverter {
   /// With `z` and `Z` of bind mounts. Docker relabels volumes without being asked.
   private Value containerLabels() {
     var all = new TreeMap<>(labels(stack, service, "labels").fields());
+    all.keySet().removeIf(JobSchedule::isLabel);
     for (var link : Link.of(service)) {
       if (link.isAmbiguous(file)) {
         all.put(
@@ -608,8 +615,16 @@ final class ServiceConverter {
     return known.isPresent() ? known : own;
   }
 
+  private boolean isScheduled() {
+    return ScheduleLabels.of(service).containsKey(JobSchedule.LABEL);
+  }
+
+  /// A schedule makes a service a job.
   private Value mode() {
     var mode = deploy.text("mode");
+    if (isScheduled()) {
+      mode = mode.startsWith("global") ? "global-job" : "replicated-job";
+    }
     var replicas = either(deploy, "replicas", "scale", text -> Value.of(Long.parseLong(text)));
     if (mode.startsWith("global") && replicas.isPresent()) {
       fault("deploy", "a %s service has no replicas".formatted(mode));
@@ -705,7 +720,7 @@ final class ServiceConverter {
           .value();
     }
     boolean isOnce = !service.has("restart") || service.text("restart").equals("no");
-    if (isOnce && isAwaited()) {
+    if (isOnce && (isAwaited() || isScheduled())) {
       return Value.noFields().with("Condition", Value.of("on-failure"));
     }
     if (!service.has("restart")) {

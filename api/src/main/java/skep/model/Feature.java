@@ -38,9 +38,10 @@ public record Feature(String name, int level) {
   public static final Feature ROUTE_GUARDS = new Feature("access control for routes", 9);
   public static final Feature PROJECT_FILES = new Feature("a mount of project files", 10);
   public static final Feature PUSHED_IMAGES = new Feature("a pushed image", 11);
+  public static final Feature SCHEDULES = new Feature("a job with a schedule", 12);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 11;
+  public static final int LEVEL = 12;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

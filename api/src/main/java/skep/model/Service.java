@@ -26,6 +26,7 @@ import skep.model.TaskSpec.RestartPolicy;
 /// @param isReleased whether the services that it depends on were ready since its stack last stood
 ///   still (skep's field)
 /// @param jobStatus only in answers of the API, see {@link JobStatus}
+/// @param scheduleStatus the runs of a job that has a schedule (skep's field)
 @Json
 @RecordBuilder
 public record Service(
@@ -40,7 +41,8 @@ public record Service(
     @Json.Property("Endpoint") Optional<Endpoint> endpoint,
     @Json.Property("UpdateStatus") Optional<UpdateStatus> updateStatus,
     @Json.Property("SkepReleased") boolean isReleased,
-    @Json.Property("JobStatus") Optional<JobStatus> jobStatus)
+    @Json.Property("JobStatus") Optional<JobStatus> jobStatus,
+    @Json.Property("SkepSchedule") Optional<ScheduleStatus> scheduleStatus)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -53,6 +55,7 @@ public record Service(
               "global-job")
           .filteredBy("runtime", _ -> "container");
 
+  @Json.Creator
   public Service {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -65,6 +68,37 @@ public record Service(
     endpoint = Fields.option(endpoint);
     updateStatus = Fields.option(updateStatus);
     jobStatus = Fields.option(jobStatus);
+    scheduleStatus = Fields.option(scheduleStatus);
+  }
+
+  /// A service without runs on a schedule.
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        Optional.empty());
   }
 
   /// A new service, before any reconciler has seen it.
@@ -90,10 +124,27 @@ public record Service(
     return (isRollback ? spec.rollbackConfig() : spec.updateConfig()).orElse(UpdateConfig.DEFAULT);
   }
 
-  /// The spec of new tasks. A task of a job that has completed is never started again.
+  /// When this job runs; empty for other services, and for a job that runs when it is changed.
+  public Optional<JobSchedule> schedule() {
+    return spec.mode().isJob() ? JobSchedule.of(spec.labels()) : Optional.empty();
+  }
+
+  /// The `SpecVersion` of its current tasks. Each run of a scheduled job has its own.
+  public Version runVersion() {
+    return scheduleStatus.isPresent() && schedule().isPresent()
+        ? scheduleStatus.get().run()
+        : specVersion;
+  }
+
+  /// The spec of new tasks. A task of a job that has completed is never started again. A scheduled
+  /// job retries only with a limit of attempts: endless retries would block its later runs.
   public TaskSpec taskSpec() {
     var template = spec.taskTemplate();
     var policy = template.restartPolicy();
+    if (schedule().isPresent() && policy.maxAttempts() <= 0) {
+      return template.withRestartPolicy(
+          new RestartPolicy(RestartCondition.NONE, policy.delay(), 0, policy.window()));
+    }
     return spec.mode().isJob() && policy.condition() == RestartCondition.ANY
         ? template.withRestartPolicy(
             new RestartPolicy(
@@ -129,7 +180,7 @@ public record Service(
   ///
   /// @param nodes finds a node by its id
   public boolean isOutdated(Task task, Function<String, Optional<Node>> nodes) {
-    if (task.specVersion().equals(specVersion)) {
+    if (task.specVersion().equals(runVersion())) {
       return false;
     }
     if (spec.mode().isJob()) {
@@ -199,6 +250,7 @@ public record Service(
   @Override
   public Feature feature() {
     return (spec.mode().isJob() ? Feature.JOBS : Feature.NONE)
+        .and(schedule().isEmpty() && scheduleStatus.isEmpty() ? Feature.NONE : Feature.SCHEDULES)
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(RouteLabels.feature(spec.labels()))

@@ -19,7 +19,15 @@ public record RouteFlag(String label, String value) {
 
   /// Whether `text` asks for a route, not for a port.
   public static boolean isRoute(String text) {
-    return text.matches(".*/https?") || KeyValue.list(text).stream().anyMatch(RouteFlag::isHost);
+    return text.matches(".*/https?")
+        || lacksScheme(text)
+        || KeyValue.list(text).stream().anyMatch(RouteFlag::isHost);
+  }
+
+  /// Whether `text` is `HOST[/PATH]:PORT`, a route without its scheme.
+  private static boolean lacksScheme(String text) {
+    return SHORT.matcher(text + "/https").matches()
+        && isPlace(text.substring(0, text.indexOf(':')));
   }
 
   /// Whether `text` names a route, as `--publish-rm` does: `HOST[/PATH]`.
@@ -37,6 +45,10 @@ public record RouteFlag(String label, String value) {
     if (match.matches()) {
       boolean isPlain = match.group("scheme").equals("http");
       return of(match.group("place"), match.group("port") + (isPlain ? "/http" : ""));
+    }
+    if (lacksScheme(text)) {
+      throw new IllegalArgumentException(
+          "a route needs a scheme; write %1$s/https or %1$s/http".formatted(text));
     }
     if (KeyValue.list(text).stream().noneMatch(RouteFlag::isHost)) {
       throw new IllegalArgumentException(

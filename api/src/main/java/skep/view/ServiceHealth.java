@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import skep.model.Node;
+import skep.model.ScheduleStatus;
+import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
@@ -53,6 +55,8 @@ public record ServiceHealth(
     STOPPED("stopped", Tone.FAINT),
     /// All tasks ended by themselves, without an error.
     COMPLETE("complete", Tone.FAINT),
+    /// A job waits for its next run, and its last one has not failed.
+    SCHEDULED("scheduled", Tone.FAINT),
     STOPPING("stopping", Tone.WARNING),
     STARTING("starting", Tone.WARNING),
     /// No node is suitable for some of the tasks.
@@ -82,7 +86,7 @@ public record ServiceHealth(
 
     /// Whether there is nothing to wait for.
     public boolean isSettled() {
-      return this == RUNNING || this == STOPPED || this == COMPLETE;
+      return this == RUNNING || this == STOPPED || this == COMPLETE || this == SCHEDULED;
     }
   }
 
@@ -174,7 +178,7 @@ public record ServiceHealth(
   private static ServiceHealth ofJob(Service service, List<TaskHealth> tasks) {
     var slots =
         slots(tasks).stream()
-            .filter(slot -> slot.getFirst().task().specVersion().equals(service.specVersion()))
+            .filter(slot -> slot.getFirst().task().specVersion().equals(service.runVersion()))
             .toList();
     var left =
         slots.stream()
@@ -192,7 +196,13 @@ public record ServiceHealth(
             .filter(row -> row.isHeld() || (row.isWaiting() && !row.error().isEmpty()))
             .findFirst();
     ServiceState state;
-    if (completed >= desired) {
+    var last = service.scheduleStatus().map(ScheduleStatus::state).orElse(RunState.NONE);
+    if (service.schedule().isPresent() && last != RunState.RUNNING) {
+      state =
+          mode.replicas() == 0
+              ? ServiceState.STOPPED
+              : last == RunState.FAILED ? ServiceState.FAILING : ServiceState.SCHEDULED;
+    } else if (completed >= desired) {
       state = desired == 0 ? ServiceState.STOPPED : ServiceState.COMPLETE;
     } else if (failed.isPresent()) {
       state = ServiceState.FAILING;
@@ -209,7 +219,9 @@ public record ServiceHealth(
         completed,
         running + completed,
         state,
-        state == ServiceState.COMPLETE ? Optional.empty() : failed.or(() -> waiting));
+        state == ServiceState.COMPLETE || state == ServiceState.SCHEDULED
+            ? Optional.empty()
+            : failed.or(() -> waiting));
   }
 
   /// Counts the tasks that start and that have failed.

@@ -138,7 +138,7 @@ public final class ProblemList {
   private static boolean isUnwell(ServiceHealth health) {
     return switch (health.state()) {
       case FAILING, PENDING, PAUSED -> true;
-      case RUNNING, STOPPED, COMPLETE, STOPPING, STARTING, UPDATING -> false;
+      case RUNNING, STOPPED, COMPLETE, SCHEDULED, STOPPING, STARTING, UPDATING -> false;
     };
   }
 

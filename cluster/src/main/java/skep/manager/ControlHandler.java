@@ -372,7 +372,10 @@ final class ControlHandler {
     allManagersKnow(service.withSpec(given).feature());
     fits(service.withSpec(given));
     checkData(service.withSpec(given));
-    changeService(service, given, update.isRollback());
+    changeService(
+        update.isRollback() ? service : ScheduleRules.requested(service, given),
+        given,
+        update.isRollback());
     return service.id();
   }
 
@@ -592,7 +595,10 @@ final class ControlHandler {
     roles().mayRemove(node);
     if (node.status().state() != NodeState.DOWN && !force) {
       throw ControlException.rpc(
-          Kind.PRECONDITION, "node %s is not down and can't be removed".formatted(node.id()));
+              Kind.PRECONDITION, "node %s is not down and can't be removed".formatted(node.id()))
+          .withHint(
+              "run `skep swarm leave` on %1$s first, or `skep node rm --force %1$s`"
+                  .formatted(node.name()));
     }
     if (!force) {
       VolumeGuards.checkRemoval(draft.state(), node);

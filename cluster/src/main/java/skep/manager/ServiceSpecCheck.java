@@ -88,6 +88,7 @@ final class ServiceSpecCheck {
             });
     few("ports", spec.endpointSpec().ports().size());
     mode(spec);
+    ScheduleRules.check(spec);
     spec.updateConfig().ifPresent(config -> update("update", config));
     spec.rollbackConfig().ifPresent(config -> update("rollback", config));
   }

@@ -47,8 +47,10 @@ public final class Dependencies implements Reconciler {
       var name = dependency.getKey();
       var condition = dependency.getValue();
       var other = Optional.ofNullable(state.serviceIds().get(name)).flatMap(state::service);
-      // Nothing waits for a service that was removed.
-      if (other.isPresent() && !isMet(state, other.get(), condition)) {
+      // Nothing waits for a service that was removed, or for a job's schedule.
+      if (other.isPresent()
+          && other.get().schedule().isEmpty()
+          && !isMet(state, other.get(), condition)) {
         return Optional.of("waits for %s to %s".formatted(name, verb(condition)));
       }
     }

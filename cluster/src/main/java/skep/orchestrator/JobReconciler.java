@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.model.ScheduleStatus;
 import skep.model.Service;
 import skep.model.ServiceMode.JobMode;
 import skep.model.Task;
@@ -14,7 +15,8 @@ import skep.store.ClusterState;
 
 /// Runs the tasks of each dirty job until they have completed: a number of them, or one on every
 /// eligible node. A task that fails is replaced by the restart policy. A change of the template
-/// removes all tasks, and the job runs again.
+/// removes all tasks, and the job runs again. A scheduled job has tasks to keep only during a run,
+/// see [ScheduleReconciler].
 public final class JobReconciler implements Reconciler {
   private static final String AGAIN = "the job runs again";
 
@@ -31,7 +33,12 @@ public final class JobReconciler implements Reconciler {
     return plan.plan();
   }
 
-  private static void reconcile(Inputs inputs, Service service, PlanBuilder plan) {
+  static void reconcile(Inputs inputs, Service stored, PlanBuilder plan) {
+    boolean isScheduled = stored.schedule().isPresent();
+    if (isScheduled && stored.scheduleStatus().filter(ScheduleStatus::isRunning).isEmpty()) {
+      return;
+    }
+    var service = stored.withSpecVersion(stored.runVersion());
     var keeper = new SlotKeeper(inputs, service, plan);
     var earlier = new ArrayList<Task>();
     var tasks = new ArrayList<Task>();
@@ -41,7 +48,9 @@ public final class JobReconciler implements Reconciler {
       } else {
         // New tasks wait for it until it has stopped.
         tasks.add(task.withDesiredState(TaskState.REMOVE));
-        earlier.add(task);
+        if (!isScheduled || !isHistory(inputs.state(), task)) {
+          earlier.add(task);
+        }
       }
     }
     keeper.remove(new Slot(0, Optional.empty(), earlier), AGAIN);
@@ -51,6 +60,13 @@ public final class JobReconciler implements Reconciler {
     } else {
       keepNodes(inputs, service, keeper, Slot.byNode(tasks));
     }
+  }
+
+  /// Tasks of earlier scheduled runs stay, with their logs, up to the task history limit.
+  private static boolean isHistory(ClusterState state, Task task) {
+    return task.state().isTerminal()
+        && task.desiredState() == TaskState.SHUTDOWN
+        && task.nodeId().flatMap(state::node).isPresent();
   }
 
   private static void keepNumber(

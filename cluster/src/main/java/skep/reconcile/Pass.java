@@ -24,6 +24,7 @@ import skep.orchestrator.Reconciler.Inputs;
 import skep.orchestrator.RemovalReconciler;
 import skep.orchestrator.ReplicatedReconciler;
 import skep.orchestrator.RootRotationReconciler;
+import skep.orchestrator.ScheduleReconciler;
 import skep.orchestrator.SlotNodesReconciler;
 import skep.orchestrator.TaskReaper;
 import skep.orchestrator.VolumeReconciler;
@@ -46,6 +47,7 @@ public final class Pass {
           new ReplicatedReconciler(Scheduler::fitsInPlaceOf),
           new GlobalReconciler(Scheduler::fitsInPlaceOf),
           new JobReconciler(),
+          new ScheduleReconciler(),
           // Again: scaling down to one replica has only now chosen the task that stays.
           new VolumeReconciler(),
           new LostContact(),

@@ -100,7 +100,8 @@ final class TutorialTest {
         .matches(
             "Error response from daemon: rpc error: code = FailedPrecondition desc = node "
                 + ID
-                + " is not down and can't be removed");
+                + " is not down and can't be removed\n"
+                + "hint:  run `skep swarm leave` on docker-node02 first, or .*");
   }
 
   @Test

@@ -1,12 +1,12 @@
 package skep.shell;
 
-import skep.shell.image.ImageCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import skep.shell.bootstrap.BootstrapCommands;
 import skep.shell.context.ContextCommands;
+import skep.shell.image.ImageCommands;
 import skep.shell.ingress.CertificateCommands;
 import skep.shell.ingress.IngressCommands;
 import skep.shell.ingress.MiddlewareCommands;
@@ -18,6 +18,7 @@ import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
 import skep.shell.project.DownCommand;
 import skep.shell.project.UpCommand;
+import skep.shell.service.JobCommands;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.FileCommands;
@@ -74,6 +75,7 @@ public final class Commands {
     nouns.put("context", "Manage contexts: swarms by name");
     nouns.put("image", "Manage images that nodes get without a registry");
     nouns.put("ingress", "Show the ports that every node answers");
+    nouns.put("job", "Manage jobs: services that run once or on a schedule");
     nouns.put("middleware", "Manage middlewares from Traefik's files");
     nouns.put("network", "Manage networks of services");
     nouns.put("node", "Manage Swarm nodes");
@@ -94,6 +96,7 @@ public final class Commands {
       case "context" -> ContextCommands.all();
       case "image" -> ImageCommands.all();
       case "ingress" -> IngressCommands.all();
+      case "job" -> JobCommands.all();
       case "middleware" -> MiddlewareCommands.all();
       case "route" -> RouteCommands.all();
       case "network" -> NetworkCommands.all();

@@ -182,7 +182,8 @@ final class ScriptsAndPrompt {
     }
 
     @Override
-    public int run(List<String> words, Console console) {
+    public int run(List<String> line, Console console) {
+      var words = ContextFlag.first(line);
       var first = words.isEmpty() ? "" : words.getFirst();
       if (first.equals(FLAG) && words.size() < 3) {
         throw UserError.usage(

@@ -2,7 +2,6 @@ package skep.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import skep.shell.image.SampleImages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import skep.api.CommandHandler;
 import skep.client.ApiClient;
 import skep.node.Demo;
+import skep.shell.image.SampleImages;
 import skep.text.JsonText;
 
 /// Runs every command that has `--dry-run` or `--format` against a swarm in this process, whose
@@ -34,6 +34,7 @@ final class DryRunAndFormatTest {
       image push | --input DIR/image.tar app:2
       image rm | app:1
       ingress inspect, ingress test | 18471
+      job run | nightly
       middleware inspect | gzip
       down | -p shop
       up | -f DIR/stack.yml -p other
@@ -87,6 +88,7 @@ final class DryRunAndFormatTest {
     node pause node2
     swarm update --autolock
     service create -d --name site -p web.test:80/https registry.test/web:1
+    service create -d --name nightly --schedule @yearly registry.test/web:1
     middleware import DIR/traefik.toml
     image push --input DIR/image.tar app:1
     network create spare

@@ -70,6 +70,7 @@ class ShellTest {
               context       Manage contexts: swarms by name
               image         Manage images that nodes get without a registry
               ingress       Show the ports that every node answers
+              job           Manage jobs: services that run once or on a schedule
               middleware    Manage middlewares from Traefik's files
               network       Manage networks of services
               node          Manage Swarm nodes
@@ -101,9 +102,10 @@ class ShellTest {
               top          The same as skep dash
               up           Build and deploy the Compose project in this directory
               version      Show the skep version information
+              why          The same as skep service why
 
             Global Options:
-                  --context string   Swarm to ask (see skep context ls); first on the line
+                  --context string   Swarm to ask (see skep context ls)
               -h, --help             Show help
               -v, --version          Print version information and quit
               -c, --command string   Run the lines given and quit

@@ -98,6 +98,7 @@ class TranscriptsTest {
           "image push",
           "image rm",
           "install",
+          "job run",
           "secret update",
           "stack deploy",
           "swarm recover",
@@ -114,6 +115,7 @@ class TranscriptsTest {
           "events",
           "image ls",
           "ingress test",
+          "job ls",
           "logs",
           "middleware inspect",
           "middleware ls",
@@ -127,7 +129,8 @@ class TranscriptsTest {
           "stack ls",
           "stack ps",
           "stack services",
-          "version");
+          "version",
+          "why");
 
   @Test
   void every_command_prints_what_its_transcript_says() throws IOException {

@@ -143,10 +143,10 @@ public final class ServiceEndpoints {
   private static JobStatus jobStatus(ClusterState state, Service service) {
     var began =
         state.tasksOfService(service.id()).values().stream()
-            .filter(task -> task.specVersion().equals(service.specVersion()))
+            .filter(task -> task.specVersion().equals(service.runVersion()))
             .map(Task::createdAt)
             .min(Comparator.naturalOrder());
-    return new JobStatus(service.specVersion(), began);
+    return new JobStatus(service.runVersion(), began);
   }
 
   private static ServiceStatus status(ClusterReads reads, Service service) {

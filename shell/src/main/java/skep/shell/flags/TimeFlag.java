@@ -2,6 +2,7 @@ package skep.shell.flags;
 
 import java.math.BigDecimal;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -10,13 +11,18 @@ import java.time.ZoneId;
 import skep.text.GoDuration;
 
 /// Points in time as Docker's `--since` and `--until` take them: how long ago (`42m`), a date, a
-/// date and time with or without a zone, or seconds since 1970.
+/// date and time with or without a zone, or seconds since 1970. Also days and weeks ago (`1d`,
+/// `2w`).
 public final class TimeFlag {
   private TimeFlag() {}
 
   /// @param zone of times that say none
   /// @throws IllegalArgumentException saying how to write it
   public static Instant parse(String text, Instant now, ZoneId zone) {
+    if (text.matches("\\d{1,4}[dw]")) {
+      int days = Integer.parseInt(text, 0, text.length() - 1, 10) * (text.endsWith("w") ? 7 : 1);
+      return now.minus(Duration.ofDays(days));
+    }
     try {
       return now.minus(GoDuration.parse(text));
     } catch (IllegalArgumentException _) {

@@ -1,5 +1,6 @@
 package skep.shell.kit;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import skep.client.ApiException;
@@ -15,8 +16,15 @@ import skep.text.Value;
 /// @param fromDaemon whether the text is the daemon's own
 public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
 
-  /// How Docker's managers begin a refusal. Scripts may look for it; it says nothing to people.
-  private static final Pattern RPC_PREFIX = Pattern.compile("^rpc error: code = \\w+ desc = ");
+  /// How Docker's managers begin a refusal. It says nothing to people; scripts have exit codes.
+  private static final Pattern RPC_PREFIX = Pattern.compile("rpc error: code = \\w+ desc = ");
+
+  /// Refusals that guides to Swarm quote. Programs get these exactly as Docker prints them.
+  private static final List<String> QUOTED =
+      List.of(
+          "The swarm does not have a leader",
+          "is a cluster manager and is a member of the raft cluster",
+          "is not down and can't be removed");
 
   public static Failure of(UserError error) {
     return new Failure(error.exit(), message(error), error.hint(), false);
@@ -48,15 +56,24 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
   }
 
   private String lines(boolean isForPeople) {
-    var said = isForPeople ? RPC_PREFIX.matcher(text).replaceFirst("") : text;
-    var first = (fromDaemon ? "Error response from daemon: " : "error: ") + said + "\n";
+    var first =
+        (fromDaemon ? "Error response from daemon: " : "error: ") + said(isForPeople) + "\n";
     return hint.isEmpty() ? first : first + "hint:  " + hint + "\n";
+  }
+
+  private String said(boolean isForPeople) {
+    return !isForPeople && QUOTED.stream().anyMatch(text::contains)
+        ? text
+        : RPC_PREFIX.matcher(text).replaceAll("");
   }
 
   /// The same for a program.
   private String json() {
     var error =
-        Value.noFields().with("code", exit.code()).with("id", exit.id()).with("message", text);
+        Value.noFields()
+            .with("code", exit.code())
+            .with("id", exit.id())
+            .with("message", said(false));
     var complete = hint.isEmpty() ? error : error.with("hint", hint);
     return JsonText.write(Value.noFields().with("error", complete)) + "\n";
   }

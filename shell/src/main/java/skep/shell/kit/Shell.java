@@ -16,8 +16,7 @@ import skep.text.ClosestWord;
 public final class Shell {
   public static final List<Option> GLOBALS =
       List.of(
-          Option.value(
-              "--context", "string", "Swarm to ask (see skep context ls); first on the line"),
+          Option.value("--context", "string", "Swarm to ask (see skep context ls)"),
           Option.flag("--help", "-h", "Show help"),
           Option.flag("--version", "-v", "Print version information and quit"),
           Option.value("--command", "-c", "string", "Run the lines given and quit"),
@@ -57,6 +56,9 @@ public final class Shell {
   public static boolean isReading(CommandTable table, List<String> words) {
     if (words.isEmpty() || isHelp(words.getFirst())) {
       return !words.isEmpty();
+    }
+    if (words.stream().anyMatch(word -> word.startsWith("--context"))) {
+      return false; // it may be for another swarm
     }
     int length = table.isNoun(words.getFirst()) ? 2 : 1;
     if (length == 2 && (words.size() == 1 || isHelp(words.get(1)))) {
@@ -148,6 +150,9 @@ public final class Shell {
 
   /// A command of a noun, where somebody typed the verb alone.
   private Optional<String> under(String verb) {
+    if (verb.equals("deploy")) {
+      return Optional.of("skep up");
+    }
     return Stream.of("service", "node", "swarm")
         .filter(noun -> table.find(List.of(noun, verb)).isPresent())
         .map(noun -> "skep " + noun + " " + verb)

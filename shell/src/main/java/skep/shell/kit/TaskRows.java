@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -50,6 +51,16 @@ public final class TaskRows {
       List<String> names,
       String filter,
       UnaryOperator<String> id) {
+    return printAll(session, arguments, names, filter, name -> List.of(id.apply(name)));
+  }
+
+  /// The same where a name may stand for several.
+  public static Exit printAll(
+      CommandContext session,
+      Arguments arguments,
+      List<String> names,
+      String filter,
+      Function<String, List<String>> ids) {
     var known = filter.equals("node") ? NODE_FILTERS : SERVICE_FILTERS;
     var tasks = new LinkedHashMap<String, Task>();
     var exit =
@@ -58,11 +69,12 @@ public final class TaskRows {
             arguments.text("--format").equals("json"),
             names,
             name -> {
-              var only = id.apply(name);
-              var path = OutputFlags.filtered(ApiPath.of("tasks"), arguments, known);
-              session
-                  .list(Task.class, path.filter(filter, only))
-                  .forEach(task -> tasks.put(task.id(), task));
+              for (var only : ids.apply(name)) {
+                var path = OutputFlags.filtered(ApiPath.of("tasks"), arguments, known);
+                session
+                    .list(Task.class, path.filter(filter, only))
+                    .forEach(task -> tasks.put(task.id(), task));
+              }
             });
     if (exit == Exit.OK || exit == Exit.PARTLY_FAILED) {
       print(session, arguments, List.copyOf(tasks.values()));

@@ -28,7 +28,10 @@ final class UpRestarts {
       return restarted;
     }
     for (var service : context.list(Service.class, StackDeploy.servicesOf(specs.stack()))) {
-      if (unchanged.containsKey(service.name()) && (all || hasExited(context, service))) {
+      // A restart of a scheduled job would be a run.
+      if (unchanged.containsKey(service.name())
+          && service.schedule().isEmpty()
+          && (all || hasExited(context, service))) {
         context.line("restarting " + service.name());
         ServiceCommands.restart(context, service.id());
         restarted.put(service.name(), service.id());

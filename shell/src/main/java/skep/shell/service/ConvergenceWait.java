@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import skep.client.ApiPath;
 import skep.model.Node;
+import skep.model.ScheduleStatus;
+import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
@@ -27,6 +29,7 @@ import skep.text.GoDuration;
 import skep.view.DisplayWidth;
 import skep.view.RunningImages;
 import skep.view.SafeText;
+import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
@@ -153,7 +156,9 @@ public final class ConvergenceWait {
 
   private static String waysOn(ServiceHealth health) {
     var why = "`skep service why %s` tells more".formatted(health.name());
-    return health.service().previousSpec().isPresent() && !health.isHeld()
+    return health.service().previousSpec().isPresent()
+            && !health.isHeld()
+            && health.service().schedule().isEmpty()
         ? why + ", `skep service rollback %s` undoes the last change".formatted(health.name())
         : why;
   }
@@ -182,23 +187,46 @@ public final class ConvergenceWait {
     if (update.filter(UpdateStatus::isPaused).isPresent()) {
       sayLastWords(health);
       var what = isRollback ? "service rollback paused: " : "service update paused: ";
-      throw new UserError(Exit.FAILED, what + message, waysOn(health));
+      var cause =
+          health.tasks().stream()
+              .filter(row -> row.isFailed() && !row.error().isEmpty())
+              .findFirst()
+              .map(row -> row.name() + " failed: " + row.error().replaceFirst("^task: ", ""));
+      throw new UserError(Exit.FAILED, what + cause.orElse(message), waysOn(health));
     }
     return verify(health, isRollback);
   }
 
   /// A job is done when all its tasks have completed.
   private boolean verifyJob(ServiceHealth health) {
-    boolean isComplete = health.state() == ServiceState.COMPLETE;
+    var schedule = health.service().scheduleStatus();
+    if (schedule.isPresent() && !(needsAllTasks && schedule.get().isRunning())) {
+      return verifySchedule(health, schedule.get());
+    }
+    boolean isComplete = health.state() == ServiceState.COMPLETE && schedule.isEmpty();
     screen.show(
         health,
         "job progress: %d out of %d complete".formatted(health.completed(), health.desired()),
         isComplete ? "job complete" : "");
-    if (health.hasGivenUp()) {
+    if (health.hasGivenUp() && schedule.isEmpty()) {
       throw new UserError(
           Exit.FAILED, "the job failed: " + health.reason(), "see `skep service ps " + id + "`");
     }
     return isComplete;
+  }
+
+  /// A change of a scheduled job starts no run, so it waits for none and does not fail with one.
+  private boolean verifySchedule(ServiceHealth health, ScheduleStatus status) {
+    if (needsAllTasks && status.lastRun().isPresent() && status.state() != RunState.COMPLETE) {
+      sayLastWords(health);
+      var why = health.reason().isEmpty() ? "" : ": " + health.reason();
+      throw new UserError(
+          Exit.FAILED,
+          (status.state() == RunState.STOPPED ? "the job was stopped" : "the job failed") + why,
+          "see `skep service why %s`".formatted(health.name()));
+    }
+    screen.say("scheduled: " + ScheduleText.summary(status));
+    return true;
   }
 
   private boolean verify(ServiceHealth health, boolean isRollback) {

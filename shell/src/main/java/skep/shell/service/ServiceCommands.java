@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import skep.client.ApiException;
@@ -38,13 +39,15 @@ import skep.shell.volume.VolumeClient;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
+import skep.view.ScheduleText;
 import skep.view.VolumeText;
 
 /// `skep service ...`.
 public final class ServiceCommands {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[-_]*[A-Za-z0-9]+)*");
   private static final int MAX_NAME = 63;
-  private static final List<String> SHORTCUTS = List.of("exec", "logs", "restart", "scale", "stop");
+  private static final List<String> SHORTCUTS =
+      List.of("exec", "logs", "restart", "scale", "stop", "why");
   private static final List<String> FILTERS = List.of("id", "label", "mode", "name");
 
   private ServiceCommands() {}
@@ -140,7 +143,7 @@ public final class ServiceCommands {
     var shortcuts = new ArrayList<Command>();
     shortcuts.add(
         Command.of("ps", "List the running tasks of all services, or the tasks of some")
-            .takes(Positionals.any("[SERVICE...]"))
+            .takes(Positionals.any("[SERVICE|STACK...]"))
             .flags(TaskRows.FLAGS)
             .examples("skep ps", "skep ps web")
             .reads()
@@ -268,15 +271,15 @@ public final class ServiceCommands {
       TaskRows.print(session, arguments, tasks);
       return Exit.OK;
     }
-    return TaskRows.printEach(
+    return TaskRows.printAll(
         session,
         arguments,
         arguments.positionals(),
         "service",
         name -> {
-          var service = find(session, name);
-          IngressNotes.warn(session, service);
-          return service.get("ID").text();
+          var services = found(name, () -> StackServices.find(session, name));
+          services.forEach(service -> IngressNotes.warn(session, service));
+          return services.stream().map(service -> service.get("ID").text()).toList();
         });
   }
 
@@ -443,8 +446,12 @@ public final class ServiceCommands {
   }
 
   private static Value find(CommandContext session, String name) {
+    return found(name, () -> session.get("services", name));
+  }
+
+  private static <T> T found(String name, Supplier<T> lookup) {
     try {
-      return session.get("services", name);
+      return lookup.get();
     } catch (ApiException e) {
       if (Failure.of(e).exit() == Exit.NOT_FOUND) {
         throw new UserError(
@@ -503,6 +510,9 @@ public final class ServiceCommands {
               .map(status -> status.desiredTasks())
               .orElse(service.spec().mode().replicas());
       var counts = running + "/" + desired;
+      if (service.scheduleStatus().isPresent()) {
+        return "%s (%s)".formatted(counts, ScheduleText.summary(service.scheduleStatus().get()));
+      }
       if (service.spec().mode().isJob()) {
         long completed = service.serviceStatus().map(status -> status.completedTasks()).orElse(0L);
         long total =
@@ -610,6 +620,8 @@ public final class ServiceCommands {
         --no-healthcheck  Disable any container-specified HEALTHCHECK
         --no-resolve-image  Use the tag of the image, without asking its registry for the digest
         --replicas uint  Number of tasks
+        --schedule cron  Run as a job at these times ('0 3 * * *', @daily; none removes the schedule)
+        --schedule-timezone string  Time zone of the schedule (Europe/Berlin; default UTC)
         --volume-writers string  Tasks that may write a volume during an update (one, many; default one)
         --with-registry-auth  Send registry authentication details to swarm agents
         """;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -55,7 +56,7 @@ public final class ServiceLogs implements MergedLog.Lines {
 
   public static Command command() {
     return Command.of("service logs", "Fetch the logs of services and tasks, or of all")
-        .takes(Positionals.any("[SERVICE|TASK...]"))
+        .takes(Positionals.any("[SERVICE|STACK|TASK...]"))
         .flags(
             flag("--details", "", "Show extra details provided to logs"),
             MergedLog.FOLLOW,
@@ -80,7 +81,9 @@ public final class ServiceLogs implements MergedLog.Lines {
   private static Exit run(CommandContext session, Arguments arguments) {
     MergedLog.checkFormat(arguments);
     var sources =
-        arguments.positionals().stream().map(name -> found(session, arguments, name)).toList();
+        arguments.positionals().stream()
+            .flatMap(name -> found(session, arguments, name).stream())
+            .toList();
     var logs = new ServiceLogs(session, arguments, sources);
     try {
       return MergedLog.print(session, arguments, logs);
@@ -95,12 +98,15 @@ public final class ServiceLogs implements MergedLog.Lines {
     }
   }
 
-  private static LogSource found(CommandContext session, Arguments arguments, String name) {
+  private static List<LogSource> found(CommandContext session, Arguments arguments, String name) {
     try {
-      var service = session.get("services", name);
-      int widest = service.at("Spec.Mode.Replicated.Replicas").text().length();
-      checkTty(arguments, service.at("Spec.TaskTemplate.ContainerSpec.TTY"));
-      return new LogSource("services", service.get("ID").text(), widest);
+      var sources = new ArrayList<LogSource>();
+      for (var service : StackServices.find(session, name)) {
+        int widest = service.at("Spec.Mode.Replicated.Replicas").text().length();
+        checkTty(arguments, service.at("Spec.TaskTemplate.ContainerSpec.TTY"));
+        sources.add(new LogSource("services", service.get("ID").text(), widest));
+      }
+      return sources;
     } catch (ApiException e) {
       if (Failure.of(e).exit() != Exit.NOT_FOUND) {
         throw e;
@@ -108,7 +114,7 @@ public final class ServiceLogs implements MergedLog.Lines {
     }
     var task = TaskNames.find(session, name);
     checkTty(arguments, task.at("Spec.ContainerSpec.TTY"));
-    return new LogSource("tasks", task.get("ID").text(), task.get("Slot").text().length());
+    return List.of(new LogSource("tasks", task.get("ID").text(), task.get("Slot").text().length()));
   }
 
   /// Whether Docker's own endpoint has what is wanted.

@@ -16,6 +16,7 @@ import skep.client.ApiPath;
 import skep.client.ExecSpec;
 import skep.client.LogLine;
 import skep.client.UnreachableException;
+import skep.model.JobSchedule;
 import skep.model.ModelJson;
 import skep.model.RouteLabels;
 import skep.model.Task;
@@ -125,6 +126,7 @@ public final class ServiceRun {
     var name = service.get("Name").text();
     var labels = withoutRoutes(service.get("Labels"));
     labels.remove(STACK);
+    labels.keySet().removeIf(JobSchedule::isLabel);
     var variables = new ArrayList<>(service.at(CONTAINER + ".Env").texts());
     variables.addAll(environment);
     var spec =

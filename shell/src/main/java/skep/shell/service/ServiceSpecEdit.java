@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import skep.model.JobSchedule;
 import skep.model.Volume;
 import skep.shell.flags.Environment;
 import skep.shell.kit.Arguments;
@@ -62,7 +63,7 @@ public final class ServiceSpecEdit {
       var flag = "--" + list.stem();
       spec = list.edit(spec, arguments, flag, added(list, flag));
     }
-    return common(withVolumeWriters(spec), image);
+    return common(withSchedule(withVolumeWriters(spec)), image);
   }
 
   /// `before` with what `service update` asks for.
@@ -95,7 +96,7 @@ public final class ServiceSpecEdit {
       var flag = "--" + list.stem() + "-add";
       spec = list.edit(spec, arguments, flag, added(list, flag));
     }
-    return common(withVolumeWriters(spec), image);
+    return common(withSchedule(withVolumeWriters(spec)), image);
   }
 
   /// `--volume-writers` is a label of the service, so that Docker's client can set it too.
@@ -110,6 +111,25 @@ public final class ServiceSpecEdit {
       case String other ->
           throw UserError.usage(
               "invalid value \"%s\" for --volume-writers".formatted(other), "use one or many");
+    }
+    return spec.with("Labels", new Value.Fields(labels));
+  }
+
+  /// A schedule is two labels of the service, so that it survives updates by Docker's client.
+  private Value withSchedule(Value spec) {
+    if (!arguments.has("--schedule") && !arguments.has("--schedule-timezone")) {
+      return spec;
+    }
+    var labels = new LinkedHashMap<>(spec.get("Labels").fields());
+    if (arguments.has("--schedule-timezone")) {
+      labels.put(JobSchedule.ZONE_LABEL, Value.of(arguments.text("--schedule-timezone")));
+    }
+    if (arguments.text("--schedule").equals("none")) {
+      labels.keySet().removeIf(JobSchedule::isLabel);
+    } else if (arguments.has("--schedule")) {
+      labels.put(JobSchedule.LABEL, Value.of(arguments.text("--schedule")));
+    } else if (!labels.containsKey(JobSchedule.LABEL)) {
+      throw UserError.usage("--schedule-timezone needs a schedule", "add --schedule '0 3 * * *'");
     }
     return spec.with("Labels", new Value.Fields(labels));
   }
@@ -166,7 +186,8 @@ public final class ServiceSpecEdit {
   }
 
   private Value mode() {
-    var mode = arguments.has("--mode") ? arguments.text("--mode") : "replicated";
+    var implied = arguments.has("--schedule") ? "replicated-job" : "replicated";
+    var mode = arguments.has("--mode") ? arguments.text("--mode") : implied;
     if (arguments.has("--max-concurrent")) {
       refuseConcurrent(mode.equals("replicated-job"));
     }

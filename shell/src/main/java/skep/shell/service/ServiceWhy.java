@@ -31,11 +31,14 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.system.ProblemReader;
 import skep.shell.volume.VolumeClient;
+import skep.text.JsonText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.RunningImages;
 import skep.view.SafeText;
+import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
 import skep.view.VolumeText;
 import skep.watch.ProblemList;
@@ -61,14 +64,20 @@ public final class ServiceWhy {
 
   public static Command command() {
     return Command.of("service why", "Explain why tasks of a service are not running")
-        .takes(Positionals.one("SERVICE"))
+        .takes(Positionals.one("SERVICE|STACK"))
         .examples("skep service why web")
         .reads()
         .runs(ServiceWhy::run);
   }
 
   private static Exit run(CommandContext session, Arguments arguments) {
-    var service = session.get(Service.class, ApiPath.of("services", arguments.positional(0)));
+    for (var service : StackServices.find(session, arguments.positional(0))) {
+      explain(session, ModelJson.read(Service.class, JsonText.write(service)));
+    }
+    return Exit.OK;
+  }
+
+  private static Exit explain(CommandContext session, Service service) {
     var nodes = session.list(Node.class, ApiPath.of("nodes"));
     var tasks = session.list(Task.class, ApiPath.of("tasks").filter("service", service.id()));
     var health = ServiceHealth.of(service, tasks, nodes, session.pacer().now());
@@ -78,6 +87,12 @@ public final class ServiceWhy {
   private Exit explain() {
     var service = health.service();
     boolean isJob = service.spec().mode().isJob();
+    service
+        .scheduleStatus()
+        .ifPresent(runs -> line(health.name() + ": " + ScheduleText.summary(runs)));
+    if (health.state() == ServiceState.SCHEDULED) {
+      return Exit.OK;
+    }
     line(
         isJob
             ? "%s: %d of %d tasks have completed"

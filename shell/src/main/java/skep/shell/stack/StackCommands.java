@@ -21,6 +21,7 @@ import skep.shell.kit.TaskRows;
 import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.ServiceCommands.ServiceRows;
+import skep.text.ClosestWord;
 import skep.text.YamlText;
 import skep.view.NaturalOrder;
 
@@ -147,11 +148,24 @@ public final class StackCommands {
             .with("status", "true");
     var services = session.list(Service.class, of(path, stack));
     if (services.isEmpty()) {
-      session.warn("Nothing found in stack: " + stack);
+      warnOfUnknown(session, stack);
       return Exit.OK;
     }
     ServiceRows.print(session, arguments, services);
     return Exit.OK;
+  }
+
+  /// No error, as with Docker: scripts remove stacks that may not be there.
+  private static void warnOfUnknown(CommandContext session, String stack) {
+    session.warn("Nothing found in stack: " + stack);
+    var stacks =
+        session.list(Service.class, ApiPath.of("services")).stream()
+            .map(Service::stack)
+            .filter(name -> !name.isEmpty())
+            .toList();
+    ClosestWord.of(stack, stacks)
+        .filter(near -> !near.equals(stack))
+        .ifPresent(near -> session.warn("hint:  did you mean " + near + "?"));
   }
 
   private static Exit runRm(CommandContext session, Arguments arguments) {
@@ -164,7 +178,7 @@ public final class StackCommands {
               if (StackRemoval.remove(session, checked(stack))) {
                 removed.add(stack);
               } else {
-                session.warn("Nothing found in stack: " + stack);
+                warnOfUnknown(session, stack);
               }
             });
     return arguments.isOn("--detach") || removed.isEmpty()

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.model.Service.UpdateStatus;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
@@ -25,6 +26,10 @@ final class StackWait {
     private String printed = "";
     private boolean isDone;
     private boolean hasFailed;
+    private boolean isUpdate;
+
+    /// The next step after its failure.
+    private String hint = "";
 
     Row(CommandContext session, String id) {
       this.wait = new ConvergenceWait(session, id, this);
@@ -34,10 +39,12 @@ final class StackWait {
     public void show(ServiceHealth health, String overall, String verify) {
       // While a task restarts, the error is that of the one before it.
       var error = ConvergenceWait.errors(health).stream().findFirst().orElse(health.reason());
+      // Tasks of the old version are not counted, although they still serve.
+      isUpdate |= health.service().updateStatus().filter(UpdateStatus::isActive).isPresent();
       var count =
           health.service().spec().mode().isJob()
               ? "%d/%d complete".formatted(health.completed(), health.desired())
-              : health.count() + " running";
+              : health.count() + (isUpdate ? " updated" : " running");
       state =
           health.state() == ServiceState.COMPLETE
               ? "complete"
@@ -56,6 +63,7 @@ final class StackWait {
         state = "failed: " + e.getMessage();
         isDone = true;
         hasFailed = true;
+        hint = e.hint();
       }
     }
   }
@@ -101,7 +109,12 @@ final class StackWait {
     }
     var failed = wait.names(true);
     if (!failed.isEmpty()) {
-      throw new UserError(Exit.FAILED, "failed: " + String.join(", ", failed), "see " + look);
+      var hints =
+          wait.rows.values().stream().map(row -> row.hint).filter(hint -> !hint.isEmpty()).toList();
+      throw new UserError(
+          Exit.FAILED,
+          "failed: " + String.join(", ", failed),
+          hints.isEmpty() ? "see " + look : String.join("; ", hints));
     }
     return exit;
   }

@@ -158,7 +158,7 @@ class RoleChangeTest {
         .prints("")
         .complains(
             """
-            Error response from daemon: rpc error: code = FailedPrecondition desc = attempting to demote the last manager of the swarm
+            Error response from daemon: attempting to demote the last manager of the swarm
             hint:  managers 1 -> 0, can lose 0 -> 0
             """);
   }

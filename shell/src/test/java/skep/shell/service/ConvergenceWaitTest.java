@@ -189,7 +189,7 @@ class ConvergenceWaitTest {
         .complains(
             """
             web.1 printed last: no such database
-            error: service update paused: task t0 failed
+            error: service update paused: web.1 failed: non-zero exit (1)
             hint:  `skep service why web` tells more, `skep service rollback web` undoes the last change
             """);
   }

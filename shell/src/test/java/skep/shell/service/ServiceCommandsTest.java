@@ -358,7 +358,7 @@ public class ServiceCommandsTest {
                     + " service web already exists");
 
     assertThat(Run.of(api, "service create --name web nginx").exits(4).err())
-        .startsWith("Error response from daemon: rpc error: code = AlreadyExists desc = name");
+        .startsWith("Error response from daemon: name");
   }
 
   @Test

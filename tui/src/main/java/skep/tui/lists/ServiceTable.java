@@ -6,6 +6,7 @@ import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.CauseText;
+import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.watch.SwarmUsage.LoadHistory;
@@ -84,6 +85,7 @@ public final class ServiceTable {
               + (cause.isEmpty() ? "" : " " + cause),
           Style.WARN);
     }
-    return cause.isEmpty() ? Cell.of(row.ports()) : new Cell(cause, Style.of(row.tone()));
+    var calm = row.service().scheduleStatus().map(ScheduleText::summary).orElseGet(row::ports);
+    return cause.isEmpty() ? Cell.of(calm) : new Cell(cause, Style.of(row.tone()));
   }
 }

@@ -1,0 +1,55 @@
+package skep.view;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import skep.model.ScheduleStatus;
+
+/// The runs of a scheduled job in words. Times are in the job's time zone, like its cron line.
+public final class ScheduleText {
+  private ScheduleText() {}
+
+  /// `2026-01-02 03:00`, or `never`.
+  public static String last(ScheduleStatus status) {
+    return status.lastRun().map(at -> time(status, at)).orElse("never");
+  }
+
+  /// `2026-01-03 03:00`, or `stopped`.
+  public static String next(ScheduleStatus status) {
+    return status.nextRun().map(at -> time(status, at)).orElse("stopped");
+  }
+
+  /// `complete`, `failed`, `running, skipped 2026-01-03 03:00`; empty before the first run.
+  public static String result(ScheduleStatus status) {
+    var skipped = status.lastSkipped().map(at -> ", skipped " + time(status, at)).orElse("");
+    return status.lastRun().isEmpty() ? "" : status.state().wire() + skipped;
+  }
+
+  /// `last run 2026-01-02 03:00 complete, next 2026-01-03 03:00 Europe/Berlin`.
+  public static String summary(ScheduleStatus status) {
+    var last =
+        status.lastRun().isEmpty()
+            ? "no run yet"
+            : "last run " + last(status) + " " + result(status);
+    return status.nextRun().isEmpty()
+        ? last + ", schedule stopped"
+        : last + ", next " + next(status) + " " + status.schedule().timeZone();
+  }
+
+  private static String time(ScheduleStatus status, Instant at) {
+    return time(status.schedule().timeZone(), at);
+  }
+
+  /// `2026-01-02 03:00`.
+  public static String time(String timeZone, Instant at) {
+    try {
+      var local = LocalDateTime.ofInstant(at, ZoneId.of(timeZone));
+      return local.truncatedTo(ChronoUnit.MINUTES).toString().replace('T', ' ');
+    } catch (DateTimeException _) {
+      // The managers' time zone database is newer than this one.
+      return at.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+  }
+}

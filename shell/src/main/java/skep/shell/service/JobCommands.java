@@ -1,0 +1,95 @@
+package skep.shell.service;
+
+import java.util.Comparator;
+import java.util.List;
+import skep.client.ApiPath;
+import skep.model.JobSchedule;
+import skep.model.Service;
+import skep.model.Service.ServiceStatus;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.OutputFlags;
+import skep.shell.kit.UserError;
+import skep.view.NaturalOrder;
+import skep.view.ScheduleText;
+
+/// `skep job ...`: services that run to completion, once or on a schedule.
+public final class JobCommands {
+  private static final List<String> FILTERS = List.of("id", "label", "mode", "name");
+
+  private JobCommands() {}
+
+  public static List<Command> all() {
+    return List.of(
+        Command.of("job ls", "List jobs with their last and next run")
+            .flags(OutputFlags.LIST)
+            .examples("skep job ls")
+            .reads()
+            .runs(JobCommands::runLs),
+        Command.of("job run", "Run a job now, and wait until it has completed")
+            .takes(Positionals.one("JOB"))
+            .flags(ConvergenceWait.DETACH, ConvergenceWait.QUIET, ConvergenceWait.TIMEOUT)
+            .examples("skep job run backup")
+            .dryRun()
+            .runs(JobCommands::runNow));
+  }
+
+  private static Exit runLs(CommandContext session, Arguments arguments) {
+    var path =
+        OutputFlags.filtered(ApiPath.of("services"), arguments, FILTERS).with("status", "true");
+    var jobs =
+        session.list(Service.class, path).stream()
+            .filter(service -> service.spec().mode().isJob())
+            .sorted(Comparator.comparing(Service::name, NaturalOrder.ORDER))
+            .toList();
+    var listing =
+        Listing.of(jobs)
+            .column("Name", Service::name)
+            .column("Schedule", job -> job.schedule().map(JobSchedule::cron).orElse(""))
+            .column("TimeZone", job -> job.schedule().map(JobSchedule::timeZone).orElse("UTC"))
+            .column("LastRun", JobCommands::lastRun)
+            .column("Result", JobCommands::result)
+            .column("NextRun", job -> job.scheduleStatus().map(ScheduleText::next).orElse(""))
+            .wide("ID", job -> OutputFlags.shortId(job.id()));
+    OutputFlags.list(session, arguments, listing);
+    return Exit.OK;
+  }
+
+  private static String lastRun(Service job) {
+    return job.scheduleStatus()
+        .map(ScheduleText::last)
+        .or(
+            () ->
+                job.jobStatus()
+                    .flatMap(Service.JobStatus::lastExecution)
+                    .map(at -> ScheduleText.time("UTC", at)))
+        .orElse("never");
+  }
+
+  private static String result(Service job) {
+    return job.scheduleStatus()
+        .map(ScheduleText::result)
+        .or(() -> job.serviceStatus().map(ServiceStatus::state))
+        .orElse("");
+  }
+
+  private static Exit runNow(CommandContext session, Arguments arguments) {
+    var name = arguments.positional(0);
+    var job = session.get(Service.class, ApiPath.of("services", name));
+    if (!job.spec().mode().isJob()) {
+      throw new UserError(
+          Exit.FAILED,
+          name + " is not a job",
+          "`skep run %s COMMAND` runs a command in a container like its own".formatted(name));
+    }
+    ServiceCommands.restart(session, job.id());
+    session.line(name);
+    return arguments.isOn("--detach")
+        ? Exit.OK
+        : ConvergenceWait.run(session, arguments, job.id(), name, true);
+  }
+}
