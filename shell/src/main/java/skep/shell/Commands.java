@@ -19,6 +19,7 @@ import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
 import skep.shell.project.DownCommand;
 import skep.shell.project.UpCommand;
+import skep.shell.service.JobCommands;
 import skep.shell.service.PortForward;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.ServiceRun;
@@ -79,6 +80,7 @@ public final class Commands {
     nouns.put("context", "Manage contexts: swarms by name");
     nouns.put("image", "Manage images that nodes get without a registry");
     nouns.put("ingress", "Show the ports that every node answers");
+    nouns.put("job", "Manage jobs: services that run once or on a schedule");
     nouns.put("middleware", "Manage middlewares from Traefik's files");
     nouns.put("network", "Manage networks of services");
     nouns.put("node", "Manage Swarm nodes");
@@ -100,6 +102,7 @@ public final class Commands {
       case "context" -> ContextCommands.all();
       case "image" -> ImageCommands.all();
       case "ingress" -> IngressCommands.all();
+      case "job" -> JobCommands.all();
       case "middleware" -> MiddlewareCommands.all();
       case "registry" -> RegistryCommands.all();
       case "route" -> RouteCommands.all();

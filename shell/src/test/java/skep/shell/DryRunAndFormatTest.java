@@ -34,6 +34,7 @@ final class DryRunAndFormatTest {
       image push | --input DIR/image.tar app:2
       image rm | app:1
       ingress inspect, ingress test | 18471
+      job run | nightly
       middleware inspect | gzip
       down | -p shop
       up | -f DIR/stack.yml -p other
@@ -93,6 +94,7 @@ final class DryRunAndFormatTest {
     swarm update --autolock
     service create -d --name site -p web.test:80/https registry.test/web:1
     service create -d --name idle --replicas 0 registry.test/web:1
+    service create -d --name nightly --schedule @yearly registry.test/web:1
     middleware import DIR/traefik.toml
     image push --input DIR/image.tar app:1
     network create spare

@@ -102,6 +102,7 @@ class TranscriptsTest {
           "install",
           "registry login",
           "registry logout",
+          "job run",
           "secret update",
           "stack deploy",
           "stack rollback",
@@ -119,6 +120,7 @@ class TranscriptsTest {
           "events",
           "image ls",
           "ingress test",
+          "job ls",
           "logs",
           "middleware inspect",
           "middleware ls",
@@ -136,7 +138,8 @@ class TranscriptsTest {
           "stack ls",
           "stack ps",
           "stack services",
-          "version");
+          "version",
+          "why");
 
   @Test
   void every_command_prints_what_its_transcript_says() throws IOException {
