@@ -122,7 +122,7 @@ final class AgentRuntime implements AutoCloseable {
             means.engine().streams(),
             means.engine().access(),
             (file, dial) -> new NetworkNamespace(file).call(dial),
-            imageDirectory.resolveSibling("spool"))
+            stateDirectory.resolve("spool"))
         .register(transfers::register);
     this.images =
         means
