@@ -9,6 +9,7 @@ import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.manager.LeaderLoop.Preview;
 import skep.model.ModelJson;
+import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume;
@@ -59,19 +60,32 @@ public final class AffectedVolumes {
           .ifPresent(
               service -> next.ofService(service).forEach(volume -> names.add(volume.name())));
     }
+    var ofDirectories =
+        serviceIds.stream()
+            .flatMap(id -> after.service(id).stream())
+            .flatMap(service -> service.spec().taskTemplate().containerSpec().mounts().stream())
+            .filter(mount -> ProjectMount.of(mount).isPresent())
+            .map(mount -> mount.source())
+            .toList();
     return names.stream()
         .map(
             name ->
-                row(old.info(name), next.info(name), before.object(Volume.KIND, name).isPresent()))
+                row(
+                    old.info(name),
+                    next.info(name),
+                    before.object(Volume.KIND, name).isPresent(),
+                    ofDirectories.contains(name)))
         .toList();
   }
 
-  private static DryRun.Change row(VolumeInfo before, VolumeInfo after, boolean wasStored) {
+  /// @param isOfDirectory whether it gets its content from a project's or a host's directory
+  private static DryRun.Change row(
+      VolumeInfo before, VolumeInfo after, boolean wasStored, boolean isOfDirectory) {
     var details = new ArrayList<>(List.of(VolumeText.location(after)));
     var action = StackChange.KEEP;
     if (!wasStored && before.copies().isEmpty() && before.services().isEmpty()) {
       action = StackChange.CREATE;
-      if (after.type() != VolumeType.SHARED && after.problem().isEmpty()) {
+      if (!isOfDirectory && after.type() != VolumeType.SHARED && after.problem().isEmpty()) {
         details.add("starts empty");
       }
     } else if (!before.services().isEmpty() && after.services().isEmpty()) {

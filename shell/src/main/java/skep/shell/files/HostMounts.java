@@ -25,7 +25,18 @@ import skep.tree.Utf8Paths;
 final class HostMounts {
   /// Directories of the operating system; one below them may still hold a service's data.
   private static final Set<String> SYSTEM_DIRECTORIES =
-      Set.of("/etc", "/tmp", "/usr", "/usr/share", "/var", "/var/lib", "/var/log", "/var/tmp");
+      Set.of(
+          "/etc",
+          "/etc/ssl",
+          "/tmp",
+          "/usr",
+          "/usr/local",
+          "/usr/share",
+          "/usr/src",
+          "/var",
+          "/var/lib",
+          "/var/log",
+          "/var/tmp");
 
   private static final List<String> SYSTEM_TREES =
       List.of(
@@ -33,11 +44,16 @@ final class HostMounts {
           "/boot",
           "/etc/ssl/certs",
           "/lib",
+          "/lib64",
           "/sbin",
           "/tmp/.X11-unix",
           "/usr/bin",
+          "/usr/include",
           "/usr/lib",
+          "/usr/lib64",
+          "/usr/local/bin",
           "/usr/sbin",
+          "/usr/share/zoneinfo",
           "/usr/src/kernels",
           "/var/lib/containerd",
           "/var/lib/docker",

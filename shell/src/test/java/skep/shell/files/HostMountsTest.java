@@ -93,6 +93,12 @@ final class HostMountsTest {
           /srv/a    | global | data data   | bind
           /srv/a    | global | lacks lacks | created bind
           /var/log  | rw     | data data   | bind
+          /usr/src  | rw     | data data   | bind
+          /etc/ssl  | rw     | data data   | bind
+          /lib64    | rw     | data data   | bind
+          /usr/src/app        | rw | lacks data | home on n2
+          /usr/local/bin      | rw | data data  | bind
+          /usr/share/zoneinfo | rw | data data  | bind
           /x/a.sock | rw     | lacks lacks | bind with a warning
           /dev/dri  | rw     | data data   | bind
           """)

@@ -84,6 +84,8 @@ final class UpFilesTest {
 
     assertThat(plan).containsPattern("./src +volume dry__dir--src +new: 1 file, 3B\n");
     assertThat(plan).containsPattern("./data +volume dry__dir--data +new: empty\n");
+    assertThat(plan).doesNotContainPattern("dry__dir--src .*starts empty");
+    assertThat(plan).containsPattern("node_modules.*starts empty");
     skep("service inspect dry_web").exits(3);
     assertThat(up("dry", mounts, "").exits(0).err()).contains("Sending 3B");
   }
