@@ -1,9 +1,12 @@
 package skep.shell.project;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.client.TcpProbe;
@@ -26,6 +29,8 @@ import skep.shell.stack.StackDeploy;
 /// last line is the application's URL, if it has one.
 final class ProjectUrls {
   private static final int SHOWN_MAX = 20;
+  private static final Duration PROBE_RETRIES = Duration.ofSeconds(3);
+  private static final Duration PROBE_PAUSE = Duration.ofMillis(200);
 
   private ProjectUrls() {}
 
@@ -154,14 +159,29 @@ final class ProjectUrls {
   /// The first of `hosts` at which this machine reaches the port. Only this test passes a
   /// provider's firewall.
   private static String reachable(CommandContext context, List<String> hosts, int port) {
-    var found =
-        hosts.stream().limit(3).filter(host -> TcpProbe.failure(host, port).isEmpty()).findFirst();
+    var found = firstReachable(hosts, host -> TcpProbe.failure(host, port).isEmpty());
     if (found.isEmpty()) {
       context.warn(
           "warning: this machine cannot reach port %d of %s; allow it in your provider's firewall"
               .formatted(port, hosts.getFirst()));
     }
     return found.orElse(hosts.getFirst());
+  }
+
+  /// A proxy may open its port a moment after the task runs, so a quick refusal is not final.
+  static Optional<String> firstReachable(List<String> hosts, Predicate<String> accepts) {
+    long deadline = System.nanoTime() + PROBE_RETRIES.toNanos();
+    while (true) {
+      var found = hosts.stream().limit(3).filter(accepts).findFirst();
+      if (found.isPresent() || System.nanoTime() - deadline > 0) {
+        return found;
+      }
+      try {
+        Thread.sleep(PROBE_PAUSE);
+      } catch (InterruptedException _) {
+        throw UserError.interrupted("interrupted", "the services run");
+      }
+    }
   }
 
   private static String ownAddress(List<Node> nodes) {
