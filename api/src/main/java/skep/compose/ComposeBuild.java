@@ -87,7 +87,9 @@ public record ComposeBuild(
         build.texts("extra_hosts"),
         build.text("shm_size"),
         build.texts("tags"),
-        service.has("platform") ? List.of(service.text("platform")) : build.texts("platforms"));
+        service.text("platform").isEmpty()
+            ? build.texts("platforms").stream().filter(each -> !each.isEmpty()).toList()
+            : List.of(service.text("platform")));
   }
 
   private static SortedMap<String, String> texts(ComposeNode build, String key) {

@@ -74,7 +74,7 @@ final class UpRules {
     if (!service.has("build")) {
       return service;
     }
-    if (!service.has("image")) {
+    if (service.text("image").isEmpty()) {
       var image = ProjectLocation.normalized(project + "-" + name.replace('.', '-'));
       return service.with("image", ComposeNode.text(image, service.place())).without("pull_policy");
     }

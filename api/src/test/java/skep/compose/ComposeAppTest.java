@@ -193,6 +193,21 @@ class ComposeAppTest {
   }
 
   @Test
+  void an_empty_platform_or_image_of_a_build_is_as_good_as_none() throws Exception {
+    var app =
+        up(
+            """
+            services:
+              a: {build: ., platform: "${PLATFORM:-}"}
+              b: {build: {platforms: ["${PLATFORM:-}"]}, image: "${IMAGE:-}"}
+            """);
+
+    assertThat(app.builds().values())
+        .extracting(build -> build.image() + build.platforms().size())
+        .containsExactly("myshop-a0", "myshop-b0");
+  }
+
+  @Test
   void route_labels_of_containers_count_and_the_port_is_the_exposed_one() throws Exception {
     var specs =
         up("""
