@@ -47,6 +47,7 @@ public final class ModelJson {
           Reachability.class,
           WorkerAccess.class,
           SocketAccess.class,
+          ScheduleStatus.RunState.class,
           TaskState.class,
           RestartCondition.class,
           Volume.HomeState.class,
