@@ -221,7 +221,7 @@ case ${1-} in
 *) verb="${1-} ${2-}" ;;
 esac
 case $verb in
-"cp "* | "exec "* | "forward "* | "run "* | "service exec") compiler=$fast_ciphers ;;
+"cp "* | "exec "* | "forward "* | "image push" | "run "* | "service exec" | "up "*) compiler=$fast_ciphers ;;
 esac
 
 # On Linux there is but one selector provider, which spares the JVM a search; a constructor that is

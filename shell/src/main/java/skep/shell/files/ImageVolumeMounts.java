@@ -92,7 +92,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
     nodes.sort(
         Comparator.comparing(
             node -> !service.allows(node) || node.spec().availability() != Availability.ACTIVE));
-    context.warn("Pulling " + image(service).replaceFirst("@.*", ""));
+    context.warn("Reading the volumes of " + image(service).replaceFirst("@.*", ""));
     return CompletableFuture.supplyAsync(
         () -> pullOnAny(service, nodes), Thread::startVirtualThread);
   }

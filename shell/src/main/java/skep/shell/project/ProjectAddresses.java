@@ -10,7 +10,7 @@ import skep.model.PortConfig;
 /// Decides which addresses of a project are shown, and which of them is the application's URL.
 final class ProjectAddresses {
   /// Ports in containers that browsers usually reach, the most likely first.
-  private static final List<Integer> WEB_PORTS = List.of(80, 443, 8080, 3000, 8000, 5000, 8443);
+  private static final List<Integer> WEB_PORTS = List.of(80, 443, 8080, 3000, 9443, 8000, 5000);
 
   private static final Set<Integer> HTTPS_PORTS = Set.of(443, 8443, 9443);
 
