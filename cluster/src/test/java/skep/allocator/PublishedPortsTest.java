@@ -166,10 +166,10 @@ class PublishedPortsTest {
   }
 
   @Test
-  void a_port_without_options_is_docker_s_json() {
+  void a_port_without_options_stores_none() {
     assertThat(ModelJson.write(port("80:8080/tcp")))
         .isEqualTo(
             "{\"Name\":\"\",\"Protocol\":\"tcp\",\"TargetPort\":8080,\"PublishedPort\":80,"
-                + "\"PublishMode\":\"ingress\"}");
+                + "\"PublishMode\":\"ingress\",\"SkepHostIPs\":[]}");
   }
 }

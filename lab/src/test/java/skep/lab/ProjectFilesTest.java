@@ -74,7 +74,7 @@ final class ProjectFilesTest {
     assertFirstContent();
     var again = up("");
     assertThat(again.ok()).contains("shop is up to date");
-    assertThat(again.stderr()).doesNotContain("Pulling", "Sending", "not sent");
+    assertThat(again.stderr()).doesNotContain("Reading the volumes", "Sending", "not sent");
 
     in("app", "echo row >/data/db; echo mine >/app/both.js; echo kept >/state/x");
     in("uploads", "echo photo >/uploads/second; echo film >/new/film");

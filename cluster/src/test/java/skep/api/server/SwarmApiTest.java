@@ -407,8 +407,8 @@ class SwarmApiTest {
             "Host(`a.test`)",
             "traefik.http.routers.r.middlewares",
             "m",
-            "traefik.http.middlewares.m.forwardauth.address",
-            "http://sso",
+            "traefik.http.middlewares.m.digestauth.users",
+            "me:realm:hash",
             "traefik.http.services.s.loadbalancer.server.port",
             "80");
     var spec =
@@ -417,7 +417,7 @@ class SwarmApiTest {
 
     for (var path : List.of("/services/create", "/services/web/update?version=1")) {
       assertThat(call("POST", path, spec).text())
-          .contains("m.forwardauth.address may protect", "service web: route a.test is closed");
+          .contains("m.digestauth.users may protect", "service web: route a.test is closed");
     }
   }
 
