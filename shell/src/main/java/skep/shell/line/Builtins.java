@@ -26,7 +26,7 @@ public final class Builtins {
     add(all, "echo", "[WORD...]", "Print words", Builtins::echo);
     add(all, "set", "[NAME [VALUE]]", "Show settings, or change one", this::set);
     add(all, "unalias", "NAME", "Forget an alias", this::unalias);
-    add(all, "why", "", "Explain the last failure", this::why);
+    add(all, "why", "", "Explain the last failure", (_, console) -> why(console));
     return new LinkedHashMap<>(all);
   }
 
@@ -92,13 +92,7 @@ public final class Builtins {
     return Exit.OK.code();
   }
 
-  private int why(List<String> arguments, Console console) {
-    if (!arguments.isEmpty()) {
-      throw UserError.usage(
-          "why explains the last failure and takes no words",
-          "`service why %s` says why tasks of a service do not run"
-              .formatted(arguments.getFirst()));
-    }
+  private int why(Console console) {
     console.out().print(lastFailure.explanation());
     return Exit.OK.code();
   }

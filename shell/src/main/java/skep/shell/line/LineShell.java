@@ -208,7 +208,8 @@ public final class LineShell {
 
   private int command(List<String> line, Console console) throws InterruptedException {
     var builtin = line.isEmpty() ? null : builtins.get(line.getFirst());
-    if (builtin == null) {
+    // `why` alone explains the last failure; with a name it is the command.
+    if (builtin == null || (builtin.name().equals("why") && line.size() > 1)) {
       return commands.run(line, console);
     }
     try {

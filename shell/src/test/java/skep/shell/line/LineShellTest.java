@@ -250,14 +250,6 @@ class LineShellTest {
   @Test
   void words_that_say_nothing_are_refused() {
     new Lined()
-        .line("why web")
-        .exits(2)
-        .complains(
-            """
-            error: why explains the last failure and takes no words
-            hint:  `service why web` says why tasks of a service do not run
-            """);
-    new Lined()
         .line("set tining")
         .exits(2)
         .complains("error: no setting is called tining\nhint:  there are: format, time, timing\n");
