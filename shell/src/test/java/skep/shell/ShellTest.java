@@ -74,6 +74,7 @@ class ShellTest {
               middleware    Manage middlewares from Traefik's files
               network       Manage networks of services
               node          Manage Swarm nodes
+              registry      Manage the logins with which nodes pull images
               route         Show the host names that every node answers over HTTP
               secret        Manage secrets: files for services, never shown again
               service       Manage Swarm services
