@@ -104,6 +104,12 @@
               <artifactId>avaje-jsonb-generator</artifactId>
               <version>${avaje.jsonb.version}</version>
             </path>
+            <!-- takes the options that the parent gives to the compiler -->
+            <path>
+              <groupId>io.soabase.record-builder</groupId>
+              <artifactId>record-builder-processor</artifactId>
+              <version>${record.builder.version}</version>
+            </path>
           </annotationProcessorPaths>
         </configuration>
       </plugin>

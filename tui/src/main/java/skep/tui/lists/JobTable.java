@@ -49,7 +49,7 @@ public final class JobTable {
       case UPDATING, PAUSED -> jobs.add(job("update", row, row.updated(), row.desired()));
       case STARTING, PENDING, FAILING -> jobs.add(job("start", row, row.running(), row.desired()));
       case STOPPING -> jobs.add(job("stop", row, 0, row.running() - row.desired()));
-      case RUNNING, STOPPED, COMPLETE -> {}
+      case RUNNING, STOPPED, COMPLETE, SCHEDULED -> {}
     }
   }
 
