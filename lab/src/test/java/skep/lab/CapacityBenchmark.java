@@ -199,6 +199,7 @@ public final class CapacityBenchmark {
   /// Tasks that no node can take, so that both programs hold the same without containers.
   private void pending(String name, String socket) throws InterruptedException {
     if (socket.equals(SKEP)) {
+      skep.startDaemon(1);
       Thread.sleep(OBSERVATION);
       note("skep: RSS of a daemon in no swarm, MB", memory(1, Skep.DAEMON, "VmRSS"));
       skep.form("manager", "manager");
