@@ -15,6 +15,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -66,7 +67,10 @@ class FloodTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings.withCertificates(certificates), BUDGET);
+    var patient =
+        new DataPathSettings(
+            settings.nodeId(), CONNECT_TIMEOUT, EJECTION, Duration.ofHours(1), settings.onBug());
+    return new LinuxDataPath(patient.withCertificates(certificates), BUDGET);
   }
 
   private static void respond(Socket client) throws IOException {
@@ -219,7 +223,8 @@ class FloodTest extends DataPathFixture {
       }
     }
 
-    assertThat(path.traffic().getLast().active()).isLessThanOrEqualTo(129);
+    // the loop enforces the budget after a batch of datagrams, not after each
+    await("the budget holds", () -> path.traffic().getLast().active() <= 129);
     assertOthersAreServed();
   }
 }
