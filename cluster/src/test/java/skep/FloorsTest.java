@@ -78,6 +78,7 @@ class FloorsTest {
     "skep.engine",
     "skep.session..",
     "skep.containers..",
+    "skep.copier",
     "skep.files",
     "skep.tree",
     "skep.transfer",

@@ -16,6 +16,9 @@ public interface EngineVolumes {
   /// All named volumes, by name.
   CompletableFuture<SortedMap<String, VolumeCopy>> list();
 
+  /// Creates an empty local volume, unless the name exists.
+  CompletableFuture<Void> create(String name, SortedMap<String, String> labels);
+
   /// Stores `marker` durably beside the volume's data, while its containers keep running. The
   /// marker ends with the volume: one that is created again under the same name has none.
   CompletableFuture<Void> mark(String name, Marker marker);

@@ -50,6 +50,15 @@ public final class MemoryVolumes implements EngineVolumes {
   }
 
   @Override
+  public CompletableFuture<Void> create(String name, SortedMap<String, String> labels) {
+    return host.call(
+        () -> {
+          create(name, Storage.LOCAL);
+          return null;
+        });
+  }
+
+  @Override
   public CompletableFuture<Void> mark(String name, Marker marker) {
     return host.call(
         () -> {

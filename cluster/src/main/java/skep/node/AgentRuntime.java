@@ -31,6 +31,8 @@ import skep.containers.MountCalls;
 import skep.containers.RegistryCalls;
 import skep.containers.TaskPipes;
 import skep.containers.VolumeCalls;
+import skep.copier.MemoryCopier;
+import skep.copier.VolumeCopier;
 import skep.delivery.NodeImages;
 import skep.engine.Engine;
 import skep.engine.EngineDisks;
@@ -61,6 +63,7 @@ final class AgentRuntime implements AutoCloseable {
   private final Transfers transfers;
   private final RegistryCalls registries;
   private final NodeFiles files;
+  private final VolumeCopier copier;
   private final Optional<NodeImages> images;
 
   /// Tools of the agent on its node; closed with it, if it can be.
@@ -113,6 +116,15 @@ final class AgentRuntime implements AutoCloseable {
             () -> tls.identity().role() == NodeRole.MANAGER);
     this.transfers = NodeTransfers.create(tls, api, dialled);
     this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
+    this.copier =
+        new MemoryCopier(
+            tls.identity().nodeId(),
+            means.engine().volumes(),
+            transfers,
+            InstantSource.system(),
+            () -> {
+              var _ = reportVolumes();
+            });
     this.registries = new RegistryCalls(means.engine().registries());
     transfers.register(
         MountSources.PULL,
@@ -261,6 +273,7 @@ final class AgentRuntime implements AutoCloseable {
     agent.stop();
     images.ifPresent(NodeImages::close);
     transfers.close();
+    copier.close();
     files.close();
     desk.close();
     answers.close();

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -112,6 +113,19 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
                 new VolumeCopy(isShared ? Storage.SHARED : volume.storage(), marker));
           }
           return copies;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> create(String name, SortedMap<String, String> labels) {
+    return async(
+        () -> {
+          if (all().stream().noneMatch(volume -> volume.name().equals(name))) {
+            var own = new TreeMap<>(labels);
+            own.put(Labels.CREATED_BY, UUID.randomUUID().toString());
+            client.createVolumeCmd().withName(name).withLabels(own).exec();
+          }
+          return null;
         });
   }
 
