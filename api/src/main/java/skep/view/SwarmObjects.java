@@ -15,6 +15,7 @@ import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Service;
+import skep.model.StoredFile;
 import skep.model.Task;
 import skep.model.Volume;
 
@@ -140,6 +141,14 @@ public record SwarmObjects(
 
   public TreePMap<String, Certificate> certificates() {
     return typed(Certificate.KIND);
+  }
+
+  public TreePMap<String, StoredFile.Secret> secrets() {
+    return typed(StoredFile.Secret.KIND);
+  }
+
+  public TreePMap<String, StoredFile.Config> configs() {
+    return typed(StoredFile.Config.KIND);
   }
 
   public TreePMap<String, Volume> volumes() {

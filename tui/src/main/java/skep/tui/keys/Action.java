@@ -77,8 +77,10 @@ public sealed interface Action {
     VIEW_5("ingress", "published ports"),
     VIEW_6("events", "events"),
     VIEW_7("managers", "managers"),
+    // `jobs` is its name in existing keymap files.
     VIEW_8("jobs", "running operations"),
-    VIEW_9("map", "node map");
+    VIEW_9("map", "node map"),
+    VIEWS("views", "all views: volumes, images, jobs, history ...");
 
     private final String word;
     private final String help;

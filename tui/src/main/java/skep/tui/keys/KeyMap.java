@@ -95,6 +95,7 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     for (int number = 1; number <= views.size(); number++) {
       bind(map, views.get(number - 1), String.valueOf(number));
     }
+    bind(map, Action.Go.VIEWS, "0");
     bind(map, Action.Look.DESCRIBE, "d");
     bind(map, Action.Look.YAML, "Y");
     bind(map, Action.Look.WHY, "w");

@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.client.IngressPort;
 import skep.model.Network;
 import skep.view.NetworkHealth;
 import skep.view.NodeData;
@@ -71,6 +72,11 @@ public record DashRows(SwarmView swarm, Clock clock, SortedMap<String, String> l
         .map(network -> NetworkHealth.of(network, services()));
   }
 
+  /// @param name such as `80/tcp`
+  public Optional<IngressPort> port(String name) {
+    return swarm.ports().stream().filter(port -> IngressTables.name(port).equals(name)).findFirst();
+  }
+
   /// What nodes report of a network, each with the node; also what concerns all networks.
   public List<String> problems(Network network) {
     return swarm.problems().stream()
@@ -110,6 +116,15 @@ public record DashRows(SwarmView swarm, Clock clock, SortedMap<String, String> l
             .truncatedTo(ChronoUnit.DAYS)
             .equals(now().atZone(clock.zone()).truncatedTo(ChronoUnit.DAYS));
     return (isToday ? TIME : DAY_AND_TIME).format(at.atZone(clock.zone()));
+  }
+
+  /// `12s ago` or `in 3h`, or a time of day when those are asked for.
+  public String relative(Instant at) {
+    if (clock.isAbsolute()) {
+      return since(at);
+    }
+    var ahead = Duration.between(now(), at);
+    return ahead.toSeconds() > 0 ? "in " + QuorumText.age(ahead) : age(at) + " ago";
   }
 
   /// `12s`; clocks that differ a little make no negative ages.

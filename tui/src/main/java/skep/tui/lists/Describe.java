@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
+import skep.model.StoredFile;
 import skep.model.Task;
 import skep.text.JsonText;
 import skep.text.YamlText;
@@ -40,7 +41,10 @@ public final class Describe {
       case NETWORK -> sight.network(ref.id()).ifPresent(describe::network);
       case VOLUME -> describe.volume(ref.id());
       case STACK -> describe.stack(sight.servicesOfStack(ref.id()));
-      case PORT, ROUTE, CERTIFICATE, MANAGER, EVENT, JOB, SEARCH, WAY_OUT, LINE -> {}
+      case SECRET, CONFIG -> StoredFileTable.find(sight, ref).ifPresent(describe::storedFile);
+      default -> {
+        return List.of("There is no more to say about this row.");
+      }
     }
     return describe.lines.isEmpty() ? List.of("It no longer exists.") : describe.lines;
   }
@@ -83,7 +87,7 @@ public final class Describe {
               .ifPresent(row -> describe.lines.addAll(sight.problems(row.network())));
       case VOLUME -> describe.volume(ref.id());
       case STACK -> sight.servicesOfStack(ref.id()).forEach(row -> describe.whyTasks(row.tasks()));
-      case PORT, ROUTE, CERTIFICATE, MANAGER, EVENT, JOB, SEARCH, WAY_OUT, LINE -> {}
+      default -> {}
     }
     return describe.lines.isEmpty()
         ? List.of("Nothing is wrong with it, as far as the swarm knows.")
@@ -196,6 +200,20 @@ public final class Describe {
         .data()
         .volume(name)
         .ifPresent(volume -> lines.addAll(VolumeText.description(volume, sight.now())));
+  }
+
+  /// Without the data: a config may hold a password too.
+  private void storedFile(StoredFile file) {
+    add("Name", file.name());
+    add("ID", file.id());
+    add("Changed", sight.age(file.updatedAt()) + " ago");
+    labels("Labels", file.labels());
+    for (var use : StoredFileTable.uses(sight, file)) {
+      add(
+          "Used by",
+          "%s as %s%s"
+              .formatted(use.service(), use.path(), use.isCurrent() ? "" : ", an earlier version"));
+    }
   }
 
   private void stack(List<ServiceHealth> services) {

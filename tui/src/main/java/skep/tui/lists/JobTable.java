@@ -1,77 +1,75 @@
 package skep.tui.lists;
 
-import java.util.ArrayList;
 import java.util.List;
-import skep.model.Node.Availability;
+import skep.model.ScheduleStatus;
+import skep.model.Service;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.NodeHealth;
+import skep.view.CauseText;
 import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
 
-/// Table of work in progress: services that are not yet as they should be, nodes being emptied,
-/// managers on their way in or out.
+/// Jobs, with their last and next run.
 public final class JobTable {
-  private static final int BAR = 10;
-
-  /// One operation.
-  ///
-  /// @param what the verb
-  /// @param done of `whole`, in `unit`
-  /// @param note what it waits for; empty: nothing in particular
-  /// @param about what it is about
-  public record Job(
-      String what, String name, long done, long whole, String unit, String note, Ref about) {}
-
   private JobTable() {}
 
-  public static Table<Job> of(DashRows sight) {
-    return Table.of(
+  public static Table<ServiceHealth> of(DashRows rows) {
+    List<Column<ServiceHealth>> columns =
         List.of(
-            Column.text("OPERATION", 10, 0, job -> Cell.of(job.what())),
-            Column.text("OBJECT", 8, 0, job -> Cell.of(job.name())),
-            Column.text("PROGRESS", 22, 0, JobTable::progress),
-            Column.wide("NOTE", 10, 1, job -> new Cell(job.note(), Style.WARN))),
-        jobs(sight),
-        Job::about);
+            Column.text("NAME", 8, 0, job -> Cell.of(job.name())),
+            Column.text("SCHEDULE", 9, 2, JobTable::schedule),
+            Column.text("LAST RUN", 8, 0, job -> lastRun(job, rows)),
+            Column.text("RESULT", 8, 0, JobTable::result),
+            Column.text("NEXT RUN", 8, 0, job -> nextRun(job, rows)),
+            Column.text("IMAGE", 10, 4, job -> Cell.dim(job.image())),
+            Column.wide("NOTE", 10, 1, JobTable::note));
+    var jobs = rows.services().stream().filter(row -> row.service().spec().mode().isJob()).toList();
+    return Table.of(columns, jobs, Ref::of)
+        .labelled(job -> job.service().spec().labels())
+        .whenEmpty("no jobs; `skep service create --schedule '0 3 * * *' IMAGE` adds one");
   }
 
-  /// Operations under way, by kind and name.
-  public static List<Job> jobs(DashRows sight) {
-    var jobs = new ArrayList<Job>();
-    sight.services().forEach(row -> service(row, jobs));
-    sight.nodes().forEach(row -> node(row, jobs));
-    return jobs;
+  private static Cell schedule(ServiceHealth job) {
+    return job.service()
+        .schedule()
+        .map(schedule -> Cell.of(schedule.cron() + " " + schedule.timeZone()))
+        .orElse(Cell.dim("once"));
   }
 
-  private static void service(ServiceHealth row, List<Job> jobs) {
-    switch (row.state()) {
-      case UPDATING, PAUSED -> jobs.add(job("update", row, row.updated(), row.desired()));
-      case STARTING, PENDING, FAILING -> jobs.add(job("start", row, row.running(), row.desired()));
-      case STOPPING -> jobs.add(job("stop", row, 0, row.running() - row.desired()));
-      case RUNNING, STOPPED, COMPLETE, SCHEDULED -> {}
-    }
+  private static Cell lastRun(ServiceHealth job, DashRows rows) {
+    var service = job.service();
+    var last =
+        service.schedule().isPresent()
+            ? service.scheduleStatus().flatMap(ScheduleStatus::lastRun)
+            : service.jobStatus().flatMap(Service.JobStatus::lastExecution);
+    return last.map(at -> Cell.of(rows.relative(at))).orElse(Cell.dim("never"));
   }
 
-  private static Job job(String what, ServiceHealth row, long done, long whole) {
-    return new Job(what, row.name(), done, whole, "tasks", row.reason(), Ref.of(row));
+  private static Cell nextRun(ServiceHealth job, DashRows rows) {
+    return job.service()
+        .scheduleStatus()
+        .map(
+            status ->
+                status.nextRun().map(at -> Cell.of(rows.relative(at))).orElse(Cell.dim("stopped")))
+        .orElse(Cell.dim("-"));
   }
 
-  private static void node(NodeHealth row, List<Job> jobs) {
-    int left = row.running() + row.others();
-    if (row.node().spec().availability() == Availability.DRAIN && left > 0) {
-      jobs.add(new Job("drain", row.name(), 0, left, "tasks left", "", Ref.of(row)));
-    }
-    if (row.role().equals("joining") || row.role().equals("leaving")) {
-      var note = row.node().managerStatus().map(manager -> manager.message()).orElse("");
-      var what = row.role().equals("joining") ? "promote" : "demote";
-      jobs.add(new Job(what, row.name(), 0, 1, "vote", note, Ref.of(row)));
-    }
+  /// A job that waits for its next run shows how the last one ended.
+  private static Cell result(ServiceHealth job) {
+    return job.service()
+        .scheduleStatus()
+        .filter(_ -> job.state() == ServiceState.SCHEDULED)
+        .map(status -> status.lastRun().isEmpty() ? Cell.dim("-") : Cell.of(status.state().wire()))
+        .orElse(new Cell(job.word(), Style.of(job.tone())));
   }
 
-  private static Cell progress(Job job) {
-    var bar = Amounts.bar(job.done(), job.whole(), BAR);
-    return new Cell(
-        "%s %d/%d %s".formatted(bar, job.done(), job.whole(), job.unit()), Style.ACCENT);
+  private static Cell note(ServiceHealth job) {
+    var cause = CauseText.of(job);
+    boolean hasSkipped =
+        job.service().scheduleStatus().flatMap(ScheduleStatus::lastSkipped).isPresent();
+    return cause.isEmpty() && hasSkipped
+        ? new Cell("a run was skipped: the one before had not ended", Style.WARN)
+        : new Cell(cause, Style.of(job.tone()));
   }
 }

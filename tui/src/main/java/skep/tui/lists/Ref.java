@@ -24,10 +24,12 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     CERTIFICATE,
     MANAGER,
     EVENT,
-    JOB,
+    SECRET,
+    CONFIG,
+    /// A row of the list of views.
+    VIEW,
     /// What all logs are searched for; its id is the pattern.
     SEARCH,
-    WAY_OUT,
     LINE
   }
 

@@ -18,19 +18,32 @@ import skep.view.NaturalOrder;
 /// @param items in the order they come
 /// @param ref what a row stands for
 /// @param labels by which a row can be filtered
+/// @param whenEmpty shown in place of the rows if there are none
 public record Table<T>(
     List<Column<T>> columns,
     List<T> items,
     Function<T, Ref> ref,
-    Function<T, SortedMap<String, String>> labels) {
+    Function<T, SortedMap<String, String>> labels,
+    String whenEmpty) {
+
+  /// The table of a pane that has none, or of an object that is gone.
+  public static final Table<Ref> NONE = of(List.of(), List.of(), ref -> ref);
 
   public static <T> Table<T> of(List<Column<T>> columns, List<T> items, Function<T, Ref> ref) {
     return new Table<>(
-        columns, items, ref, _ -> Collections.unmodifiableSortedMap(new TreeMap<String, String>()));
+        columns,
+        items,
+        ref,
+        _ -> Collections.unmodifiableSortedMap(new TreeMap<String, String>()),
+        "nothing here");
   }
 
   public Table<T> labelled(Function<T, SortedMap<String, String>> labels) {
-    return new Table<>(columns, items, ref, labels);
+    return new Table<>(columns, items, ref, labels, whenEmpty);
+  }
+
+  public Table<T> whenEmpty(String text) {
+    return new Table<>(columns, items, ref, labels, text);
   }
 
   /// The rows to show, in the order to show them.
@@ -51,7 +64,7 @@ public record Table<T>(
     column(state.sort())
         .ifPresent(
             column -> shown.sort(state.isReverse() ? column.order().reversed() : column.order()));
-    return new Table<>(columns, shown, ref, labels);
+    return new Table<>(columns, shown, ref, labels, whenEmpty);
   }
 
   public int size() {

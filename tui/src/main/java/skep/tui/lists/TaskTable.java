@@ -40,7 +40,14 @@ public final class TaskTable {
   }
 
   /// Tasks of a service that is updated, in half the width.
-  public static Table<TaskHealth> ofRollout(DashRows sight, List<TaskHealth> rows) {
+  ///
+  /// @param isOld those from before the update, or the others
+  public static Table<TaskHealth> ofRollout(DashRows sight, Ref service, boolean isOld) {
+    var rows =
+        sight.health().tasksOfService(service.id()).stream()
+            .filter(row -> !row.task().state().isTerminal() || (row.isCurrent() && row.isFailed()))
+            .filter(row -> isOutdated(sight.swarm().objects(), row) == isOld)
+            .toList();
     return Table.of(
         List.of(
             Column.text("NAME", 10, 0, (TaskHealth row) -> Cell.of(row.name()))
@@ -50,6 +57,13 @@ public final class TaskTable {
             Column.wide("NOTE", 10, 2, TaskTable::note)),
         rows,
         Ref::of);
+  }
+
+  private static boolean isOutdated(SwarmObjects swarm, TaskHealth row) {
+    return swarm
+        .service(row.task().serviceId())
+        .filter(service -> service.isOutdated(row.task(), swarm::node))
+        .isPresent();
   }
 
   private static List<Column<TaskHealth>> columns(DashRows sight) {

@@ -10,14 +10,12 @@ import skep.tui.keys.Action;
 import skep.tui.keys.Key;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Filter;
-import skep.tui.lists.IngressTables;
 import skep.tui.lists.ListState;
 import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Column;
 import skep.tui.lists.TroubleTable;
 import skep.tui.model.DashUpdate.DashStep;
-import skep.tui.model.Panes.Pane;
 import skep.view.ServiceHealth;
 
 /// Keys while nothing lies over the view. None of them changes the swarm.
@@ -61,8 +59,9 @@ final class Keys {
       case VIEW_5 -> model.with(trail.to(View.INGRESS));
       case VIEW_6 -> model.with(trail.to(View.EVENTS));
       case VIEW_7 -> model.with(trail.to(View.MANAGERS));
-      case VIEW_8 -> model.with(trail.to(View.JOBS));
+      case VIEW_8 -> model.with(trail.to(View.OPERATIONS));
       case VIEW_9 -> model.with(trail.to(View.MAP));
+      case VIEWS -> model.with(trail.to(View.VIEWS));
     };
   }
 
@@ -422,20 +421,16 @@ final class Keys {
     /// What can be acted on: a task's service, a manager's node, the object of an event.
     static Optional<Ref> subject(DashRows sight, Ref ref) {
       return switch (ref.kind()) {
-        case NODE, SERVICE, MANAGER, NETWORK, STACK, VOLUME -> Optional.of(ref);
+        case NODE, SERVICE, MANAGER, NETWORK, STACK, VOLUME, SECRET, CONFIG -> Optional.of(ref);
         case TASK -> ProposedActions.serviceOf(sight, ref);
         case EVENT -> event(sight, ref).flatMap(about -> subject(sight, about));
-        case PORT ->
-            sight.swarm().ports().stream()
-                .filter(port -> IngressTables.ref(port).equals(ref))
-                .map(port -> Ref.service(port.serviceId()))
-                .findFirst();
+        case PORT -> sight.port(ref.id()).map(port -> Ref.service(port.serviceId()));
         case ROUTE ->
             sight.swarm().routes().stream()
                 .filter(route -> route.route().equals(ref.id()))
                 .map(route -> Ref.service(route.serviceId()))
                 .findFirst();
-        case CERTIFICATE, JOB, SEARCH, WAY_OUT, LINE -> Optional.empty();
+        default -> Optional.empty();
       };
     }
 
@@ -446,13 +441,14 @@ final class Keys {
             Optional.of(Place.of(isUpdating(sight, ref) ? View.ROLLOUT : View.SERVICE, ref));
         case TASK -> Optional.of(Place.of(View.LOGS, ref));
         case NETWORK -> Optional.of(Place.of(View.NETWORK, ref));
-        case VOLUME -> Optional.of(Place.of(View.DESCRIBE, ref));
+        case VOLUME, SECRET, CONFIG -> Optional.of(Place.of(View.DESCRIBE, ref));
         case STACK -> Optional.of(Place.of(View.STACK, ref));
         case PORT -> Optional.of(Place.of(View.PORT, ref));
         case ROUTE -> subject(sight, ref).flatMap(service -> place(sight, service));
         case MANAGER -> node(sight, ref).map(node -> Place.of(View.NODE, node));
         case EVENT -> event(sight, ref).flatMap(about -> place(sight, about));
-        case CERTIFICATE, JOB, SEARCH, WAY_OUT, LINE -> Optional.empty();
+        case VIEW -> Optional.of(Place.of(View.valueOf(ref.id())));
+        default -> Optional.empty();
       };
     }
 
@@ -470,20 +466,7 @@ final class Keys {
       return switch (ref.kind()) {
         case EVENT -> event(sight, ref).orElse(ref);
         case MANAGER -> node(sight, ref).orElse(ref);
-        case NODE,
-            SERVICE,
-            TASK,
-            NETWORK,
-            STACK,
-            VOLUME,
-            ROUTE,
-            CERTIFICATE,
-            PORT,
-            JOB,
-            SEARCH,
-            WAY_OUT,
-            LINE ->
-            ref;
+        default -> ref;
       };
     }
 

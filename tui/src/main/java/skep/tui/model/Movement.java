@@ -4,7 +4,6 @@ import skep.tui.keys.Action;
 import skep.tui.lists.ListState;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
-import skep.tui.model.Panes.Pane;
 
 /// Movements of the cursor, and of text.
 final class Movement {

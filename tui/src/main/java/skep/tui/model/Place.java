@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import skep.tui.lists.ListState;
 import skep.tui.lists.Ref;
-import skep.tui.model.Panes.Pane;
 
 /// A view, what it is of, and how it is being looked at.
 ///

@@ -168,24 +168,9 @@ final class PopupKeys {
     return switch (verb) {
       case SCALE -> spec.map(known -> String.valueOf(known.mode().replicas())).orElse("");
       case IMAGE -> spec.map(known -> known.taskTemplate().containerSpec().image()).orElse("");
-      case DRAIN,
-          PAUSE,
-          ACTIVATE,
-          PROMOTE,
-          DEMOTE,
-          LABEL,
-          REMOVE_NODE,
-          ROLL_BACK,
-          RESTART,
-          REMOVE_SERVICE,
-          REMOVE_STACK,
-          REMOVE_NETWORK,
-          HOME_VOLUME,
-          PRUNE_VOLUME,
-          REMOVE_VOLUME,
-          LEAD ->
-          "";
+
       case DIFF_STACK, DEPLOY_STACK -> files(model.history(), id);
+      default -> "";
     };
   }
 

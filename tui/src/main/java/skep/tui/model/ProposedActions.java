@@ -10,8 +10,10 @@ import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Service;
+import skep.model.StoredFile;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
+import skep.tui.lists.StoredFileTable;
 import skep.view.ManagerAdvice;
 import skep.view.ManagerChange;
 import skep.view.NodeHealth;
@@ -33,7 +35,9 @@ public final class ProposedActions {
   public List<Popup.Menu.Item> items(List<Ref> targets, boolean isReadOnly) {
     var items = new ArrayList<Popup.Menu.Item>();
     for (var verb : Verb.of(targets.getFirst().kind())) {
-      items.add(new Popup.Menu.Item(verb, refusal(verb, targets, isReadOnly)));
+      if (verb != Verb.RUN_JOB || isJobs(targets)) {
+        items.add(new Popup.Menu.Item(verb, refusal(verb, targets, isReadOnly)));
+      }
     }
     return items;
   }
@@ -58,6 +62,14 @@ public final class ProposedActions {
       case ACTIVATE -> all(targets, Availability.ACTIVE) ? "is active" : "";
       case LEAD -> leads(targets) ? "is the leader" : "";
       case REMOVE_NETWORK -> used(targets);
+      case REMOVE_SECRET, REMOVE_CONFIG ->
+          targets.stream()
+              .flatMap(ref -> StoredFileTable.find(sight, ref).stream())
+              .flatMap(file -> StoredFileTable.users(sight, file).stream())
+              .findFirst()
+              .map(name -> "in use by " + name)
+              .orElse("");
+      case RUN_JOB -> isJobs(targets) ? "" : "not a job";
       case HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME -> VolumeActions.refusal(sight, verb, targets);
       case ROLL_BACK ->
           services(targets).stream().allMatch(row -> row.service().previousSpec().isPresent())
@@ -148,6 +160,17 @@ public final class ProposedActions {
               List.of("no service and no task is in it"),
               List.of("network rm " + list),
               names.getFirst());
+      case REMOVE_SECRET, REMOVE_CONFIG ->
+          new ProposedAction(
+              "remove " + list,
+              List.of("no service uses it now; its data is deleted for good"),
+              List.of((verb == Verb.REMOVE_SECRET ? "secret rm " : "config rm ") + list),
+              names.getFirst());
+      case RUN_JOB ->
+          plain(
+              "run " + list + " now",
+              List.of("starts a run; the schedule stays as it is"),
+              names.stream().map(name -> "job run --detach " + name).toList());
       case HOME_VOLUME -> VolumeActions.home(sight, names.getFirst(), typed);
       case PRUNE_VOLUME -> VolumeActions.prune(sight, names.getFirst());
       case REMOVE_VOLUME -> VolumeActions.remove(sight, names.getFirst());
@@ -181,18 +204,9 @@ public final class ProposedActions {
                           .orElse(ref.id());
                   case NETWORK ->
                       sight.network(ref.id()).map(row -> row.network().name()).orElse(ref.id());
-                  case STACK,
-                      VOLUME,
-                      ROUTE,
-                      CERTIFICATE,
-                      TASK,
-                      PORT,
-                      EVENT,
-                      JOB,
-                      SEARCH,
-                      WAY_OUT,
-                      LINE ->
-                      ref.id();
+                  case SECRET, CONFIG ->
+                      StoredFileTable.find(sight, ref).map(StoredFile::name).orElse(ref.id());
+                  default -> ref.id();
                 })
         .toList();
   }
@@ -458,6 +472,10 @@ public final class ProposedActions {
       }
     }
     return effects;
+  }
+
+  private boolean isJobs(List<Ref> targets) {
+    return services(targets).stream().allMatch(row -> row.service().spec().mode().isJob());
   }
 
   private boolean isReplicated(ServiceHealth row) {

@@ -2,6 +2,7 @@ package skep.tui.model;
 
 import java.util.List;
 import java.util.Optional;
+import skep.model.ClusterObject;
 import skep.tui.lists.Describe;
 import skep.tui.lists.Ref;
 import skep.tui.model.LogBook.LogEntry;
@@ -22,27 +23,7 @@ public final class Texts {
               : here.text().lines();
       case OUTPUT -> here.text().lines();
       case LOGS -> model.logs().entries().stream().map(LogEntry::line).toList();
-      case OVERVIEW,
-          NODES,
-          SERVICES,
-          TASKS,
-          INGRESS,
-          EVENTS,
-          MANAGERS,
-          JOBS,
-          MAP,
-          NETWORKS,
-          VOLUMES,
-          STACKS,
-          ROUTES,
-          NETWORK,
-          STACK,
-          NODE,
-          SERVICE,
-          ROLLOUT,
-          PORT,
-          EVENTS_OF ->
-          List.of();
+      default -> List.of();
     };
   }
 
@@ -61,11 +42,10 @@ public final class Texts {
           case NODE -> Optional.of(swarm.nodeName(ref.id()));
           case SERVICE -> swarm.service(ref.id()).map(service -> service.spec().name());
           case TASK -> swarm.task(ref.id()).map(swarm::taskName);
-          case NETWORK ->
-              Optional.ofNullable(swarm.networks().get(ref.id())).map(network -> network.name());
-          case STACK, VOLUME, ROUTE, CERTIFICATE, PORT, MANAGER, EVENT, JOB, WAY_OUT, LINE ->
-              Optional.of(ref.id());
+          case NETWORK, SECRET, CONFIG ->
+              swarm.object(ref.kind().name(), ref.id()).map(ClusterObject::name);
           case SEARCH -> Optional.of("of all tasks: " + ref.id());
+          default -> Optional.of(ref.id());
         };
     return name.orElse("gone");
   }

@@ -1,50 +1,83 @@
 package skep.tui.model;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import skep.tui.model.Panes.Pane;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.IngressTables;
+import skep.tui.lists.JobTable;
+import skep.tui.lists.ManagerTable;
+import skep.tui.lists.NetworkTables;
+import skep.tui.lists.OperationTable;
+import skep.tui.lists.RouteTables;
+import skep.tui.lists.ServiceTable;
+import skep.tui.lists.StackTable;
+import skep.tui.lists.StoredFileTable;
+import skep.tui.lists.TaskTable;
+import skep.tui.lists.VolumeTable;
+import skep.view.SwarmHealth;
 
-/// View of the dashboard.
+/// The registry of views. A new list is one row: its title, the words that open it after `:`, and
+/// its table. Navigation, filtering, sorting, drawing and the list of views follow from the row.
+@SuppressWarnings("ImmutableEnumChecker") // the lists are unmodifiable, and panes have no state
 public enum View {
-  OVERVIEW("overview", "ov overview"),
-  NODES("nodes", "no node nodes"),
-  SERVICES("services", "svc service services"),
-  TASKS("tasks", "ta task tasks ps"),
-  INGRESS("ingress", "in ingress ports"),
-  EVENTS("events", "ev events"),
-  MANAGERS("managers", "raft managers"),
-  JOBS("operations", "jobs operations"),
-  MAP("node map", "map"),
-  NETWORKS("networks", "net network networks"),
-  STACKS("stacks", "stack stacks"),
-  ROUTES("routes", "route routes"),
-  VOLUMES("volumes", "vol volume volumes"),
-  /// A node's tasks.
-  NODE("node", ""),
-  /// A service's tasks.
-  SERVICE("service", ""),
+  OVERVIEW("overview", "ov overview", Pane.TROUBLES, Pane.SERVICES, Pane.NODES, Pane.EVENTS),
+  NODES("nodes", "no node nodes", Pane.NODES),
+  SERVICES("services", "svc service services", Pane.SERVICES),
+  TASKS("tasks", "ta task tasks ps", Pane.tasks((health, _) -> health.tasks())),
+  INGRESS("ingress", "in ingress ports", Pane.of("Published ports", IngressTables::ports)),
+  EVENTS("events", "ev events", Pane.EVENTS),
+  MANAGERS("managers", "raft managers", Pane.of("Managers", ManagerTable::of)),
+  OPERATIONS("operations", "ops operations", Pane.of("Operations", OperationTable::of)),
+  MAP("node map", "map", Pane.MAP),
+  NETWORKS("networks", "net network networks", Pane.of("Networks", NetworkTables::networks)),
+  STACKS("stacks", "stack stacks", Pane.of("Stacks", StackTable::of)),
+  ROUTES("routes", "route routes", Pane.of("HTTP routes", RouteTables::routes)),
+  VOLUMES("volumes", "vol volume volumes", Pane.of("Volumes", VolumeTable::of)),
+  SECRETS("secrets", "sec secret secrets", Pane.of("Secrets", StoredFileTable::secrets)),
+  CONFIGS("configs", "cfg config configs", Pane.of("Configs", StoredFileTable::configs)),
+  JOBS("jobs", "job jobs", Pane.of("Jobs", JobTable::of)),
+  VIEWS("views", "views", Pane.of("Views", _ -> ViewTable.of())),
+
+  // Pages of one object, which have no words: they are opened from a list.
+  NODE("node", "", Pane.tasks(SwarmHealth::tasksOnNode)),
+  SERVICE("service", "", Pane.tasks(SwarmHealth::tasksOfService)),
   /// A service's tasks while it is updated: before and after, side by side.
-  ROLLOUT("rollout", ""),
-  /// Services and tasks in a network.
-  NETWORK("network", ""),
-  /// A stack's services.
-  STACK("stack", ""),
-  /// A published port.
-  PORT("port", ""),
-  EVENTS_OF("events", ""),
-  DESCRIBE("describe", ""),
-  YAML("yaml", ""),
-  WHY("why", ""),
+  ROLLOUT(
+      "rollout",
+      "",
+      Pane.about("Before the update", (rows, ref) -> TaskTable.ofRollout(rows, ref, true)),
+      Pane.about("Now", (rows, ref) -> TaskTable.ofRollout(rows, ref, false))),
+  NETWORK(
+      "network",
+      "",
+      Pane.about("Services, as they are found by name", DashRows::network, NetworkTables::services),
+      Pane.about("Tasks and their addresses", DashRows::network, NetworkTables::tasks)),
+  STACK(
+      "stack",
+      "",
+      Pane.about("Services", (rows, ref) -> ServiceTable.of(rows, rows.servicesOfStack(ref.id())))),
+  PORT(
+      "port",
+      "",
+      Pane.about("Tasks behind it", DashRows::port, IngressTables::backends),
+      Pane.about("Nodes", DashRows::port, IngressTables::onNodes)),
+  EVENTS_OF("events", "", Pane.EVENTS_OF),
+  DESCRIBE("describe", "", Pane.TEXT),
+  YAML("yaml", "", Pane.TEXT),
+  WHY("why", "", Pane.TEXT),
   /// What a command printed.
-  OUTPUT("output", ""),
-  LOGS("logs", "");
+  OUTPUT("output", "", Pane.TEXT),
+  LOGS("logs", "", Pane.LOGS);
 
   private final String title;
-  private final String words;
+  private final List<String> words;
+  private final List<Pane> panes;
 
-  View(String title, String words) {
+  View(String title, String words, Pane... panes) {
     this.title = title;
-    this.words = words;
+    this.words = words.isEmpty() ? List.of() : List.of(words.split(" "));
+    this.panes = List.of(panes);
   }
 
   public String title() {
@@ -53,43 +86,15 @@ public enum View {
 
   /// What to type after `:` to get there; empty: it is only opened from another view.
   public List<String> words() {
-    return words.isEmpty() ? List.of() : List.of(words.split(" "));
+    return words;
   }
 
   public List<Pane> panes() {
-    return switch (this) {
-      case OVERVIEW -> List.of(Pane.TROUBLES, Pane.SERVICES, Pane.NODES, Pane.EVENTS);
-      case NODES -> List.of(Pane.NODES);
-      case SERVICES -> List.of(Pane.SERVICES);
-      case TASKS -> List.of(Pane.TASKS);
-      case INGRESS -> List.of(Pane.PORTS);
-      case EVENTS -> List.of(Pane.EVENTS);
-      case MANAGERS -> List.of(Pane.MANAGERS);
-      case JOBS -> List.of(Pane.JOBS);
-      case MAP -> List.of(Pane.MAP);
-      case NETWORKS -> List.of(Pane.NETWORKS);
-      case STACKS -> List.of(Pane.STACKS);
-      case ROUTES -> List.of(Pane.ROUTES);
-      case VOLUMES -> List.of(Pane.VOLUMES);
-      case NODE -> List.of(Pane.TASKS_OF_NODE);
-      case SERVICE -> List.of(Pane.TASKS_OF_SERVICE);
-      case ROLLOUT -> List.of(Pane.OLD_TASKS, Pane.NEW_TASKS);
-      case NETWORK -> List.of(Pane.SERVICES_IN_NETWORK, Pane.TASKS_IN_NETWORK);
-      case STACK -> List.of(Pane.SERVICES_OF_STACK);
-      case PORT -> List.of(Pane.BACKENDS, Pane.PORT_NODES);
-      case EVENTS_OF -> List.of(Pane.EVENTS_OF);
-      case DESCRIBE, YAML, WHY, OUTPUT -> List.of(Pane.TEXT);
-      case LOGS -> List.of(Pane.LOGS);
-    };
+    return panes;
   }
 
   /// The view of that name.
   public static Optional<View> named(String word) {
-    for (var view : values()) {
-      if (view.words().contains(word)) {
-        return Optional.of(view);
-      }
-    }
-    return Optional.empty();
+    return Arrays.stream(values()).filter(view -> view.words.contains(word)).findFirst();
   }
 }

@@ -19,7 +19,7 @@ import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
 import skep.tui.model.LogBook;
 import skep.tui.model.LogBook.LogEntry;
-import skep.tui.model.Panes.Pane;
+import skep.tui.model.Pane;
 import skep.tui.model.Place;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.Texts;
@@ -78,33 +78,16 @@ public final class DashView {
   static void pane(Frame frame, Area area, DashModel model, DashRows sight, int index) {
     Place here = model.here();
     Pane pane = here.view().panes().get(index);
-    switch (pane) {
-      case TROUBLES -> TroublePane.draw(frame, area, model, sight);
-      case TEXT -> TextPane.draw(frame, area, model);
-      case MAP -> MapPane.draw(frame, area, model, sight);
-      case NODES,
-          SERVICES,
-          TASKS,
-          PORTS,
-          EVENTS,
-          MANAGERS,
-          JOBS,
-          NETWORKS,
-          VOLUMES,
-          SERVICES_IN_NETWORK,
-          TASKS_IN_NETWORK,
-          STACKS,
-          ROUTES,
-          SERVICES_OF_STACK,
-          TASKS_OF_NODE,
-          TASKS_OF_SERVICE,
-          OLD_TASKS,
-          NEW_TASKS,
-          BACKENDS,
-          PORT_NODES,
-          EVENTS_OF ->
-          TablePane.draw(frame, area, model, sight, index);
-      case LOGS -> LogPane.draw(frame, area, model, sight);
+    if (pane == Pane.TROUBLES) {
+      TroublePane.draw(frame, area, model, sight);
+    } else if (pane == Pane.TEXT) {
+      TextPane.draw(frame, area, model);
+    } else if (pane == Pane.MAP) {
+      MapPane.draw(frame, area, model, sight);
+    } else if (pane == Pane.LOGS) {
+      LogPane.draw(frame, area, model, sight);
+    } else {
+      TablePane.draw(frame, area, model, sight, index);
     }
   }
 

@@ -10,7 +10,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
 import skep.tui.model.DashModel;
-import skep.tui.model.Panes.Pane;
+import skep.tui.model.Pane;
 import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.View;
@@ -168,7 +168,7 @@ final class Footer {
     if (here.view().panes().size() > 1) {
       add(hints, model, Action.Move.PANE, "pane");
     }
-    hints.add(new Hint("1-9", "views"));
+    hints.add(new Hint("0-9", "views"));
     var help = model.keys().key(Action.Do.HELP);
     if (!help.isEmpty()) {
       hints.add(new Hint(help, "help", true));

@@ -11,8 +11,8 @@ import skep.tui.lists.DashRows;
 import skep.tui.lists.Describe;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
+import skep.tui.model.Pane;
 import skep.tui.model.Panes;
-import skep.tui.model.Panes.Pane;
 import skep.tui.model.Place;
 import skep.tui.model.Texts;
 import skep.tui.model.View;
@@ -237,25 +237,7 @@ final class ListScreen {
                               .formatted(status.term(), status.commitIndex(), status.revision()))
                   .orElse(""),
               Style.DIM);
-      case OVERVIEW,
-          NODES,
-          SERVICES,
-          TASKS,
-          INGRESS,
-          EVENTS,
-          JOBS,
-          MAP,
-          NETWORKS,
-          VOLUMES,
-          STACKS,
-          ROUTES,
-          PORT,
-          EVENTS_OF,
-          DESCRIBE,
-          YAML,
-          WHY,
-          OUTPUT,
-          LOGS ->
+      default ->
           Line.of(
               place.list().marks().isEmpty() ? "" : place.list().marks().size() + " marked",
               Style.KEY);

@@ -173,8 +173,7 @@ final class Popups {
     lines.add(Line.EMPTY);
     lines.add(
         Line.of("  Shift+letter      ", Style.KEY).plus("sort by the column that begins with it"));
-    lines.add(
-        Line.of("  :net :stack :vol  ", Style.KEY).plus("networks, stacks, volumes; :q leaves"));
+    lines.add(Line.of("  :net :vol :jobs   ", Style.KEY).plus("a view by its name; :q leaves"));
     lines.removeFirst();
     var box = area.centred(Math.min(area.width(), WIDE + 4), area.height());
     int rows = box.height() - 2;

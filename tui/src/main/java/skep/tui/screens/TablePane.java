@@ -38,7 +38,8 @@ final class TablePane {
     var list = here.lists().get(index);
     boolean hasFocus = here.focus() == index;
     if (table.size() == 0) {
-      var text = list.filter().isAll() ? "nothing here" : "no row matches " + list.filter().text();
+      var text =
+          list.filter().isAll() ? table.whenEmpty() : "no row matches " + list.filter().text();
       heading(frame, area, table, widths(table, area.width(), List.of()), list);
       frame.put(area.x() + MARGIN, area.y() + 1, area.right(), text, Style.DIM);
       return;

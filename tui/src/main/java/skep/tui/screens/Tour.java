@@ -20,7 +20,7 @@ final class Tour {
             keys.key(Action.Look.WHY),
             "says why it does not run, %s shows its log".formatted(keys.key(Action.Look.LOGS))),
         line(keys.key(Action.Do.ACTIONS), "changes it, and asks before it does"),
-        line("1-9", "nodes, services, tasks, ports, events, map"),
+        line("0-9", "all views; nodes, services, tasks, ports, map"),
         line(
             keys.key(Action.Do.HELP),
             "lists all keys, %s leaves; the swarm goes on".formatted(keys.key(Action.Do.QUIT))));

@@ -12,8 +12,8 @@ import skep.tui.lists.Table;
 import skep.tui.lists.TroubleTable;
 import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.model.DashModel;
+import skep.tui.model.Pane;
 import skep.tui.model.Panes;
-import skep.tui.model.Panes.Pane;
 import skep.view.DisplayWidth;
 
 /// What is wrong, a line for each: its cause, the last line of its log, and the key that helps.

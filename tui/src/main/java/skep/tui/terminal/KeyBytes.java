@@ -25,6 +25,10 @@ final class KeyBytes extends InputStream {
   /// The beginning of an escape sequence at the end of the input.
   private static final Pattern UNFINISHED = Pattern.compile("\u001b(O|\\[[0-?]{0,32})?\\z");
 
+  /// An arrow key in the keypad mode that line editors turn on. Lanterna takes it for Ctrl and the
+  /// arrow.
+  private static final Pattern APPLICATION_ARROW = Pattern.compile("\u001bO([A-D])");
+
   /// Empty reads, of a tenth of a second each, after which the rest of a sequence is given up. Esc
   /// alone waits for one only, because it is a key too.
   private static final int SEQUENCE_TIMEOUT = 5;
@@ -114,7 +118,7 @@ final class KeyBytes extends InputStream {
 
   private void publish(String bytes) throws InterruptedException {
     if (!bytes.isEmpty()) {
-      bursts.put(bytes);
+      bursts.put(APPLICATION_ARROW.matcher(bytes).replaceAll(ESC + "[$1"));
     }
   }
 

@@ -42,21 +42,7 @@ final class NothingWritesByAccidentTest {
                 case NETWORK -> Ref.network("net-shop");
                 case STACK -> Ref.stack("shop");
                 case PORT -> new Ref(Ref.Kind.PORT, "8080/tcp");
-                case OVERVIEW,
-                    NODES,
-                    SERVICES,
-                    TASKS,
-                    INGRESS,
-                    EVENTS,
-                    MANAGERS,
-                    JOBS,
-                    MAP,
-                    NETWORKS,
-                    VOLUMES,
-                    STACKS,
-                    ROUTES,
-                    OUTPUT ->
-                    new Ref(Ref.Kind.LINE, "");
+                default -> new Ref(Ref.Kind.LINE, "");
               };
           places.add(model.with(model.trail().down(Place.of(view, about).focused(pane))));
         }

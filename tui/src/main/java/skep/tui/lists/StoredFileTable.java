@@ -1,0 +1,92 @@
+package skep.tui.lists;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import skep.model.StoredFile;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.view.NaturalOrder;
+import skep.view.ServiceHealth;
+
+/// Secrets and configs, with the services that use them. Never their data.
+public final class StoredFileTable {
+  /// A service's use of a secret or config.
+  ///
+  /// @param isCurrent whether the service has the newest data
+  record FileUse(String service, String path, boolean isCurrent) {}
+
+  private StoredFileTable() {}
+
+  public static Table<StoredFile> secrets(DashRows rows) {
+    return of(rows, Ref.Kind.SECRET, rows.swarm().objects().secrets().values())
+        .whenEmpty("no secrets; `skep secret create NAME FILE` stores one");
+  }
+
+  public static Table<StoredFile> configs(DashRows rows) {
+    return of(rows, Ref.Kind.CONFIG, rows.swarm().objects().configs().values())
+        .whenEmpty("no configs; `skep config create NAME FILE` stores one");
+  }
+
+  public static Optional<StoredFile> find(DashRows rows, Ref ref) {
+    return rows.swarm()
+        .objects()
+        .object(ref.kind().name(), ref.id())
+        .filter(StoredFile.class::isInstance)
+        .map(StoredFile.class::cast);
+  }
+
+  /// The secrets and configs that a service's containers get.
+  public static List<StoredFile.FileReference> filesOf(ServiceHealth service) {
+    var container = service.service().spec().taskTemplate().containerSpec();
+    var files = new ArrayList<StoredFile.FileReference>(container.secrets());
+    files.addAll(container.configs());
+    return files;
+  }
+
+  /// Names of the services that use the file.
+  public static List<String> users(DashRows rows, StoredFile file) {
+    return uses(rows, file).stream().map(FileUse::service).distinct().toList();
+  }
+
+  static List<FileUse> uses(DashRows rows, StoredFile file) {
+    var uses = new ArrayList<FileUse>();
+    for (var service : rows.services()) {
+      for (var used : filesOf(service)) {
+        if (used.id().equals(file.id())) {
+          uses.add(
+              new FileUse(service.name(), used.path(), used.dataId().equals(file.versionId())));
+        }
+      }
+    }
+    return uses;
+  }
+
+  private static Table<StoredFile> of(
+      DashRows rows, Ref.Kind kind, Collection<? extends StoredFile> files) {
+    List<Column<StoredFile>> columns =
+        List.of(
+            Column.text("NAME", 8, 0, file -> Cell.of(file.name())),
+            Column.text("STACK", 6, 2, file -> Cell.dim(file.stack())),
+            Column.text(
+                    "CHANGED", 7, 1, (StoredFile file) -> Cell.dim(rows.since(file.updatedAt())))
+                .sortedBy(Comparator.comparing(StoredFile::updatedAt).reversed()),
+            Column.wide("USED BY", 12, 0, file -> usedBy(uses(rows, file))));
+    var sorted = new ArrayList<StoredFile>(files);
+    sorted.sort(Comparator.comparing(StoredFile::name, NaturalOrder.ORDER));
+    return Table.of(columns, sorted, file -> new Ref(kind, file.id())).labelled(StoredFile::labels);
+  }
+
+  private static Cell usedBy(List<FileUse> uses) {
+    return uses.isEmpty()
+        ? Cell.dim("unused")
+        : Cell.of(
+            uses.stream()
+                .map(use -> use.service() + (use.isCurrent() ? "" : " (earlier version)"))
+                .distinct()
+                .collect(Collectors.joining(", ")));
+  }
+}

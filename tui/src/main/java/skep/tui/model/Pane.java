@@ -1,0 +1,79 @@
+package skep.tui.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.EventTable;
+import skep.tui.lists.NodeTable;
+import skep.tui.lists.Ref;
+import skep.tui.lists.ServiceTable;
+import skep.tui.lists.Table;
+import skep.tui.lists.TaskTable;
+import skep.tui.lists.TroubleTable;
+import skep.view.SwarmHealth;
+import skep.view.TaskHealth;
+
+/// One part of a view: its title, and where its rows come from. Compared by identity; a pane has a
+/// constant here only if code outside of [View] refers to it.
+public final class Pane {
+  public static final Pane TROUBLES = of("Problems", TroubleTable::of);
+  public static final Pane NODES = of("Nodes", NodeTable::of);
+  public static final Pane SERVICES =
+      of("Services", rows -> ServiceTable.of(rows, rows.services()));
+  public static final Pane EVENTS = of("Events", EventTable::of);
+  public static final Pane EVENTS_OF = about("Events", EventTable::about);
+  public static final Pane MAP = of("Node map", NodeTable::of);
+  public static final Pane TEXT = of("Text", _ -> Table.NONE);
+  public static final Pane LOGS = of("Logs", _ -> Table.NONE);
+
+  private final String title;
+  private final BiFunction<DashRows, Place, Table<?>> rows;
+
+  private Pane(String title, BiFunction<DashRows, Place, Table<?>> rows) {
+    this.title = title;
+    this.rows = rows;
+  }
+
+  /// A list of the whole swarm.
+  static Pane of(String title, Function<DashRows, Table<?>> rows) {
+    return new Pane(title, (all, _) -> rows.apply(all));
+  }
+
+  /// A list that belongs to the object that its view is of.
+  static Pane about(String title, BiFunction<DashRows, Ref, Table<?>> rows) {
+    return new Pane(
+        title,
+        (all, place) ->
+            place.about().<Table<?>>map(ref -> rows.apply(all, ref)).orElse(Table.NONE));
+  }
+
+  /// A list that belongs to what `find` returns for the view's object; empty when that is gone.
+  static <T> Pane about(
+      String title, BiFunction<DashRows, String, Optional<T>> find, Function<T, Table<?>> rows) {
+    return about(title, (all, ref) -> find.apply(all, ref.id()).map(rows).orElse(Table.NONE));
+  }
+
+  /// Tasks, also the ended ones if they are asked for.
+  ///
+  /// @param tasks by the id of the view's object, which is empty for the whole swarm
+  static Pane tasks(BiFunction<SwarmHealth, String, List<TaskHealth>> tasks) {
+    return new Pane(
+        "Tasks",
+        (all, place) ->
+            TaskTable.of(
+                all,
+                tasks.apply(all.health(), place.about().map(Ref::id).orElse("")),
+                place.isAll()));
+  }
+
+  public String title() {
+    return title;
+  }
+
+  /// All rows, neither filtered nor sorted.
+  Table<?> rows(DashRows all, Place place) {
+    return rows.apply(all, place);
+  }
+}
