@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context image ingress job middleware network node registry route secret service stack swarm volume completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps restart run scale start stop top up version why'
+    choices='bootstrap certificate config context image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps restart run scale start stop top up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -579,6 +579,10 @@ _skep() {
   'volume update')
     flags='--dry-run --label-add --label-rm --scratch --help'
     takes=' --label-add --label-rm --availability '
+    ;;
+  'changes')
+    flags='--format --since --tail -n --help'
+    takes=' --format --since --tail -n '
     ;;
   'completion')
     choices='bash zsh fish'

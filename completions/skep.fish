@@ -182,6 +182,7 @@ complete -c skep -n '__skep_typed --only volume' -a ls -d 'List the named volume
 complete -c skep -n '__skep_typed --only volume' -a prune -d 'Delete the copies that were set aside; asks first'
 complete -c skep -n '__skep_typed --only volume' -a rm -d 'Delete one or more volumes and their data on all nodes; asks first'
 complete -c skep -n '__skep_typed --only volume' -a update -d 'Change the labels of a volume, or mark it as scratch'
+complete -c skep -n '__skep_typed --only' -a changes -d 'Show who changed what, and what failed, oldest first'
 complete -c skep -n '__skep_typed --only' -a completion -d 'Print a completion script for a shell'
 complete -c skep -n '__skep_typed --only' -a cp -d 'Copy files or directories between this machine and a task'
 complete -c skep -n '__skep_typed --only' -a daemon -d 'Run this machine\'s node until told to stop'
@@ -910,6 +911,9 @@ complete -c skep -n '__skep_typed volume update' -l dry-run -d 'Check and show w
 complete -c skep -n '__skep_typed volume update' -l label-add -x -d 'Add or update a label (key=value)'
 complete -c skep -n '__skep_typed volume update' -l label-rm -x -d 'Remove a label'
 complete -c skep -n '__skep_typed volume update' -l scratch -d 'The data may be lost: tasks run on any node; undo with =false'
+complete -c skep -n '__skep_typed changes' -l format -x -d 'Format output: table, wide, json, yaml, name, \'table TEMPLATE\' or \'TEMPLATE\''
+complete -c skep -n '__skep_typed changes' -l since -x -d 'Show entries since a time, or a duration ago (12h, 7d)'
+complete -c skep -n '__skep_typed changes' -s n -l tail -x -d 'Show only this many of the newest entries'
 complete -c skep -n '__skep_typed --only completion' -a bash
 complete -c skep -n '__skep_typed --only completion' -a zsh
 complete -c skep -n '__skep_typed --only completion' -a fish

@@ -31,7 +31,8 @@ public final class SpecDifference {
     return details;
   }
 
-  private static Value comparable(ServiceSpec spec, UnaryOperator<String> names) {
+  /// The spec as a document in which only what counts can differ.
+  public static Value comparable(ServiceSpec spec, UnaryOperator<String> names) {
     var full = JsonText.read(ModelJson.write(spec));
     // The label says what the image says.
     var labels = new TreeMap<>(full.get("Labels").fields());

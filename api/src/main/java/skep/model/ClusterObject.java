@@ -193,6 +193,7 @@ final class KnownKinds {
           PushedImage.KIND,
           RegistryLogin.KIND,
           ServiceRevision.KIND,
+          HistoryEntry.KIND,
           Service.KIND,
           Task.KIND);
 

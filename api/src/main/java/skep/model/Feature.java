@@ -42,9 +42,10 @@ public record Feature(String name, int level) {
   public static final Feature FULL_DISKS = new Feature("a node's full disk", 13);
   public static final Feature REGISTRY_LOGINS = new Feature("a registry login", 14);
   public static final Feature SCHEDULES = new Feature("a job with a schedule", 15);
+  public static final Feature HISTORY = new Feature("the history of changes", 16);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 15;
+  public static final int LEVEL = 16;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

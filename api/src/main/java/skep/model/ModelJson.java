@@ -41,6 +41,7 @@ public final class ModelJson {
       List.of(
           CertificateSource.class,
           DependencyCondition.class,
+          HistoryEntry.EntryType.class,
           NodeRole.class,
           NodeState.class,
           Availability.class,

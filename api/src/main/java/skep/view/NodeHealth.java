@@ -29,6 +29,12 @@ public record NodeHealth(Node node, String role, int running, int others) {
       Comparator.comparing(NodeHealth::name, NaturalOrder.ORDER)
           .thenComparing(row -> row.node().id());
 
+  /// The status message of a node that is Down, for people. The message is Docker's, also when the
+  /// host only restarts.
+  public static String cause(String message) {
+    return message.equals(GOODBYE) ? "it was shut down or has left the swarm" : message;
+  }
+
   /// Whether the node takes no tasks with overlay networks: its systemd unit is of an earlier skep,
   /// or programs are missing.
   public static boolean lacksNetworks(Node node) {

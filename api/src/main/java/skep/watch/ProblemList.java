@@ -115,9 +115,7 @@ public final class ProblemList {
             .map(ServiceHealth::name)
             .toList();
     var state = node.status().state();
-    var message = node.status().message();
-    var detail =
-        message.equals(NodeHealth.GOODBYE) ? "it was shut down or has left the swarm" : message;
+    var detail = NodeHealth.cause(node.status().message());
     var rest =
         (detail.isEmpty() ? "" : ": " + detail)
             + (waiting.isEmpty()

@@ -8,6 +8,7 @@ import skep.client.ApiClient;
 import skep.manager.ControlException;
 import skep.manager.ControlException.Kind;
 import skep.manager.Lookup;
+import skep.model.HistoryEntry.Author;
 import skep.model.Limits;
 import skep.model.Node;
 
@@ -31,6 +32,15 @@ public record Call(ApiRequest request, String id) {
     return request.origin() instanceof ApiRequest.Origin.Forwarded from
         ? Lookup.node(state, from.nodeId())
         : state.manager(manager.group().self()).orElseThrow(ControlException::noLeader);
+  }
+
+  /// Who sent the request, and through which node.
+  public Author author(ManagerAccess manager) {
+    var node =
+        request.origin() instanceof ApiRequest.Origin.Forwarded from
+            ? manager.state().node(from.nodeId()).map(Node::name).orElse(from.nodeId())
+            : manager.state().manager(manager.group().self()).map(Node::name).orElse("");
+    return AuthorHeader.read(request, node);
   }
 
   /// Whether the client is one of Docker's.

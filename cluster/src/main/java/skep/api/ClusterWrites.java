@@ -36,7 +36,7 @@ public record ClusterWrites(ManagerAccess manager) {
             ? manager
                 .preview(request)
                 .thenApply(preview -> ApiResponse.json(200, DryRunView.of(preview, warnings)))
-            : manager.submit(call.requestId(), request).thenApply(done);
+            : manager.submit(call, request).thenApply(done);
     return limited(answer);
   }
 

@@ -47,6 +47,9 @@ public final class EventLog implements Store.Listener {
   /// `changes` has every change after this revision.
   private long floor;
 
+  /// When changes were last dropped; of the oldest one, the time that it had.
+  private Instant floorTime;
+
   private long newest;
 
   /// Raised when a snapshot replaced the state, so readers have missed changes.
@@ -60,6 +63,7 @@ public final class EventLog implements Store.Listener {
   EventLog(ClusterState from, InstantSource clock, int kept) {
     this.floor = from.revision();
     this.newest = from.revision();
+    this.floorTime = clock.instant();
     this.clock = clock;
     this.kept = kept;
   }
@@ -70,6 +74,7 @@ public final class EventLog implements Store.Listener {
     if (batch.isEmpty()) {
       changes.clear();
       floor = after.revision();
+      floorTime = clock.instant();
       era++;
     }
     for (var action : batch.actions()) {
@@ -81,6 +86,14 @@ public final class EventLog implements Store.Listener {
   /// Revision of the newest known state.
   public synchronized long newest() {
     return newest;
+  }
+
+  /// The time before which changes are missing; empty if there are all since the swarm began.
+  public synchronized Optional<Instant> start() {
+    var first = changes.isEmpty() ? floorTime : changes.getFirst().time();
+    return floor == 0
+        ? Optional.empty()
+        : Optional.of(first.isBefore(floorTime) ? first : floorTime);
   }
 
   /// Changes after revision `since`; empty when some of them are no longer kept.
@@ -143,7 +156,9 @@ public final class EventLog implements Store.Listener {
             old.map(EventLog::withoutFileData),
             withoutFileData(object.get())));
     if (changes.size() > kept) {
-      floor = changes.removeFirst().revision();
+      var dropped = changes.removeFirst();
+      floor = dropped.revision();
+      floorTime = dropped.time();
     }
   }
 

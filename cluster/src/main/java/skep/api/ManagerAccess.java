@@ -11,6 +11,7 @@ import skep.manager.ControlRequest;
 import skep.manager.LeaderLoop.Preview;
 import skep.model.Cluster.JoinTokens;
 import skep.model.Epoch;
+import skep.model.HistoryEntry.Author;
 import skep.store.ClusterState;
 import skep.view.GroupView;
 
@@ -38,7 +39,19 @@ public interface ManagerAccess {
   /// with {@link skep.manager.StoreException} when the log did not accept it.
   ///
   /// @param requestId the same for a retry, which gets the first answer again
-  CompletableFuture<String> submit(String requestId, ControlRequest request);
+  /// @param author with one, the history records what the request changes
+  CompletableFuture<String> submit(
+      String requestId, ControlRequest request, Optional<Author> author);
+
+  /// Submits a request of a daemon, which the history does not record.
+  default CompletableFuture<String> submit(String requestId, ControlRequest request) {
+    return submit(requestId, request, Optional.empty());
+  }
+
+  /// Submits the request of a user.
+  default CompletableFuture<String> submit(Call call, ControlRequest request) {
+    return submit(call.requestId(), request, Optional.of(call.author(this)));
+  }
 
   /// Like {@link skep.manager.LeaderLoop#preview}; for the leader only.
   CompletableFuture<Preview> preview(ControlRequest request);

@@ -2,6 +2,7 @@ package skep.manager;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import skep.model.AddressPool;
@@ -30,6 +31,15 @@ import skep.model.Volume.VolumeSpec;
 /// the request is refused.
 public sealed interface ControlRequest {
 
+  /// What the history calls this request: `MoveVolume` is "move volume". Empty if "create",
+  /// "update" or "remove" says what it does to each object.
+  default String operation() {
+    var name = getClass().getSimpleName();
+    return name.matches("(Create|Update|Remove|Put|Deploy).*")
+        ? ""
+        : name.replaceAll("(?<=.)(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+  }
+
   /// The first log entry of a new swarm.
   record InitCluster(Cluster cluster, RootKey rootKey, Node firstManager)
       implements ControlRequest {}
@@ -50,6 +60,11 @@ public sealed interface ControlRequest {
       implements ControlRequest {
     public UpdateService(String service, long version, ServiceSpec spec) {
       this(service, version, spec, false);
+    }
+
+    @Override
+    public String operation() {
+      return isRollback ? "roll back" : "";
     }
   }
 

@@ -14,12 +14,15 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import skep.history.ChangeRecorder;
+import skep.history.FailureRecorder;
 import skep.loop.EventLoop;
 import skep.manager.LeaderLoop.LeaderInput.Asked;
 import skep.manager.LeaderLoop.LeaderInput.ManagerSeen;
 import skep.manager.LeaderLoop.LeaderInput.NodeDescribed;
 import skep.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.manager.LeaderLoop.LeaderInput.Reported;
+import skep.model.HistoryEntry.Author;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -99,8 +102,14 @@ public final class LeaderLoop implements Store.Listener {
   ///
   /// @param requestId chosen by the client; a repeated request gets the first answer again
   public CompletableFuture<String> submit(String requestId, ControlRequest request) {
+    return submit(requestId, request, Optional.empty());
+  }
+
+  /// @param author with one, the history records what the request changes
+  public CompletableFuture<String> submit(
+      String requestId, ControlRequest request, Optional<Author> author) {
     var answer = new CompletableFuture<String>();
-    add(new Asked(requestId, request, answer));
+    add(new Asked(requestId, request, author, answer));
     return answer;
   }
 
@@ -368,12 +377,14 @@ public final class LeaderLoop implements Store.Listener {
     var draft = new Draft(before);
     var answers = carryOut(draft, now, inputs);
     int asked = draft.batch().actions().size();
+    var requested = draft.state();
     var seen = inputs.stream().filter(input -> !(input instanceof Asked)).toList();
     var taken = observe(draft, now, seen);
     addVolumeLists(draft, now);
     var dirty = agenda.due(now).plus(Dirty.of(before, draft.state(), draft.batch()));
     var plan = Pass.run(draft, dirty, now, ids);
     RevisionKeeper.record(before, draft, now);
+    FailureRecorder.record(requested, draft, now);
     var batch = draft.batch();
     if (batch.isEmpty()) {
       planned(dirty, plan);
@@ -458,8 +469,14 @@ public final class LeaderLoop implements Store.Listener {
     if (known != null) {
       return () -> answer.complete(known.result());
     }
+    var before = draft.state();
+    int mark = draft.mark();
     try {
       var result = new ControlHandler(draft, now, ids, store.group()).handle(asked.request());
+      asked
+          .author()
+          .map(author -> new ChangeRecorder(before, asked.request().operation(), author, now))
+          .ifPresent(recorder -> recorder.record(draft, draft.actionsSince(mark)));
       draft.answer(new RequestOutcome(asked.requestId(), result));
       return () -> answer.complete(result);
     } catch (ControlException refusal) {
@@ -546,7 +563,11 @@ public final class LeaderLoop implements Store.Listener {
   sealed interface LeaderInput {
 
     /// @param answer completed when the request is committed or refused
-    record Asked(String requestId, ControlRequest request, CompletableFuture<String> answer)
+    record Asked(
+        String requestId,
+        ControlRequest request,
+        Optional<Author> author,
+        CompletableFuture<String> answer)
         implements LeaderInput {}
 
     /// @param taken called when the statuses are committed

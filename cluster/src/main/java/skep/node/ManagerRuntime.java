@@ -50,6 +50,7 @@ import skep.manager.Notifier;
 import skep.manager.QuorumNotifier;
 import skep.model.Cluster.JoinTokens;
 import skep.model.Epoch;
+import skep.model.HistoryEntry.Author;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.RootKey;
@@ -278,8 +279,9 @@ final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<String> submit(String requestId, ControlRequest request) {
-    return answered(leader.submit(requestId, request));
+  public CompletableFuture<String> submit(
+      String requestId, ControlRequest request, Optional<Author> author) {
+    return answered(leader.submit(requestId, request, author));
   }
 
   @Override

@@ -19,6 +19,7 @@ public final class Draft {
   private ClusterState state;
   private int level;
   private final SequencedMap<Key, StoreAction> actions = new LinkedHashMap<>();
+  private final List<Key> steps = new ArrayList<>();
   private final List<RequestOutcome> outcomes = new ArrayList<>();
 
   public Draft(ClusterState base) {
@@ -62,7 +63,9 @@ public final class Draft {
           }
           case StoreAction.Remove remove -> remove;
         };
-    actions.put(new Key(action.kind(), action.id()), versioned);
+    var key = new Key(action.kind(), action.id());
+    actions.put(key, versioned);
+    steps.add(key);
     state = state.with(versioned);
   }
 
@@ -70,6 +73,16 @@ public final class Draft {
   public void addLast(StoreAction action) {
     actions.remove(new Key(action.kind(), action.id()));
     add(action);
+  }
+
+  /// Number of steps so far, for {@link #actionsSince}.
+  public int mark() {
+    return steps.size();
+  }
+
+  /// The last action on each object that was written or removed after `mark`.
+  public List<StoreAction> actionsSince(int mark) {
+    return steps.subList(mark, steps.size()).stream().distinct().map(actions::get).toList();
   }
 
   public void answer(RequestOutcome outcome) {

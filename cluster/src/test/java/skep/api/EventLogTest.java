@@ -56,6 +56,18 @@ class EventLogTest {
     assertThat(ModelJson.read(Service.class, event.object()).spec().name()).isEqualTo("a");
   }
 
+  @Test
+  void it_has_a_start_once_changes_are_missing() {
+    List.of("a", "b", "c").forEach(this::put);
+    assertThat(log.start()).isEmpty();
+
+    put("d");
+
+    assertThat(log.start()).contains(state.service("a").orElseThrow().updatedAt());
+    assertThat(new EventLog(state, InstantSource.fixed(SampleSwarm.T)).start())
+        .contains(SampleSwarm.T);
+  }
+
   /// Errors of Engines have typographic quotes, labels have any language.
   @Test
   void text_beyond_ascii_arrives_as_it_was_written() throws InterruptedException {

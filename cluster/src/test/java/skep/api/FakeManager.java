@@ -15,6 +15,7 @@ import skep.manager.ControlRequest;
 import skep.manager.LeaderLoop.Preview;
 import skep.manager.StoreException;
 import skep.model.Cluster.JoinTokens;
+import skep.model.HistoryEntry.Author;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -30,6 +31,7 @@ public final class FakeManager implements ManagerAccess {
   private final EventLog events = new EventLog(state, InstantSource.fixed(AS_OF));
   public final List<ControlRequest> submitted = new ArrayList<>();
   public final List<String> requestIds = new ArrayList<>();
+  public final List<Author> authors = new ArrayList<>();
   public final List<String> transfers = new ArrayList<>();
   public volatile Optional<RuntimeException> refusal = Optional.empty();
   public volatile boolean barrierFails;
@@ -112,7 +114,9 @@ public final class FakeManager implements ManagerAccess {
   }
 
   @Override
-  public CompletableFuture<String> submit(String requestId, ControlRequest request) {
+  public CompletableFuture<String> submit(
+      String requestId, ControlRequest request, Optional<Author> author) {
+    author.ifPresent(authors::add);
     submitted.add(request);
     requestIds.add(requestId);
     var result = request instanceof ControlRequest.DeployStack ? "{\"Changes\":[]}" : "made-id";

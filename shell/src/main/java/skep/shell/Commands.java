@@ -27,6 +27,7 @@ import skep.shell.service.TaskCopy;
 import skep.shell.stack.FileCommands;
 import skep.shell.stack.StackCommands;
 import skep.shell.swarm.SwarmCommands;
+import skep.shell.system.ChangesCommand;
 import skep.shell.system.EventsCommand;
 import skep.shell.system.SystemCommands;
 import skep.shell.volume.VolumeCommands;
@@ -40,6 +41,7 @@ public final class Commands {
     var commands = new ArrayList<Command>();
     nouns().keySet().forEach(noun -> commands.addAll(under(noun)));
     var others = new ArrayList<>(ServiceCommands.shortcuts());
+    others.add(ChangesCommand.command());
     others.add(ContextCommands.dial());
     others.add(DashCommand.command("dash", DashCommand.SUMMARY));
     others.add(DashCommand.command("top", "The same as skep dash"));

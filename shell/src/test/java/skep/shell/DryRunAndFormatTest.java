@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -197,6 +198,19 @@ final class DryRunAndFormatTest {
         .containsPattern("(?i)would|error|nothing to delete|no unused|prefix/bin/skep");
     assertThat(state()).isEqualTo(before);
     assertThat(directory.resolve("prefix")).doesNotExist();
+  }
+
+  @Test
+  void the_history_has_the_changes_with_their_author() {
+    var user = System.getProperty("user.name");
+
+    skep("changes web --format '{{.Action}} {{.User}}@{{.Via}} {{.Details}}'")
+        .exits(0)
+        .prints(
+            "create %1$s@node1 Image: registry.test/web:1\nscale %1$s@node1 Replicas: 1 -> 2\n"
+                .formatted(user));
+    skep("changes shop -n 1 --format {{.Details}}").prints("Labels.a added\n");
+    assertThat(skep("changes shpo").exits(3).err()).contains("did you mean shop?");
   }
 
   @ParameterizedTest

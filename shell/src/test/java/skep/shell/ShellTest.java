@@ -83,6 +83,7 @@ class ShellTest {
               volume        Manage volumes: the data of services, on all nodes
 
             Commands:
+              changes      Show who changed what, and what failed, oldest first
               completion   Print a completion script for a shell
               cp           Copy files or directories between this machine and a task
               daemon       Run this machine's node until told to stop

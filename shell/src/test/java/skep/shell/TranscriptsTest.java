@@ -115,6 +115,7 @@ class TranscriptsTest {
       List.of(
           "certificate inspect",
           "certificate ls",
+          "changes",
           "config inspect",
           "config ls",
           "events",

@@ -1,6 +1,7 @@
 package skep.api.http;
 
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,7 @@ import org.eclipse.jetty.util.Fields;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
+import skep.api.AuthorHeader;
 import skep.api.nodes.MembershipEndpoints;
 import skep.api.services.StackEndpoints;
 
@@ -41,6 +43,11 @@ final class ApiHandler extends ResponseHandler {
     return path != null && path.startsWith(prefix);
   }
 
+  /// Commands that only read are sent as `POST /skep/line`.
+  private static boolean mayChange(String method, String path) {
+    return !method.equals("GET") && !method.equals("HEAD") && !path.equals("/skep/line");
+  }
+
   @Override
   ApiResponse answer(Request request) throws IOException {
     var from = origin.apply(request);
@@ -55,6 +62,13 @@ final class ApiHandler extends ResponseHandler {
     var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
     for (var field : request.getHeaders()) {
       headers.put(field.getName(), field.getValue());
+    }
+    if (from.get() instanceof Origin.Local) {
+      headers.remove(AuthorHeader.NAME);
+      var transport = request.getConnectionMetaData().getConnection().getEndPoint().getTransport();
+      if (mayChange(request.getMethod(), path) && transport instanceof SocketChannel channel) {
+        headers.put(AuthorHeader.NAME, AuthorHeader.value(SocketPeer.of(channel)));
+      }
     }
     boolean isBackup =
         from.get() instanceof Origin.Local && path.equals(MembershipEndpoints.RESTORE);

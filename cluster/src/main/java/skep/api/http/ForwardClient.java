@@ -27,6 +27,7 @@ import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
+import skep.api.AuthorHeader;
 import skep.api.JsonList;
 import skep.api.PeerCalls;
 import skep.client.ApiClient;
@@ -45,6 +46,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
           ApiClient.REQUEST_ID,
           ApiClient.REGISTRY_AUTH,
           ApiClient.FOR_DOCKER,
+          AuthorHeader.NAME,
           JsonList.STREAM,
           "Skep-Hops",
           "Content-Type");

@@ -202,7 +202,10 @@ public final class NetworkEndpoints {
               names ->
                   writes
                       .manager()
-                      .submit(call.requestId() + network.id(), request)
+                      .submit(
+                          call.requestId() + network.id(),
+                          request,
+                          Optional.of(call.author(writes.manager())))
                       .thenApply(
                           _ -> {
                             names.add(network.name());

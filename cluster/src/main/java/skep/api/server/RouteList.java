@@ -23,6 +23,7 @@ import skep.api.services.RevisionEndpoints;
 import skep.api.services.ServiceEndpoints;
 import skep.api.services.StackEndpoints;
 import skep.api.swarm.EventEndpoints;
+import skep.api.swarm.HistoryEndpoints;
 import skep.api.swarm.StatusEndpoints;
 import skep.api.swarm.SwarmEndpoints;
 import skep.api.tasks.ExecEndpoints;
@@ -48,6 +49,7 @@ final class RouteList {
     routes.addAll(CertificateEndpoints.routes());
     routes.addAll(MiddlewareEndpoints.routes());
     routes.addAll(new EventEndpoints(clock).routes());
+    routes.addAll(HistoryEndpoints.routes());
     routes.addAll(ExecEndpoints.routes());
     routes.addAll(new IngressEndpoints(clock).routes());
     routes.addAll(new LogEndpoints(clock).routes());

@@ -39,7 +39,7 @@ public final class StackEndpoints {
             ? writes.manager().preview(request).thenApply(AffectedVolumes::ofStack)
             : writes
                 .manager()
-                .submit(call.requestId(), request)
+                .submit(call, request)
                 .thenApply(json -> AffectedVolumes.ofStack(json, before, writes.manager().state()));
     return ClusterWrites.limited(changes.thenApply(result -> ApiResponse.json(200, result)));
   }

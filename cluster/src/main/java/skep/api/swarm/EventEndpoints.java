@@ -1,10 +1,13 @@
 package skep.api.swarm;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.api.ApiResponse;
+import skep.api.ApiResponse.LineSource;
 import skep.api.Call;
 import skep.api.DockerEvents;
 import skep.api.LogQuery;
@@ -30,8 +33,11 @@ public record EventEndpoints(InstantSource clock) {
     var from = call.request().query("from");
     if (from.isPresent()) {
       var lines = log.from(LogQuery.time(from.get()).orElse(Instant.EPOCH), call.flag("follow"));
+      var start = log.start().filter(_ -> call.flag("start"));
+      var all =
+          start.map(time -> startingWith("{\"start\":\"" + time + "\"}", lines)).orElse(lines);
       return CompletableFuture.completedFuture(
-          ApiResponse.lines(lines).withHeader("Skep-Source", Managers.hostname(manager)));
+          ApiResponse.lines(all).withHeader("Skep-Source", Managers.hostname(manager)));
     }
     long since = call.request().query("since").map(EventEndpoints::revision).orElse(log.newest());
     var response =
@@ -51,6 +57,26 @@ public record EventEndpoints(InstantSource clock) {
   private CompletableFuture<ApiResponse> dockerEvents(ManagerAccess manager, Call call) {
     var events = DockerEvents.of(call.request(), clock.instant());
     return CompletableFuture.completedFuture(ApiResponse.lines(manager.events().docker(events)));
+  }
+
+  private static LineSource startingWith(String first, LineSource rest) {
+    return new LineSource() {
+      private boolean isSent;
+
+      @Override
+      public Optional<List<String>> next(Duration atMost) throws InterruptedException {
+        if (isSent) {
+          return rest.next(atMost);
+        }
+        isSent = true;
+        return Optional.of(List.of(first));
+      }
+
+      @Override
+      public void close() {
+        rest.close();
+      }
+    };
   }
 
   private static long revision(String text) {

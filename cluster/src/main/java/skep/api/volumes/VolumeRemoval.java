@@ -57,7 +57,7 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
         volume.copies().stream().filter(copy -> state.node(copy.nodeId()).isPresent()).toList();
     return manager
         .preview(request)
-        .thenCompose(_ -> delete(state, copies, () -> manager.submit(call.requestId(), request)));
+        .thenCompose(_ -> delete(state, copies, () -> manager.submit(call, request)));
   }
 
   private CopyInfo deletableCopy(ClusterState state, VolumeInfo volume, Node node) {

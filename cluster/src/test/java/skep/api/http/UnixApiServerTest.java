@@ -26,6 +26,7 @@ import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.DaemonDialer;
 import skep.client.SwarmEvent;
 import skep.client.UnreachableException;
 import skep.engine.EngineDialer;
@@ -59,6 +60,28 @@ class UnixApiServerTest {
     assertThat(answer.header("content-type")).contains("application/json");
     assertThat(answer.isLinearizable()).isTrue();
     assertThat(answer.body()).contains("\"Hostname\":\"alpha\"");
+  }
+
+  @Test
+  void the_author_is_the_peer_of_the_socket_whatever_the_client_says() throws IOException {
+    try (var connection = DaemonDialer.unix(api.socket).dial()) {
+      var request =
+          """
+          DELETE /services/web HTTP/1.1\r
+          Host: skep\r
+          Connection: close\r
+          skep-author: somebody:else\r
+          \r
+          """;
+      connection.out().write(request.getBytes(UTF_8));
+
+      assertThat(new String(connection.in().readAllBytes(), UTF_8)).startsWith("HTTP/1.1 200");
+    }
+
+    var author = api.manager.authors.getFirst();
+    assertThat(author.user()).isEqualTo(System.getProperty("user.name"));
+    assertThat(author.login()).isNotEqualTo("else");
+    assertThat(author.node()).isEqualTo("alpha");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static skep.shell.kit.Command.Option.value;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,10 +123,23 @@ public final class EventsCommand {
   }
 
   private ApiPath first() {
-    var since = arguments.parsed("--since", this::time);
-    var from = since.orElse(arguments.isOn("--follow") ? session.pacer().now() : Instant.EPOCH);
-    var path = ApiPath.of("skep", "events").with("from", TimeFlag.seconds(from));
+    var path = ApiPath.of("skep", "events").with("from", TimeFlag.seconds(from()));
+    path.with("start", "1");
     return arguments.isOn("--follow") ? path.with("follow", "1") : path;
+  }
+
+  private Instant from() {
+    return arguments
+        .parsed("--since", this::time)
+        .orElse(arguments.isOn("--follow") ? session.pacer().now() : Instant.EPOCH);
+  }
+
+  private void reportStart(Instant start) {
+    if (from().isBefore(start) && (arguments.has("--since") || !arguments.isOn("--follow"))) {
+      session.warn(
+          "Events begin at %s. `skep changes` keeps changes and failures for longer."
+              .formatted(start.truncatedTo(ChronoUnit.SECONDS)));
+    }
   }
 
   /// Continues after the last event that was shown, if the daemon still has it.
@@ -153,6 +167,10 @@ public final class EventsCommand {
         var line = feed.next(POLL);
         if (line.isPresent()) {
           var event = JsonText.read(line.get());
+          if (event.get("start").isPresent()) {
+            reportStart(Instant.parse(event.get("start").text()));
+            continue;
+          }
           revision = event.get("revision").number();
           if (isLate(event)) {
             return Optional.empty();

@@ -38,7 +38,22 @@ class EventsCommandTest {
             2026-01-01T11:00:00Z task update t1 (name=web.1, service=web, node=node1, state=running, desired=running, cause=started)
             2026-01-01T11:30:00Z node update n2 (name=node2, node=node2, state=down, availability=active, role=worker, cause=heartbeat failure)
             """);
-    assertThat(api.calls.getLast()).isEqualTo("GET /skep/events?from=1767265200.000000000");
+    assertThat(api.calls.getLast()).isEqualTo("GET /skep/events?from=1767265200.000000000&start=1");
+  }
+
+  @Test
+  void it_says_where_events_begin_if_earlier_ones_are_asked_for() {
+    var api =
+        new FakeApi()
+            .on("GET /nodes", "[]")
+            .on("GET /skep/events", "{\"start\":\"2026-01-01T10:30:00.5Z\"}\n" + TASK);
+
+    Run.of(api, "events --since 1h --format {{.ID}}").prints("t1\n").complains("");
+    Run.of(api, "events --since 1d --format {{.ID}}")
+        .prints("t1\n")
+        .complains(
+            "Events begin at 2026-01-01T10:30:00Z. `skep changes` keeps changes and failures for"
+                + " longer.\n");
   }
 
   @Test

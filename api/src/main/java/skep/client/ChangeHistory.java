@@ -1,0 +1,51 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import skep.model.HistoryEntry;
+import skep.model.ModelJson;
+
+/// Response to `GET /skep/changes?name=&since=&limit=`: changes and failures on one time line.
+///
+/// @param changesSince no later change is missing; absent: nothing has been recorded yet
+/// @param failuresSince the same for failures
+/// @param waitsFor managers whose version of skep keeps the history from beginning
+/// @param omitted number of older entries that `limit` left out
+/// @param entries oldest first
+@Json
+public record ChangeHistory(
+    @Json.Property("ChangesSince") Optional<Instant> changesSince,
+    @Json.Property("FailuresSince") Optional<Instant> failuresSince,
+    @Json.Property("WaitsFor") List<String> waitsFor,
+    @Json.Property("Omitted") int omitted,
+    @Json.Property("Entries") List<HistoryEntry> entries) {
+  public static final String PATH = "/skep/changes";
+
+  public ChangeHistory {
+    changesSince = JsonDefaults.option(changesSince);
+    failuresSince = JsonDefaults.option(failuresSince);
+    waitsFor = JsonDefaults.list(waitsFor);
+    entries = JsonDefaults.list(entries);
+  }
+
+  /// Path and query of a request.
+  ///
+  /// @param name of a stack, a node or another object, which may be gone; empty: everything
+  /// @param limit how many of the newest entries; 0: all
+  public static ApiPath path(String name, Optional<Instant> since, int limit) {
+    var path = ApiPath.of("skep", "changes").with("name", name).with("limit", "" + limit);
+    since.ifPresent(time -> path.with("since", "" + Math.max(0, time.getEpochSecond())));
+    return path;
+  }
+
+  /// Asks a daemon; see {@link #path}.
+  ///
+  /// @throws ApiException with status 404 for an unknown name, and from a version without history
+  public static ChangeHistory read(
+      ApiClient client, String name, Optional<Instant> since, int limit) {
+    return ModelJson.read(
+        ChangeHistory.class, client.get(path(name, since, limit).toString()).bytes());
+  }
+}

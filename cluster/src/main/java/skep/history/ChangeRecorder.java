@@ -1,0 +1,117 @@
+package skep.history;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.compose.SpecDifference;
+import skep.model.ClusterObject;
+import skep.model.ClusterObject.Access;
+import skep.model.Feature;
+import skep.model.HistoryEntry;
+import skep.model.HistoryEntry.Author;
+import skep.model.HistoryEntry.EntryType;
+import skep.model.ModelJson;
+import skep.model.Network;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.store.ClusterState;
+import skep.store.Draft;
+import skep.store.StoreAction;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// Records what a request changed, by comparing the objects that it wrote. It knows no request, so
+/// a new one is recorded like any other.
+///
+/// @param before the state before the request
+/// @param operation what was asked for, such as `move volume`; empty if "create", "update" or
+///   "remove" says it
+public record ChangeRecorder(ClusterState before, String operation, Author author, Instant now) {
+  /// Entries for a request that changed only internal objects.
+  private static final int INTERNAL_MAX = 3;
+
+  /// @param actions those of the request, which are in `draft`
+  public void record(Draft draft, List<StoreAction> actions) {
+    var after = draft.state();
+    if (!after.managersWithout(Feature.HISTORY).isEmpty()) {
+      return;
+    }
+    var entries = entries(after, actions.stream().filter(each -> !isInternal(each)).toList());
+    if (entries.isEmpty()) {
+      var internal = actions.stream().filter(ChangeRecorder::isInternal).limit(INTERNAL_MAX);
+      entries = entries(after, internal.toList());
+    }
+    entries.forEach(
+        entry -> HistorySeries.CHANGES.append(draft, entry.withAuthor(Optional.of(author))));
+  }
+
+  private static boolean isInternal(StoreAction action) {
+    return action.kind().access() == Access.HIDDEN || action.kind().equals(Task.KIND);
+  }
+
+  private List<HistoryEntry> entries(ClusterState after, List<StoreAction> actions) {
+    var entries = new ArrayList<HistoryEntry>();
+    for (var action : actions) {
+      var old = before.object(action.kind(), action.id());
+      var current = after.object(action.kind(), action.id());
+      if (old.isPresent() && current.isPresent()) {
+        updated(after, old.get(), current.get()).ifPresent(entries::add);
+      } else if (current.isPresent()) {
+        entries.add(entry(current.get(), "create", summary(current.get())));
+      } else {
+        old.ifPresent(gone -> entries.add(entry(gone, "remove", List.of())));
+      }
+    }
+    return entries;
+  }
+
+  private Optional<HistoryEntry> updated(
+      ClusterState after, ClusterObject old, ClusterObject current) {
+    if (current instanceof Task task) {
+      return after
+          .service(task.serviceId())
+          .map(service -> entry(service, "update", List.of("task " + task.name())));
+    }
+    var details = SafeDifference.of(document(before, old), document(after, current));
+    if (old instanceof Service was && current instanceof Service service) {
+      boolean isForced =
+          service.spec().taskTemplate().forceUpdate() > was.spec().taskTemplate().forceUpdate();
+      if (details.isEmpty() && isForced) {
+        return Optional.of(
+            entry(service, service.spec().mode().isJob() ? "run" : "restart", details));
+      }
+      if (details.size() == 1 && details.getFirst().startsWith("Replicas: ")) {
+        return Optional.of(entry(service, "scale", details));
+      }
+    }
+    return details.isEmpty() ? Optional.empty() : Optional.of(entry(current, "update", details));
+  }
+
+  /// The part of an object that users set.
+  private static Value document(ClusterState state, ClusterObject object) {
+    return switch (object) {
+      case Service service ->
+          SpecDifference.comparable(
+                  service.spec(),
+                  id -> state.object(Network.KIND, id).map(Network::name).orElse(id))
+              .with("TaskTemplate.ForceUpdate", Value.nothing());
+      case Node node -> JsonText.read(ModelJson.write(node.spec()));
+      default -> JsonText.read(ModelJson.write(object));
+    };
+  }
+
+  private static List<String> summary(ClusterObject object) {
+    return object instanceof Service service
+        ? List.of(
+            "Image: "
+                + SafeDifference.shortImage(service.spec().taskTemplate().containerSpec().image()))
+        : List.of();
+  }
+
+  private HistoryEntry entry(ClusterObject object, String action, List<String> details) {
+    return HistoryEntry.of(
+        now, EntryType.CHANGE, object, operation.isEmpty() ? action : operation, details);
+  }
+}

@@ -1,0 +1,195 @@
+package skep.history;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import skep.model.HistoryEntry;
+import skep.model.HistoryEntry.EntryType;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.ScheduleStatus;
+import skep.model.ScheduleStatus.RunState;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.store.ClusterState;
+import skep.store.Draft;
+import skep.store.StoreAction;
+import skep.view.NodeHealth;
+
+/// Records the failures in one pass of the leader. Those of one service share an entry while they
+/// go on, so a pass writes at most one entry for all tasks of a service.
+public final class FailureRecorder {
+  /// A failure that follows the last one later than this gets a new entry.
+  private static final Duration EPISODE_GAP = Duration.ofMinutes(15);
+
+  private static final int CAUSES_MAX = 3;
+  private static final int NODES_MAX = 20;
+
+  private final ClusterState before;
+  private final ClusterState after;
+  private final Draft draft;
+  private final Instant now;
+
+  /// By service id.
+  private final SortedMap<String, List<Task>> failed = new TreeMap<>();
+
+  private FailureRecorder(ClusterState before, Draft draft, Instant now) {
+    this.before = before;
+    this.after = draft.state();
+    this.draft = draft;
+    this.now = now;
+  }
+
+  /// Records nothing before the first change: an upgrade alone must not raise the log's level.
+  ///
+  /// @param before the state after the requests of the pass
+  public static void record(ClusterState before, Draft draft, Instant now) {
+    if (!before.all(HistoryEntry.KIND).isEmpty()) {
+      new FailureRecorder(before, draft, now).record();
+    }
+  }
+
+  private void record() {
+    for (var action : draft.batch().actions()) {
+      switch (action) {
+        case StoreAction.Put(Task task) when isFailed(task) -> task(task);
+        case StoreAction.Put(Node node) -> before.node(node.id()).ifPresent(old -> node(old, node));
+        case StoreAction.Put(Service service) ->
+            before.service(service.id()).ifPresent(old -> service(old, service));
+        default -> {}
+      }
+    }
+    failed.forEach(
+        (id, tasks) ->
+            after
+                .service(id)
+                .filter(service -> service.schedule().isEmpty())
+                .ifPresent(service -> count(service, "task failed", tasks, tasks.size())));
+  }
+
+  private static boolean isFailed(Task task) {
+    return task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
+  }
+
+  private void task(Task task) {
+    if (before.task(task.id()).filter(FailureRecorder::isFailed).isEmpty()) {
+      failed.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>()).add(task);
+    }
+  }
+
+  private void node(Node old, Node node) {
+    boolean isDown = node.status().state() == NodeState.DOWN;
+    boolean wasDown = old.status().state() == NodeState.DOWN;
+    if (old.hostname().isEmpty()) {
+      if (!node.hostname().isEmpty()) {
+        event(HistoryEntry.of(now, EntryType.INFO, node, "joined", List.of()));
+      }
+    } else if (isDown && !wasDown) {
+      var cause = List.of(NodeHealth.cause(node.reason()));
+      event(HistoryEntry.of(now, EntryType.FAILURE, node, "down", cause));
+    } else if (wasDown && !isDown) {
+      event(HistoryEntry.of(now, EntryType.INFO, node, "back", List.of()));
+    }
+  }
+
+  private void service(Service old, Service service) {
+    var was = old.updateStatus();
+    service
+        .updateStatus()
+        .filter(update -> was.filter(last -> last.state().equals(update.state())).isEmpty())
+        .ifPresent(
+            update -> {
+              if (update.isPaused()) {
+                failedUpdate(service, update.isRollback() ? "rollback paused" : "update paused");
+              } else if (update.isRollback() && was.filter(UpdateStatus::isRollback).isEmpty()) {
+                failedUpdate(service, "update rolled back");
+              }
+            });
+    var run = service.scheduleStatus().filter(status -> status.state() == RunState.FAILED);
+    if (run.isPresent() && old.scheduleStatus().filter(ScheduleStatus::isRunning).isPresent()) {
+      var tasks =
+          tasks(service)
+              .filter(task -> task.specVersion().equals(run.get().run()))
+              .filter(task -> task.state() != TaskState.COMPLETE);
+      count(service, "run failed", tasks.toList(), 1);
+    }
+  }
+
+  private Stream<Task> tasks(Service service) {
+    return after.tasksOfService(service.id()).values().stream();
+  }
+
+  private void failedUpdate(Service service, String action) {
+    var since = before.service(service.id()).orElse(service).specVersion();
+    var causes =
+        tasks(service)
+            .filter(task -> isFailed(task) && task.specVersion().equals(since))
+            .limit(1)
+            .map(FailureCause::of);
+    event(HistoryEntry.of(now, EntryType.FAILURE, service, action, causes.toList()));
+  }
+
+  private void event(HistoryEntry entry) {
+    HistorySeries.EVENTS.append(draft, entry);
+  }
+
+  /// Adds failures to the service's open entry, or to a new one.
+  private void count(Service service, String action, List<Task> tasks, int count) {
+    var open = open(service, action);
+    var entry =
+        open.orElseGet(
+            () -> HistoryEntry.of(now, EntryType.FAILURE, service, action, List.of()).withCount(0));
+    var causes =
+        tasks.isEmpty()
+            ? Stream.of("no node could run it")
+            : tasks.stream().limit(NODES_MAX).map(this::cause);
+    var nodes = tasks.stream().flatMap(task -> task.nodeId().flatMap(after::node).stream());
+    var counted =
+        entry
+            .withLastTime(now)
+            .withCount(entry.count() + count)
+            .withDetails(merged(entry.details(), causes, CAUSES_MAX))
+            .withNodes(merged(entry.nodes(), nodes.map(Node::name), NODES_MAX));
+    if (open.isPresent()) {
+      draft.put(counted);
+    } else {
+      HistorySeries.TASKS.append(draft, counted);
+    }
+  }
+
+  private String cause(Task task) {
+    return isFailed(task) ? FailureCause.of(task) : "its node was down, drained or removed";
+  }
+
+  private static List<String> merged(List<String> known, Stream<String> more, int max) {
+    return Stream.concat(known.stream(), more).distinct().limit(max).toList();
+  }
+
+  /// The entry of the service's last failure, if that was recent and nobody has changed the service
+  /// since.
+  private Optional<HistoryEntry> open(Service service, String action) {
+    return newest(HistorySeries.TASKS, service, Instant.MIN)
+        .filter(last -> last.action().equals(action))
+        .filter(last -> Duration.between(last.lastTime(), now).abs().compareTo(EPISODE_GAP) <= 0)
+        .filter(last -> newest(HistorySeries.CHANGES, service, last.lastTime()).isEmpty());
+  }
+
+  private Optional<HistoryEntry> newest(HistorySeries series, Service service, Instant later) {
+    for (var entry : series.entries(draft.state()).descendingMap().values()) {
+      if (!entry.time().isAfter(later)) {
+        break;
+      }
+      if (entry.name().equals(service.name()) && entry.objectKind().equals(Service.KIND.word())) {
+        return Optional.of(entry);
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,141 @@
+package skep.shell.system;
+
+import static skep.shell.kit.Command.Option.value;
+
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.client.ChangeHistory;
+import skep.model.HistoryEntry;
+import skep.model.HistoryEntry.Author;
+import skep.shell.flags.TimeFlag;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
+import skep.shell.kit.OutputFlags;
+import skep.view.DisplayWidth;
+import skep.view.SafeText;
+
+/// `skep changes`: who changed what, and what failed, on one time line.
+public record ChangesCommand(CommandContext context, Arguments arguments) {
+
+  public static Command command() {
+    return Command.of("changes", "Show who changed what, and what failed, oldest first")
+        .takes(Positionals.optional("[STACK|SERVICE|NODE]"))
+        .flags(
+            OutputFlags.FORMAT,
+            value("--since", "string", "Show entries since a time, or a duration ago (12h, 7d)"),
+            value("--tail", "-n", "uint", "Show only this many of the newest entries"))
+        .examples("skep changes --since 12h", "skep changes shop")
+        .reads()
+        .runs((context, arguments) -> new ChangesCommand(context, arguments).run());
+  }
+
+  private Exit run() {
+    var pacer = context.pacer();
+    var since =
+        arguments.parsed("--since", text -> TimeFlag.parse(text, pacer.now(), pacer.zone()));
+    var tail = arguments.count("--tail");
+    var path =
+        ChangeHistory.path(
+            arguments.positionals().stream().findFirst().orElse(""),
+            since,
+            (int) Math.min(tail.orElse(0L), 1_000_000));
+    var history = NewerManagers.require("history", () -> context.get(ChangeHistory.class, path));
+    reportStart(history, since.orElse(Instant.MIN));
+    show(tail.equals(Optional.of(0L)) ? List.of() : history.entries());
+    return Exit.OK;
+  }
+
+  /// Says where the history begins, unless it covers the time that was asked for.
+  private void reportStart(ChangeHistory history, Instant since) {
+    if (history.changesSince().isEmpty()) {
+      context.warn(
+          history.waitsFor().isEmpty()
+              ? "The history is empty. It begins with the next change."
+              : "Nothing is recorded until %s has a newer version of skep: `skep bootstrap apply`."
+                  .formatted(String.join(", ", history.waitsFor())));
+      return;
+    }
+    var changes = history.changesSince().get();
+    var failures = history.failuresSince().orElse(changes);
+    if (since.isBefore(changes) || since.isBefore(failures)) {
+      context.warn(
+          changes.equals(failures)
+              ? "The history begins at %s.".formatted(local(changes))
+              : "The history begins at %s for changes and at %s for failures."
+                  .formatted(local(changes), local(failures)));
+    }
+  }
+
+  private void show(List<HistoryEntry> entries) {
+    var listing =
+        heads(entries)
+            .column("Details", this::details)
+            .wide("Type", entry -> entry.type().wire())
+            .wide("Stack", HistoryEntry::stack)
+            .wide("Count", entry -> Long.toString(entry.count()))
+            .wide("FirstAt", entry -> entry.time().toString())
+            .wide("LastAt", entry -> entry.lastTime().toString())
+            .wide("User", author(Author::user))
+            .wide("Login", author(Author::login))
+            .wide("Via", author(Author::node));
+    int width = OutputFlags.width(context.console());
+    if (width == 0
+        || !arguments.text("--format").isEmpty()
+        || listing
+            .render("", width, false)
+            .lines()
+            .allMatch(row -> DisplayWidth.of(row) <= width)) {
+      OutputFlags.list(context, arguments, listing);
+      return;
+    }
+    // Too wide for the terminal: details go below their entry.
+    var rows = heads(entries).render("", width, false).lines().toList();
+    context.line(rows.getFirst());
+    for (int i = 0; i < entries.size(); i++) {
+      context.line(rows.get(i + 1));
+      lines(entries.get(i)).forEach(line -> context.line("    " + SafeText.line(line)));
+    }
+  }
+
+  private Listing<HistoryEntry> heads(List<HistoryEntry> entries) {
+    return Listing.of(entries)
+        .column("Time", entry -> local(entry.time()))
+        .column("Who", HistoryEntry::who)
+        .column("Action", HistoryEntry::action)
+        .column("Kind", entry -> entry.objectKind().replace('_', ' '))
+        .column("Name", HistoryEntry::name);
+  }
+
+  private static Function<HistoryEntry, String> author(Function<Author, String> part) {
+    return entry -> entry.author().map(part).orElse("");
+  }
+
+  private String details(HistoryEntry entry) {
+    return String.join("; ", lines(entry));
+  }
+
+  private List<String> lines(HistoryEntry entry) {
+    var lines = new ArrayList<>(entry.details());
+    var where = entry.nodes().isEmpty() ? "" : " on " + String.join(", ", entry.nodes());
+    if (entry.count() > 1) {
+      lines.add("%d times until %s%s".formatted(entry.count(), local(entry.lastTime()), where));
+    } else if (!where.isEmpty()) {
+      lines.add(where.strip());
+    }
+    return lines;
+  }
+
+  private String local(Instant time) {
+    return DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss")
+        .format(time.atZone(context.pacer().zone()));
+  }
+}
