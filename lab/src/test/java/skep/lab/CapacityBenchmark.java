@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Large swarms on three real managers. Run by `lab/capacity-bench`; docs/capacity.md says what the
+/// Large swarms on three real managers. Run by `lab/capacity-bench`; lab/README.md says what the
 /// parts do. Ends with an exception when the swarm does not hold.
 public final class CapacityBenchmark {
   private static final int AGENTS = 100;

@@ -23,11 +23,10 @@ final class DocsTest {
   /// What the reader of a page has already.
   private static final Map<String, String> GIVEN =
       Map.of(
-          "compose.md",
-          """
-          echo 'services: {web: {image: nginx}}' | tee stack.yml a.yml b.yml site.conf
-          echo old | skep config create site -
-          """,
+          "stacks.md",
+          "echo 'services: {web: {image: nginx}}' | tee stack.yml a.yml b.yml",
+          "secrets.md",
+          "echo new >site.conf; echo old | skep config create site -",
           "images.md",
           "docker tag nginx app:1",
           "route-access.md",

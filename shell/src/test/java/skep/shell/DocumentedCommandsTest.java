@@ -80,7 +80,7 @@ class DocumentedCommandsTest {
     return SPAN.matcher(cell).results().count();
   }
 
-  private static List<Path> pages() throws IOException {
+  static List<Path> pages() throws IOException {
     try (var docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(
               Stream.of("README.md", "CONTRIBUTING.md", "ARCHITECTURE.md", "lab/README.md")

@@ -37,12 +37,11 @@ final class JsonPageTest {
     var page = new StringBuilder();
     page.append(
         """
-        # What `--format json` prints
+        # JSON output
 
-        Lists print one object for each row, a line each; everything else prints one document. Fields are only ever added,
-        and what is not known is absent or empty. `inspect` prints the objects of Docker's Engine API, without the fields that
-        are not set; here are those of an example. `[]` stands for each element of a list, `*` for keys that are yours. This
-        page is made from the commands' transcripts.
+        With `--format json`, lists print one object per line, and other commands print one document. Fields are never removed;
+        unknown values are absent or empty. `inspect` prints Docker's objects without unset fields, so its tables show an example.
+        `[]` stands for each element of a list, and `*` for your own keys. This page is generated from the commands' transcripts.
         """);
     try (var files = Files.list(TRANSCRIPTS)) {
       for (var file : files.sorted().toList()) {
