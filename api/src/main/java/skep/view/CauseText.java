@@ -16,7 +16,7 @@ public final class CauseText {
     if (row.state() == ServiceState.PAUSED) {
       return row.service().updateStatus().map(UpdateStatus::message).orElse("");
     }
-    return row.trouble().map(task -> of(row, task)).orElse("");
+    return row.trouble().map(task -> of(row, task)).orElseGet(row::lostRun);
   }
 
   /// Cause of what became of one task.

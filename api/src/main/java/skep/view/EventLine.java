@@ -216,7 +216,7 @@ public record EventLine(
     return state == NodeState.READY
         ? new Said("ready", Tone.GOOD)
         : new Said(
-            because(state.name(), node.status().message()),
+            because(state.name(), NodeHealth.cause(node.status().message())),
             state == NodeState.DOWN ? Tone.BAD : Tone.WARNING);
   }
 

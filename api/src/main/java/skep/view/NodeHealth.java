@@ -113,6 +113,6 @@ public record NodeHealth(Node node, String role, int running, int others) {
             .filter(text -> !text.isEmpty())
             .or(this::diskProblem)
             .orElse("")
-        : node.status().message();
+        : cause(node.status().message());
   }
 }

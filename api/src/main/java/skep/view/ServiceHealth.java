@@ -393,7 +393,20 @@ public record ServiceHealth(
   public String reason() {
     return state == ServiceState.PAUSED
         ? service.updateStatus().map(UpdateStatus::message).orElse("")
-        : trouble.map(TaskHealth::error).orElse("");
+        : trouble.map(TaskHealth::error).orElseGet(this::lostRun);
+  }
+
+  /// Why a scheduled run has failed although none of its tasks has; empty otherwise.
+  String lostRun() {
+    if (state != ServiceState.FAILING || service.schedule().isEmpty()) {
+      return "";
+    }
+    return tasks.stream()
+        .filter(row -> row.task().specVersion().equals(service.runVersion()))
+        .filter(row -> row.task().state() != TaskState.COMPLETE && !row.node().isEmpty())
+        .findFirst()
+        .map(row -> "the last run was lost: %s was down, drained or removed".formatted(row.node()))
+        .orElse("the last run found no node, or lost it");
   }
 
   /// Names of the nodes that run it, in order.

@@ -16,7 +16,10 @@ public final class UpdateBlame {
   /// Whether the last update explains why tasks fail or find no node.
   public static boolean explains(ServiceHealth health) {
     var service = health.service();
-    if (health.isHeld() || health.trouble().filter(TaskHealth::isInterrupted).isPresent()) {
+    // A scheduled job runs long after its update, or was updated to fix the failed run.
+    if (service.schedule().isPresent()
+        || health.isHeld()
+        || health.trouble().filter(TaskHealth::isInterrupted).isPresent()) {
       return false;
     }
     if (health.state() == ServiceState.PENDING && !changesPlacement(service)) {

@@ -22,9 +22,11 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
 import skep.model.TaskSpec.RestartPolicy;
+import skep.view.CauseText;
 import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
+import skep.view.UpdateBlame;
 
 /// The world begins on 2026-01-01 at 00:00 UTC.
 class ScheduledJobsTest {
@@ -150,9 +152,27 @@ class ScheduledJobsTest {
     world.nodeState("n1", NodeState.DOWN);
     world.run();
     assertThat(health()).isEqualTo(ServiceState.FAILING);
+    assertThat(CauseText.of(row()))
+        .isEqualTo("the last run was lost: n1 was down, drained or removed")
+        .isEqualTo(row().reason());
 
     hours(24);
     assertThat(live().getFirst().nodeId()).contains("n2");
+  }
+
+  @Test
+  void no_rollback_is_suggested_for_a_failed_run() {
+    nightly(ServiceMode.job(1, 1));
+    hours(3);
+    end(TaskState.FAILED);
+    var broken = job().spec();
+    world.image("job", "job:fixed");
+    var fixed = job().withPreviousSpec(Optional.of(broken));
+
+    var health = ServiceHealth.of(fixed, row().tasks(), world.state()::node, world.now());
+
+    assertThat(health.state()).isEqualTo(ServiceState.FAILING);
+    assertThat(UpdateBlame.explains(health)).isFalse();
   }
 
   @Test
@@ -247,8 +267,12 @@ class ScheduledJobsTest {
   }
 
   private ServiceState health() {
+    return row().state();
+  }
+
+  private ServiceHealth row() {
     var state = world.state();
     var nodes = List.copyOf(state.nodes().values());
-    return ServiceHealth.of(job(), state.tasks().values(), nodes, world.now()).state();
+    return ServiceHealth.of(job(), state.tasks().values(), nodes, world.now());
   }
 }

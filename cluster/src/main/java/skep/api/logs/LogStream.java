@@ -20,6 +20,7 @@ import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.store.ClusterState;
+import skep.view.NodeHealth;
 
 /// Merged logs of several tasks or nodes, read from the nodes and ordered by time. A node that does
 /// not answer leaves a gap, which is reported. While following, such a node is asked again from the
@@ -165,7 +166,8 @@ final class LogStream implements LineSource {
         node.isEmpty()
             ? Optional.of("the node was removed from the swarm")
             : isDown(state, nodeId)
-                ? Optional.of("the node is down: " + node.get().status().message())
+                ? Optional.of(
+                    "the node is down: " + NodeHealth.cause(node.get().status().message()))
                 : Optional.empty();
     var lane = merge.lane();
     if (reason.isPresent()) {

@@ -549,6 +549,12 @@ public final class ServiceCommands {
     }
 
     private static String replicas(Service service) {
+      boolean isFailing =
+          service.serviceStatus().filter(status -> status.state().equals("failing")).isPresent();
+      return counts(service) + (isFailing ? " (failing)" : "");
+    }
+
+    private static String counts(Service service) {
       long running = service.serviceStatus().map(status -> status.runningTasks()).orElse(0L);
       long desired =
           service
@@ -568,11 +574,7 @@ public final class ServiceCommands {
         return "%s (%d/%d completed)".formatted(counts, completed, total);
       }
       long max = service.spec().taskTemplate().placement().maxReplicas();
-      boolean isFailing =
-          service.serviceStatus().filter(status -> status.state().equals("failing")).isPresent();
-      return counts
-          + (max > 0 ? " (max " + max + " per node)" : "")
-          + (isFailing ? " (failing)" : "");
+      return counts + (max > 0 ? " (max " + max + " per node)" : "");
     }
   }
 

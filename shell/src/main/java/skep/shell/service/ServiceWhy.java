@@ -111,7 +111,8 @@ public final class ServiceWhy {
     var ended = health.slots().stream().map(List::getFirst).filter(this::keepsSlotEmpty).toList();
     ended.forEach(this::ended);
     if (ended.stream().anyMatch(row -> whyNotRestarted(row.task()).isPresent())) {
-      line("start it again with: skep service update --force " + health.name());
+      var command = service.schedule().isPresent() ? "job run" : "service update --force";
+      line("start it again with: skep %s %s".formatted(command, health.name()));
     }
     long missing = health.desired() - slots.size() - ended.size();
     if (missing > 0 && !isJob) {
@@ -435,7 +436,7 @@ public final class ServiceWhy {
           "node %s takes no tasks with networks: %s"
               .formatted(node.name(), NodeHealth.GET_NETWORKS.formatted(node.name())));
     }
-    var message = node.status().message();
+    var message = NodeHealth.cause(node.status().message());
     if (node.status().state() != NodeState.READY) {
       line(
           "node %s is %s%s"

@@ -73,6 +73,10 @@ final class JobCommandsTest {
 
     assertThat(skep("job run shop_dump").exits(1).err()).contains("the job failed");
 
+    assertThat(skep("service ls --filter name=shop_dump").out()).contains("(failing)");
+    assertThat(skep("why shop_dump").out()).contains("again with: skep job run shop_dump");
+    assertThat(skep("changes shop_dump --format {{.Action}}").out())
+        .isEqualTo("create\nrun\nrun failed\n");
     assertThat(skep("logs shop").exits(0).out()).contains("shop_dump.1");
     skep("stack deploy -c " + file + " shop").exits(0);
     assertThat(skep("up -p shop -f " + file).exits(0).out()).contains(" failed, next");
