@@ -26,6 +26,17 @@ public final class ApiException extends RuntimeException {
         status, error.message(), error.kind().orElse(""), error.hint().orElse(""));
   }
 
+  /// The message of a failure for people: without the `rpc error: code = ... desc = ` with which
+  /// the API, like Docker's, begins some refusals.
+  public static String reason(Exception failure) {
+    return withoutRpcPrefix(String.valueOf(failure.getMessage()));
+  }
+
+  /// The same for a text that may quote a refusal.
+  public static String withoutRpcPrefix(String text) {
+    return text.replaceAll("rpc error: code = \\w+ desc = ", "");
+  }
+
   /// HTTP status, 400 or more.
   public int status() {
     return status;

@@ -186,7 +186,7 @@ public final class SwarmWatch implements AutoCloseable {
         try {
           follow();
         } catch (ApiException e) {
-          var message = String.valueOf(e.getMessage());
+          var message = ApiException.reason(e);
           lost(e.status() == NOT_FOUND ? OTHER_API + message : message, true);
         } catch (UnreachableException e) {
           lost(String.valueOf(e.getMessage()), false);
@@ -209,7 +209,7 @@ public final class SwarmWatch implements AutoCloseable {
         throw e;
       }
       failures = 0;
-      sample(String.valueOf(e.getMessage()), ASKED_AGAIN);
+      sample(ApiException.reason(e), ASKED_AGAIN);
       return;
     }
     observe("");

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class RolesTest {
   private static final String ID = "[0-9a-z]{25}";
   private static final String REFUSED = "Error response from daemon: ";
-  private static final String AS_DOCKER = REFUSED + "rpc error: code = FailedPrecondition desc = ";
 
   /// A node whose daemon was killed has 15 s to start another.
   private static final Duration DOWN = Skep.SOON.multipliedBy(2);
@@ -42,7 +41,7 @@ final class RolesTest {
   void nodes_in_use_are_not_removed_and_it_is_said_what_to_do() {
     assertThat(skep().typed(1, "node rm docker-node03").stderr())
         .matches(
-            AS_DOCKER
+            REFUSED
                 + "node "
                 + ID
                 + " is a cluster manager and is a member of the raft cluster\\. It must be demoted"
@@ -50,7 +49,7 @@ final class RolesTest {
                 + "hint:  skep node demote docker-node03\n");
     assertThat(skep().typed(1, "node rm docker-node02").stderr())
         .matches(
-            AS_DOCKER
+            REFUSED
                 + "node "
                 + ID
                 + " is not down and can't be removed\n"

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class WaysOutTest {
   private static final String ID = "[a-z0-9]{25}";
   private static final String NO_LEADER =
-      "Error response from daemon: rpc error: code = Unknown desc = The swarm does not have a"
+      "Error response from daemon: The swarm does not have a"
           + " leader. It's possible that too few managers are online. Make sure more than half of"
           + " the managers are online.";
   private static final Duration DOWN = Duration.ofSeconds(30);

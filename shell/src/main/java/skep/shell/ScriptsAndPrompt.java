@@ -233,7 +233,7 @@ final class ScriptsAndPrompt {
           console.line(reach.name() + ": " + answered + " answers");
         }
       } catch (ApiException e) {
-        console.warn("note: " + reach.name() + " is in no swarm: " + e.getMessage());
+        console.warn("note: " + reach.name() + " is in no swarm: " + ApiException.reason(e));
       } catch (UnreachableException e) {
         throw new UserError(Exit.UNREACHABLE, String.valueOf(e.getMessage()), e.hint());
       }

@@ -302,7 +302,7 @@ final class SwarmOverSsh implements SwarmAdmin {
     } catch (UnreachableException e) {
       throw new HostException(Reason.UNREACHABLE, String.valueOf(e.getMessage()), e.hint());
     } catch (ApiException e) {
-      throw new HostException(Reason.FAILED, String.valueOf(e.getMessage()), e.hint().orElse(""));
+      throw new HostException(Reason.FAILED, ApiException.reason(e), e.hint().orElse(""));
     }
   }
 }

@@ -351,7 +351,8 @@ public final class ProjectFiles {
       try {
         conflicts.addAll(volume.lateConflicts());
       } catch (IOException | ApiException e) {
-        context.warn("warning: cannot check that the files have arrived: " + e.getMessage());
+        context.warn(
+            "warning: cannot check that the files have arrived: " + ApiException.reason(e));
       }
     }
     refuse(conflicts, "the services were updated, and these files were left as they wrote them");

@@ -59,7 +59,7 @@ record TreeUpload(
       } catch (IOException | ApiException e) {
         context.warn(
             "warning: manager %s has no copy of the project files yet, and keeps trying: %s"
-                .formatted(manager.name(), e.getMessage()));
+                .formatted(manager.name(), ApiException.reason(e)));
       }
     }
     if (bytes > 0) {

@@ -244,7 +244,7 @@ public final class ImageCommands {
       if (e instanceof ApiException refusal && refusal.status() == 503) {
         throw refusal;
       }
-      return new PrunedImages(List.of(), List.of(String.valueOf(e.getMessage())));
+      return new PrunedImages(List.of(), List.of(ApiException.reason(e)));
     }
   }
 }

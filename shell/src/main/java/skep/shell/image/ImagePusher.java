@@ -165,7 +165,7 @@ final class ImagePusher {
         if (!e.kind().equals(Optional.of("PRECONDITION"))) {
           throw e;
         }
-        refusal = String.valueOf(e.getMessage());
+        refusal = ApiException.reason(e);
       }
     }
     throw new IOException(refusal);

@@ -145,7 +145,7 @@ public final class CertificateCommands {
         session.line(host);
       } catch (ApiException | IllegalArgumentException e) {
         failures++;
-        session.warn(host + " is left out: " + e.getMessage());
+        session.warn(host + " is left out: " + ApiException.reason(e));
       }
     }
     if (failures == 0) {

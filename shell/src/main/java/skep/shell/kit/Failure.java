@@ -1,8 +1,6 @@
 package skep.shell.kit;
 
-import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.template.Template.TemplateException;
@@ -15,16 +13,6 @@ import skep.text.Value;
 /// @param hint empty: nothing to say
 /// @param fromDaemon whether the text is the daemon's own
 public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
-
-  /// How Docker's managers begin a refusal. It says nothing to people; scripts have exit codes.
-  private static final Pattern RPC_PREFIX = Pattern.compile("rpc error: code = \\w+ desc = ");
-
-  /// Refusals that guides to Swarm quote. Programs get these exactly as Docker prints them.
-  private static final List<String> QUOTED =
-      List.of(
-          "The swarm does not have a leader",
-          "is a cluster manager and is a member of the raft cluster",
-          "is not down and can't be removed");
 
   public static Failure of(UserError error) {
     return new Failure(error.exit(), message(error), error.hint(), false);
@@ -52,28 +40,22 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
   /// Shows it on stderr.
   public void show(Console console, boolean isJson) {
     console.out().flush();
-    console.err().print(isJson ? json() : lines(console.isTerminal()));
+    console.err().print(isJson ? json() : lines());
   }
 
-  private String lines(boolean isForPeople) {
-    var first =
-        (fromDaemon ? "Error response from daemon: " : "error: ") + said(isForPeople) + "\n";
+  private String lines() {
+    var first = (fromDaemon ? "Error response from daemon: " : "error: ") + said() + "\n";
     return hint.isEmpty() ? first : first + "hint:  " + hint + "\n";
   }
 
-  private String said(boolean isForPeople) {
-    return !isForPeople && QUOTED.stream().anyMatch(text::contains)
-        ? text
-        : RPC_PREFIX.matcher(text).replaceAll("");
+  private String said() {
+    return ApiException.withoutRpcPrefix(text);
   }
 
   /// The same for a program.
   private String json() {
     var error =
-        Value.noFields()
-            .with("code", exit.code())
-            .with("id", exit.id())
-            .with("message", said(false));
+        Value.noFields().with("code", exit.code()).with("id", exit.id()).with("message", said());
     var complete = hint.isEmpty() ? error : error.with("hint", hint);
     return JsonText.write(Value.noFields().with("error", complete)) + "\n";
   }

@@ -136,7 +136,7 @@ public final class PortForward implements AutoCloseable {
       SocketBridge.join(client, stream);
     } catch (IOException | ApiException | UnreachableException | UserError e) {
       if (clients.contains(client)) {
-        session.warn("connection to %s:%d: %s".formatted(name, port, e.getMessage()));
+        session.warn("connection to %s:%d: %s".formatted(name, port, ApiException.reason(e)));
       }
     } finally {
       clients.remove(client);

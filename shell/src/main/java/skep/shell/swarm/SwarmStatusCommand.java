@@ -37,7 +37,7 @@ public final class SwarmStatusCommand {
     try {
       return SwarmStatusText.summary(read(fetch(session)));
     } catch (ApiException e) {
-      return "not known: " + e.getMessage();
+      return "not known: " + ApiException.reason(e);
     } catch (UnreachableException e) {
       return "not known: " + e.getMessage();
     }

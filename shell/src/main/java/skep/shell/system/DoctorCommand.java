@@ -113,7 +113,7 @@ final class DoctorCommand {
       exit = Exit.UNREACHABLE;
       findings.add(Finding.fail("daemon", String.valueOf(e.getMessage()), e.hint()));
     } catch (ApiException e) {
-      findings.add(Finding.fail("daemon", String.valueOf(e.getMessage()), "skep info"));
+      findings.add(Finding.fail("daemon", ApiException.reason(e), "skep info"));
     }
     return false;
   }
@@ -201,7 +201,7 @@ final class DoctorCommand {
       var why =
           "page not found".equals(e.getMessage())
               ? "the managers' skep is too old for this check"
-              : String.valueOf(e.getMessage());
+              : ApiException.reason(e);
       notChecked(check, why);
     } catch (UnreachableException e) {
       findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));

@@ -46,7 +46,7 @@ public record ProblemReader(CommandContext session, BiConsumer<String, String> r
       return session.list(type, ApiPath.of(path));
     } catch (ApiException e) {
       if (e.status() != NOT_FOUND) {
-        refused.accept(part, String.valueOf(e.getMessage()));
+        refused.accept(part, ApiException.reason(e));
       }
       return List.of();
     }

@@ -111,15 +111,14 @@ class NodeCommandsTest {
 
   @Test
   void no_leader_exits_6() {
-    var text =
-        "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too"
-            + " few managers are online.";
+    var text = "The swarm does not have a leader. It's possible that too few managers are online.";
+    var refusal = "rpc error: code = Unknown desc = " + text;
 
-    Run.of(new FakeApi().refuse("GET /nodes", 500, text), "node ls")
+    Run.of(new FakeApi().refuse("GET /nodes", 500, refusal), "node ls")
         .exits(6)
         .prints("")
         .complains("Error response from daemon: " + text + "\n");
-    Run.of(new FakeApi().refuse("GET /nodes", 500, text), "node ls --format json")
+    Run.of(new FakeApi().refuse("GET /nodes", 500, refusal), "node ls --format json")
         .exits(6)
         .complains("{\"error\":{\"code\":6,\"id\":\"no-quorum\",\"message\":\"" + text + "\"}}\n");
   }
@@ -159,9 +158,7 @@ class NodeCommandsTest {
     Run.of(api, "node rm a b")
         .exits(8)
         .prints("a\n")
-        .complains(
-            "Error response from daemon: rpc error: code = FailedPrecondition desc = node b is not"
-                + " down and can't be removed\n");
+        .complains("Error response from daemon: node b is not down and can't be removed\n");
     Run.of(api, "node rm --force b").exits(4);
     assertThat(api.calls.getLast()).isEqualTo("DELETE /nodes/b?force=true");
   }

@@ -97,7 +97,7 @@ final class LogFeed implements AutoCloseable {
           why =
               isOlder
                   ? "the swarm's leader runs an earlier skep, which cannot search"
-                  : String.valueOf(e.getMessage());
+                  : ApiException.reason(e);
         } catch (UnreachableException e) {
           why = String.valueOf(e.getMessage());
         }
