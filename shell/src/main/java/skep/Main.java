@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
+import skep.node.CopierProcess;
 import skep.node.DaemonMain;
 import skep.node.ResolverProcess;
 import skep.proxy.ProxyMain;
@@ -35,6 +36,9 @@ public final class Main {
     }
     if (words.length == 3 && words[0].equals("__resolver")) {
       System.exit(ResolverProcess.run(words[1], words[2]));
+    }
+    if (words.length == 3 && words[0].equals("__copier")) {
+      System.exit(CopierProcess.run(words[1], words[2]));
     }
     var environment = Utf8Arguments.environment(System.getenv());
     var out = new ProcessOutput(FileDescriptor.out);

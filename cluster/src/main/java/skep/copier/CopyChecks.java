@@ -71,7 +71,7 @@ final class CopyChecks {
     var copy =
         copies.stream().filter(each -> each.name().equals(name) && each.id().equals(id)).findAny();
     if (copy.isEmpty() && !areMarked(wanted, found)) {
-      throw new IOException("copy " + name + " was replaced or deleted; nothing was changed");
+      throw replaced(name);
     }
     if (copy.isPresent() && !Set.copyOf(copy.get().volumeNames()).equals(wanted.keySet())) {
       throw new IOException(
@@ -81,7 +81,12 @@ final class CopyChecks {
     return copy;
   }
 
-  static boolean areMarked(SortedMap<String, Marker> wanted, Map<String, Optional<Marker>> found) {
+  static IOException replaced(String name) {
+    return new IOException("copy " + name + " was replaced or deleted; nothing was changed");
+  }
+
+  private static boolean areMarked(
+      SortedMap<String, Marker> wanted, Map<String, Optional<Marker>> found) {
     return !wanted.isEmpty()
         && wanted.entrySet().stream()
             .allMatch(each -> Optional.of(each.getValue()).equals(found.get(each.getKey())));

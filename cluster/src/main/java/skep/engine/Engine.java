@@ -122,6 +122,11 @@ public interface Engine {
     return Optional.empty();
   }
 
+  /// Empty for an engine whose volumes have no files.
+  default Optional<EngineData> data() {
+    return Optional.empty();
+  }
+
   /// Empty for an engine that stores no images.
   default Optional<EngineImages> images() {
     return Optional.empty();

@@ -120,6 +120,24 @@ public record TaskContainer(
         true);
   }
 
+  public TaskContainer withHealth(Health health) {
+    return new TaskContainer(
+        containerId,
+        taskId,
+        phase,
+        health,
+        pid,
+        exitCode,
+        error,
+        changedAt,
+        ports,
+        address,
+        written,
+        failedCheck,
+        image,
+        isInterrupted);
+  }
+
   /// A new container.
   public static TaskContainer created(String containerId, String taskId) {
     return new TaskContainer(

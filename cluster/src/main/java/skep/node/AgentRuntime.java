@@ -21,6 +21,7 @@ import skep.api.http.ReverseCallClient;
 import skep.api.nodes.ProbeStream;
 import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;
+import skep.client.DaemonDialer;
 import skep.client.MountSources;
 import skep.client.NodeDisks;
 import skep.client.PushedImages;
@@ -32,6 +33,7 @@ import skep.containers.RegistryCalls;
 import skep.containers.TaskPipes;
 import skep.containers.VolumeCalls;
 import skep.copier.MemoryCopier;
+import skep.copier.NodeCopier;
 import skep.copier.VolumeCopier;
 import skep.delivery.NodeImages;
 import skep.engine.Engine;
@@ -67,7 +69,8 @@ final class AgentRuntime implements AutoCloseable {
   private final Optional<NodeImages> images;
 
   /// Tools of the agent on its node; closed with it, if it can be.
-  record Means(Engine engine, Ingress ingress, Overlay overlay) implements AutoCloseable {
+  record Means(Engine engine, Ingress ingress, Overlay overlay, Optional<DaemonDialer> copier)
+      implements AutoCloseable {
     @Override
     public void close() {
       close(ingress);
@@ -116,15 +119,7 @@ final class AgentRuntime implements AutoCloseable {
             () -> tls.identity().role() == NodeRole.MANAGER);
     this.transfers = NodeTransfers.create(tls, api, dialled);
     this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
-    this.copier =
-        new MemoryCopier(
-            tls.identity().nodeId(),
-            means.engine().volumes(),
-            transfers,
-            InstantSource.system(),
-            () -> {
-              var _ = reportVolumes();
-            });
+    this.copier = copier(tls.identity().nodeId());
     this.registries = new RegistryCalls(means.engine().registries());
     transfers.register(
         MountSources.PULL,
@@ -181,6 +176,18 @@ final class AgentRuntime implements AutoCloseable {
                 Optional.of(Runtime.getRuntime().maxMemory())),
             new Random(new SecureRandom().nextLong()),
             listener);
+  }
+
+  private VolumeCopier copier(String nodeId) {
+    var volumes = means.engine().volumes();
+    var data = means.engine().data();
+    Runnable report =
+        () -> {
+          var _ = reportVolumes();
+        };
+    return data.isPresent() && means.copier().isPresent()
+        ? new NodeCopier(nodeId, volumes, data.get(), means.copier().get(), transfers, report)
+        : new MemoryCopier(nodeId, volumes, transfers, InstantSource.system(), report);
   }
 
   void start() {

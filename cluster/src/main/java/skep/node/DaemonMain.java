@@ -99,6 +99,8 @@ public final class DaemonMain {
     OutgoingHttp.allowProxyCredentials();
     var state = state(environment);
     var proxy = proxy(environment, launcher);
+    var copier = new CopierProcess(environment, launcher);
+    copier.thawLeftovers();
     var settings =
         new NodeSettings(
             state,
@@ -112,7 +114,8 @@ public final class DaemonMain {
             version,
             CaConfig.MIN_EXPIRY,
             commands,
-            () -> proxy.ifPresent(ProxyProcess::drainAll));
+            () -> proxy.ifPresent(ProxyProcess::drainAll),
+            Optional.of(copier));
     var stopped = new CompletableFuture<String>();
     var started = new CompletableFuture<Optional<Daemon>>();
     // A daemon that begins serves the published ports before all else, so it must end in order,

@@ -148,7 +148,8 @@ public final class Demo implements AutoCloseable {
                 version,
                 CaConfig.MIN_EXPIRY,
                 commands,
-                () -> {}));
+                () -> {},
+                Optional.empty()));
     daemons.add(daemon);
     return daemon;
   }

@@ -829,6 +829,6 @@ final class Membership {
     ingress.sealWith(keys().dataKey());
     var engine = settings.engine().apply(identity.clusterId());
     return new AgentRuntime.Means(
-        engine, ingress, settings.overlay().apply(engine, identity.nodeId()));
+        engine, ingress, settings.overlay().apply(engine, identity.nodeId()), settings.copier());
   }
 }

@@ -2,10 +2,12 @@ package skep.node;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import skep.agent.Ingress;
 import skep.api.CommandHandler;
+import skep.client.DaemonDialer;
 import skep.engine.Engine;
 import skep.engine.EngineDialer;
 import skep.model.ClusterSpec.CaConfig;
@@ -29,6 +31,7 @@ import skep.overlay.Overlay;
 /// @param commands runs the command lines of operators on this host
 /// @param onOutside ends the processes that outlive a daemon; called when the node starts in no
 ///   swarm, or has forgotten its swarm
+/// @param copier connects to the copier process; without one, copies of volumes have no files
 public record NodeSettings(
     Path state,
     Path socket,
@@ -40,7 +43,8 @@ public record NodeSettings(
     String version,
     Duration minCertExpiry,
     CommandHandler commands,
-    Runnable onOutside) {
+    Runnable onOutside,
+    Optional<DaemonDialer> copier) {
 
   /// Without overlay networks and without an engine that answers requests itself.
   public NodeSettings(
@@ -73,6 +77,7 @@ public record NodeSettings(
         version,
         minCertExpiry,
         CommandHandler.NONE,
-        () -> {});
+        () -> {},
+        Optional.empty());
   }
 }

@@ -8,15 +8,15 @@ import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 
 /// Joins connections without reading the frames in them.
-final class Connections {
+public final class Connections {
   private static final int BUFFER_BYTES = 64 << 10;
 
   private Connections() {}
 
   /// Two connected ends in this process.
-  record Pair(DaemonDialer.Connection near, DaemonDialer.Connection far) {}
+  public record Pair(DaemonDialer.Connection near, DaemonDialer.Connection far) {}
 
-  static Pair pair() throws IOException {
+  public static Pair pair() throws IOException {
     var there = Pipe.open();
     var back = Pipe.open();
     return new Pair(end(back, there), end(there, back));

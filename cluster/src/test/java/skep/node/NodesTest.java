@@ -63,7 +63,8 @@ abstract class NodesTest {
                 "test",
                 CaConfig.MIN_EXPIRY,
                 CommandHandler.NONE,
-                () -> {})));
+                () -> {},
+                Optional.empty())));
   }
 
   /// The way to each node's Docker Engine.

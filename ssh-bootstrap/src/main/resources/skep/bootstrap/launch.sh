@@ -176,6 +176,13 @@ __resolver)
     -XX:TrimNativeHeapInterval=60000 -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
     -XX:+ErrorFileToStderr --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
+__copier)
+  # Started by the daemon while it copies volumes. The heap holds 16 bytes for each file, a few times.
+  export MALLOC_ARENA_MAX=2
+  exec "$java" -XX:+UseSerialGC -Xms16m -Xmn8m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UsePerfData \
+    -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:+ErrorFileToStderr \
+    --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
+  ;;
 demo)
   # five daemons in one process
   exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m -XX:+ExitOnOutOfMemoryError \

@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import skep.engine.ContainerAccess;
 import skep.engine.Engine;
+import skep.engine.EngineData;
 import skep.engine.EngineDialer;
 import skep.engine.EngineDisks;
 import skep.engine.EngineImages;
@@ -77,6 +78,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   private final DockerImages images;
   private final DockerExits exits;
+  private final FrozenHealth health = new FrozenHealth(RUNTIME.resolve("freezes"));
   private volatile NodeDescription node = NodeDescription.UNKNOWN;
 
   /// Host id of a container's root; more than 0 with `userns-remap`.
@@ -196,7 +198,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private Optional<TaskContainer> look(String containerId) {
     try {
       var said = client.inspectContainerCmd(containerId).exec();
-      return Optional.of(exits.explained(DockerAnswers.container(said)));
+      return Optional.of(exits.explained(health.container(said)));
     } catch (NotFoundException goneMeanwhile) {
       return Optional.empty();
     }
@@ -358,6 +360,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             return;
           } finally {
             exits.forget(containerId);
+            health.forget(containerId);
           }
           files.sweep(true, this::taskIds);
         });
@@ -366,9 +369,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
     return async(
-        () ->
-            exits.explained(
-                DockerAnswers.container(client.inspectContainerCmd(containerId).exec())));
+        () -> exits.explained(health.container(client.inspectContainerCmd(containerId).exec())));
   }
 
   @Override
@@ -379,6 +380,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public Optional<EngineMounts> mounts() {
     return Optional.of(mounts);
+  }
+
+  @Override
+  public Optional<EngineData> data() {
+    return Optional.of(new DockerData(client, volumes, health));
   }
 
   @Override

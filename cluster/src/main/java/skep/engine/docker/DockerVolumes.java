@@ -74,7 +74,7 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
     return CompletableFuture.supplyAsync(DockerErrors.typed(client, call), threads);
   }
 
-  private List<DockerVolume> all() {
+  List<DockerVolume> all() {
     return http.get("/volumes", DockerVolume.Listing.class).volumes();
   }
 
@@ -141,6 +141,12 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
           }
           return null;
         });
+  }
+
+  /// Blocks.
+  void unmark(String name) {
+    files.delete(existing(name));
+    companions.forget(name);
   }
 
   @Override

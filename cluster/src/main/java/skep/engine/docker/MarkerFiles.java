@@ -63,6 +63,21 @@ final class MarkerFiles {
     }
   }
 
+  /// Durable on return.
+  void delete(DockerVolume volume) {
+    var file = file(volume);
+    try {
+      if (Files.exists(file)) {
+        var removed = file.resolveSibling("skep.json.tmp");
+        PrivateFiles.rename(file, removed);
+        Files.delete(removed);
+      }
+    } catch (IOException e) {
+      throw new EngineException(
+          EngineException.Kind.REFUSED, "cannot delete " + file + ": " + e.getMessage());
+    }
+  }
+
   /// An unreadable file counts as none, which stops only the tasks of this volume.
   Optional<Marker> read(DockerVolume volume) {
     if (volume.isPlugin() || !Files.exists(file(volume))) {
