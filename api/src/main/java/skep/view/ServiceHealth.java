@@ -392,8 +392,26 @@ public record ServiceHealth(
   /// The reason for the state, on one line; empty if all is well or the reason is unknown.
   public String reason() {
     return state == ServiceState.PAUSED
-        ? service.updateStatus().map(UpdateStatus::message).orElse("")
+        ? updateMessage()
         : trouble.map(TaskHealth::error).orElseGet(this::lostRun);
+  }
+
+  /// The message of the last update. Docker's names a failed task by its id; this one has the
+  /// task's name and error, as long as the task is known.
+  public String updateMessage() {
+    var message = service.updateStatus().map(UpdateStatus::message).orElse("");
+    int at = message.indexOf(" due to failure or early termination of task ");
+    return tasks.stream()
+        .filter(row -> at > 0 && message.endsWith(" " + row.task().id()) && !row.error().isEmpty())
+        .findFirst()
+        .map(
+            row ->
+                "%s: %s failed: %s"
+                    .formatted(
+                        message.substring(0, at),
+                        row.name(),
+                        row.error().replaceFirst("^task: ", "")))
+        .orElse(message);
   }
 
   /// Why a scheduled run has failed although none of its tasks has; empty otherwise.

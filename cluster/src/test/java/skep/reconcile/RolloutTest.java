@@ -27,6 +27,7 @@ import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.TaskSpec.ResourceRequirements;
+import skep.view.ServiceHealth;
 
 /// Updates of a service's template from their beginning to their end, good or bad.
 final class RolloutTest {
@@ -115,6 +116,14 @@ final class RolloutTest {
     assertThat(status().state()).isEqualTo(UpdateStatus.PAUSED);
     assertThat(status().message())
         .isEqualTo("update paused due to failure or early termination of task t4");
+    var state = world.state();
+    var health =
+        ServiceHealth.of(
+            state.services().firstEntry().getValue(),
+            state.tasks().values(),
+            List.copyOf(state.nodes().values()),
+            world.now());
+    assertThat(health.updateMessage()).matches("update paused: web.1 failed: .+");
     world.pass(Duration.ofMinutes(1));
     world.run();
     assertThat(running()).isEqualTo("web.1 web:2, web.2 web:1, web.3 web:1");

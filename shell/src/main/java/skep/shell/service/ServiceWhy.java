@@ -102,7 +102,8 @@ public final class ServiceWhy {
     service
         .updateStatus()
         .filter(UpdateStatus::isPaused)
-        .ifPresent(update -> line("update " + update.state() + ": " + update.message()));
+        .map(_ -> health.updateMessage())
+        .ifPresent(message -> line(message.contains("paused") ? message : "paused: " + message));
     var slots =
         health.slots().stream()
             .filter(slot -> !slot.getFirst().task().desiredState().isTerminal())
