@@ -39,6 +39,33 @@ public final class VolumeChanges {
     }
   }
 
+  /// Body of `POST /skep/volumes/{name}/move` and `.../promote`.
+  ///
+  /// @param node the new home; empty: the leader chooses. A promotion ignores it
+  /// @param from the node of the old home, if the volume has several; else empty
+  @Json
+  public record MoveOrder(@Json.Property("Node") String node, @Json.Property("From") String from) {
+    public MoveOrder {
+      node = JsonDefaults.text(node);
+      from = JsonDefaults.text(from);
+    }
+  }
+
+  /// Body of `POST /skep/volume-moves/install`.
+  ///
+  /// @param copyId of a whole copy of `volumes` in the copy store of `node`
+  @Json
+  public record InstallOrder(
+      @Json.Property("Volumes") List<String> volumes,
+      @Json.Property("Node") String node,
+      @Json.Property("CopyID") String copyId) {
+    public InstallOrder {
+      volumes = JsonDefaults.list(volumes);
+      node = JsonDefaults.text(node);
+      copyId = JsonDefaults.text(copyId);
+    }
+  }
+
   /// Body of status 202 for `DELETE /skep/volumes/{name}`: the request has to be repeated.
   @Json
   public record VolumeDeleting(@Json.Property("Deleting") boolean isDeleting) {}

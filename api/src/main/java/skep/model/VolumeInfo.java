@@ -13,6 +13,8 @@ import java.util.SortedMap;
 /// @param problem why tasks cannot use the volume; empty if they can
 /// @param services names of the services that mount it
 /// @param copies one for each node that has the volume or is its home, homes first
+/// @param move the running move, promotion or restore, or else the last one of the past day
+/// @param replaced earlier data that a move or restore has found on its target, oldest first
 @Json
 public record VolumeInfo(
     @Json.Property("Name") String name,
@@ -23,7 +25,10 @@ public record VolumeInfo(
     @Json.Property("State") VolumeState state,
     @Json.Property("Problem") String problem,
     @Json.Property("Services") List<String> services,
-    @Json.Property("Copies") List<CopyInfo> copies) {
+    @Json.Property("Copies") List<CopyInfo> copies,
+    @Json.Property("Standby") Optional<StandbyInfo> standby,
+    @Json.Property("Move") Optional<VolumeMove> move,
+    @Json.Property("Replaced") List<RetiredCopy> replaced) {
   public VolumeInfo {
     driver = Fields.text(driver);
     options = Fields.map(options);
@@ -31,6 +36,35 @@ public record VolumeInfo(
     problem = Fields.text(problem);
     services = Fields.list(services);
     copies = Fields.list(copies);
+    standby = Fields.option(standby);
+    move = Fields.option(move);
+    replaced = Fields.list(replaced);
+  }
+
+  /// Without a standby copy and without a move.
+  public VolumeInfo(
+      String name,
+      String driver,
+      SortedMap<String, String> options,
+      SortedMap<String, String> labels,
+      VolumeType type,
+      VolumeState state,
+      String problem,
+      List<String> services,
+      List<CopyInfo> copies) {
+    this(
+        name,
+        driver,
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        copies,
+        Optional.empty(),
+        Optional.empty(),
+        List.of());
   }
 
   public List<CopyInfo> copies(CopyRole role) {
@@ -47,7 +81,18 @@ public record VolumeInfo(
     var measured = copies.stream().map(copy -> copy.withSize(own)).toList();
     var actual = own.stream().map(CopySize::driver).filter(each -> !each.isEmpty()).findFirst();
     return new VolumeInfo(
-        name, actual.orElse(driver), options, labels, type, state, problem, services, measured);
+        name,
+        actual.orElse(driver),
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        measured,
+        standby,
+        move,
+        replaced);
   }
 
   /// How a volume affects the placement of tasks.

@@ -17,6 +17,7 @@ import skep.agent.AgentSession.SessionState;
 import skep.engine.Engine;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.loop.EventLoop;
+import skep.model.CopyJob;
 import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.NodeDescription;
@@ -62,6 +63,7 @@ public final class Agent {
   private final IngressSubscriber ingress;
   private final OverlaySubscriber overlay;
   private final VolumeTracker volumes;
+  private final CopyRunner copies;
   private final Reports reports = new Reports();
 
   /// Data of secrets and configs for the next assignments, by id.
@@ -90,16 +92,17 @@ public final class Agent {
       Ingress ingress,
       Overlay overlay,
       BiConsumer<String, AgentMessage.Call> calls,
-      MountPreparer files) {
+      MountPreparer files,
+      CopyWorker copies) {
 
-    /// Without project files.
+    /// Without project files and copies of volumes.
     public Ports(
         Engine engine,
         SessionConnector connector,
         Ingress ingress,
         Overlay overlay,
         BiConsumer<String, AgentMessage.Call> calls) {
-      this(engine, connector, ingress, overlay, calls, MountPreparer.NONE);
+      this(engine, connector, ingress, overlay, calls, MountPreparer.NONE, CopyWorker.NONE);
     }
   }
 
@@ -130,6 +133,7 @@ public final class Agent {
     this.runner =
         new TaskRunner(
             loop, engine, ports.overlay(), volumes, ports.files(), random, new FromRunner());
+    this.copies = new CopyRunner(loop, ports.copies(), volumes, runner::mayWrite, session::send);
     this.description = withoutEngine(config);
     this.tlsInfo = config.tlsInfo();
     this.reportedNanos = loop.nanoTime() - REPORT_PERIOD.toNanos();
@@ -194,6 +198,7 @@ public final class Agent {
     session.stop();
     runner.stop();
     volumes.stop();
+    copies.stop();
     ingress.stop();
     List.of(describeTimer, reportTimer, repeatTimer)
         .forEach(timer -> timer.ifPresent(EventLoop.Timer::cancel));
@@ -403,6 +408,11 @@ public final class Agent {
     public void volumeHomes(List<VolumeClaim> claims) {
       volumes.claimed(claims);
       runner.retryWaitingFor(claims.stream().map(VolumeClaim::name).toList());
+    }
+
+    @Override
+    public void copyJobs(List<CopyJob> jobs) {
+      copies.listed(jobs);
     }
 
     @Override

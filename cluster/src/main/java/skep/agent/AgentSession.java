@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import skep.loop.EventLoop;
+import skep.model.CopyJob;
 import skep.model.Epoch;
 import skep.model.NodeDescription;
 import skep.model.VolumeClaim;
@@ -80,6 +81,8 @@ public final class AgentSession {
     void certificates(AgentMessage.Certificates certificates);
 
     void volumeHomes(List<VolumeClaim> claims);
+
+    void copyJobs(List<CopyJob> jobs);
 
     void reportTaken(long number);
 
@@ -183,6 +186,7 @@ public final class AgentSession {
     private Duration period = Duration.ZERO;
     private long lastAssignments;
     private long lastHomes;
+    private long lastJobs;
     private long heardNanos;
     private Epoch epoch = Epoch.FIRST;
     private boolean isManagerBeating;
@@ -280,6 +284,12 @@ public final class AgentSession {
           if (number > lastHomes) {
             lastHomes = number;
             owner.volumeHomes(claims);
+          }
+        }
+        case AgentMessage.CopyOrders(var number, var jobs) -> {
+          if (number > lastJobs) {
+            lastJobs = number;
+            owner.copyJobs(jobs);
           }
         }
         case AgentMessage.ReportTaken(var number) -> owner.reportTaken(number);

@@ -3,6 +3,7 @@ package skep.agent;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -404,6 +405,12 @@ final class TaskRunner {
             .map(assigned -> files.prepare(assigned, operation instanceof EngineOperation.Start))
             .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     return prepared.isDone() ? prepared : prepared.thenApplyAsync(problem -> problem, loop);
+  }
+
+  /// Whether a container may be running that writes one of these volumes.
+  boolean mayWrite(Collection<String> names) {
+    return tasks.values().stream()
+        .anyMatch(task -> task.mayBeRunning() && names.stream().anyMatch(task::writes));
   }
 
   /// Checks again the tasks that wait for one of these volumes.

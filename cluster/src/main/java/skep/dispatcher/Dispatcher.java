@@ -22,9 +22,12 @@ import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.TlsInfo;
+import skep.model.RetiredCopy;
 import skep.model.RootKey;
+import skep.model.Standby;
 import skep.model.Task;
 import skep.model.Volume;
+import skep.model.VolumeMove;
 import skep.orchestrator.LostContact;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.FromAgent;
@@ -34,6 +37,7 @@ import skep.session.SessionLink.SessionHandler;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.view.GroupView;
+import skep.volumes.CopyJobs;
 import skep.volumes.NodeOrders;
 import skep.volumes.VolumeReports;
 
@@ -63,6 +67,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
 
   private boolean isLeading;
   private boolean isFlushPlanned;
+  private boolean areJobsChanged;
   private EventLoop.@Nullable Timer check;
 
   /// In the swarm's first epoch.
@@ -144,6 +149,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       case AgentMessage.Heartbeat(var engineUp) -> {
         link.send(new AgentMessage.HeartbeatTaken());
         engine(nodeId, session, engineUp);
+        session.repeatJobs();
       }
       case AgentMessage.Described(var description) -> {
         session.described(description);
@@ -162,6 +168,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
           leader.volumesSeen(nodeId, report.copies());
         }
       }
+      case AgentMessage.CopyEnded(var outcome) -> leader.copySeen(nodeId, outcome);
       case AgentMessage.CertificatesServed served ->
           tables.certificates.served(nodeId, served.revision());
       case AgentMessage.OverlayServed served -> tables.served(nodeId, served);
@@ -206,6 +213,10 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     if (batch.isAbout(Volume.KIND)) {
       sessions.forEach((id, session) -> session.sendClaims(NodeOrders.claims(after, id)));
     }
+    areJobsChanged |=
+        batch.isAbout(VolumeMove.KIND)
+            || batch.isAbout(Standby.KIND)
+            || batch.isAbout(RetiredCopy.KIND);
     planFlush();
     for (var action : batch.actions()) {
       switch (after.subject(action, before).orElse(null)) {
@@ -307,6 +318,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     session.sendClaims(NodeOrders.claims(store.state(), nodeId));
     session.sendWhole(store.state().tasksOfNode(nodeId).values(), this::shown);
     link.send(AgentMessage.Role.of(node.get()));
+    session.sendJobs(CopyJobs.of(store.state(), nodeId));
   }
 
   /// A task as its node should see it now.
@@ -376,6 +388,10 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
             sessions.forEach(
                 (nodeId, session) ->
                     session.sendChanges(store.state().tasksOfNode(nodeId), this::shown));
+            if (areJobsChanged) {
+              areJobsChanged = false;
+              sessions.forEach((id, session) -> session.sendJobs(CopyJobs.of(store.state(), id)));
+            }
           });
     }
   }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import skep.model.CopyJob;
 import skep.model.Feature;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -34,6 +35,8 @@ final class NodeSession {
   private boolean isCalledDown;
   private NodeDescription description;
   private long claimsSent;
+  private long jobsSent;
+  private Optional<List<CopyJob>> jobs = Optional.empty();
   private Optional<AgentMessage.Volumes> volumes = Optional.empty();
   private Optional<List<VolumeClaim>> claims = Optional.empty();
 
@@ -89,6 +92,21 @@ final class NodeSession {
       claims = Optional.of(current);
       link.send(new AgentMessage.VolumeHomes(++claimsSent, current));
     }
+  }
+
+  /// Tells the node its copy jobs, unless it knows or cannot understand.
+  void sendJobs(List<CopyJob> current) {
+    if (description.level() >= Feature.VOLUME_COPIES.level()
+        && !jobs.equals(Optional.of(current))) {
+      jobs = Optional.of(current);
+      link.send(new AgentMessage.CopyOrders(++jobsSent, current));
+    }
+  }
+
+  /// Makes the node repeat its outcomes, which may have been lost with a batch.
+  void repeatJobs() {
+    jobs.filter(list -> !list.isEmpty())
+        .ifPresent(list -> link.send(new AgentMessage.CopyOrders(++jobsSent, list)));
   }
 
   void heard(long nowNanos) {

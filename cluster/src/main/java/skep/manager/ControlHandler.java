@@ -97,6 +97,11 @@ final class ControlHandler {
       case ControlRequest.CreateVolume create -> volumes().create(create);
       case ControlRequest.UpdateVolume update -> volumes().update(update);
       case ControlRequest.SetVolumeHome home -> volumes().setHome(home);
+      case ControlRequest.MoveVolume move -> moves().move(move);
+      case ControlRequest.PromoteVolume promote -> moves().promote(promote);
+      case ControlRequest.InstallVolumes install -> moves().install(install);
+      case ControlRequest.CancelMove(var name) -> moves().cancel(name);
+      case ControlRequest.PruneCopy(var id) -> moves().prune(id);
       case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
       case ControlRequest.PushImage(var image) -> pushImage(image);
       case ControlRequest.UntagImage(var name, var force) ->
@@ -642,6 +647,12 @@ final class ControlHandler {
     cluster();
     allManagersKnow(Feature.ROUTE_GUARDS);
     return new MiddlewareRequests(draft, now);
+  }
+
+  private MoveRequests moves() {
+    cluster();
+    allManagersKnow(Feature.VOLUME_COPIES);
+    return new MoveRequests(draft, now, ids);
   }
 
   private VolumeRequests volumes() {

@@ -140,6 +140,26 @@ public sealed interface ControlRequest {
   record SetVolumeHome(String name, String node, Optional<String> service, boolean mayBeEmpty)
       implements ControlRequest {}
 
+  /// Begins to move a volume, and those that belong together with it.
+  ///
+  /// @param node the new home; empty: the leader chooses
+  /// @param from node of the old home, if the volume has several
+  record MoveVolume(String name, Optional<String> node, Optional<String> from)
+      implements ControlRequest {}
+
+  /// Begins to make the standby copy of a volume its data.
+  record PromoteVolume(String name, Optional<String> from) implements ControlRequest {}
+
+  /// Begins to make a whole copy in the store of `node` the data of these volumes, which need not
+  /// exist. The copy is dropped if that fails.
+  record InstallVolumes(List<String> names, String node, String copyId) implements ControlRequest {}
+
+  /// Gives up the running move of a volume.
+  record CancelMove(String name) implements ControlRequest {}
+
+  /// Deletes data that an installed copy has replaced.
+  record PruneCopy(String copyId) implements ControlRequest {}
+
   /// Forgets an unused volume and its home. Deletes no data.
   record RemoveVolume(String name) implements ControlRequest {}
 

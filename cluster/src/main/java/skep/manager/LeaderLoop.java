@@ -22,6 +22,7 @@ import skep.manager.LeaderLoop.LeaderInput.ManagerSeen;
 import skep.manager.LeaderLoop.LeaderInput.NodeDescribed;
 import skep.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.manager.LeaderLoop.LeaderInput.Reported;
+import skep.model.CopyJob.CopyOutcome;
 import skep.model.HistoryEntry.Author;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
@@ -171,6 +172,11 @@ public final class LeaderLoop implements Store.Listener {
   public void volumesSeen(String nodeId, SortedMap<String, VolumeCopy> copies) {
     loop.execute(() -> volumeLists.put(nodeId, copies));
     add(new LeaderInput.VolumesSeen(nodeId, copies));
+  }
+
+  /// Processes the outcome of a node's copy job.
+  public void copySeen(String nodeId, CopyOutcome outcome) {
+    add(new LeaderInput.CopySeen(nodeId, outcome));
   }
 
   /// Lists are stored only as far as services need them ({@link VolumeReports}), so a service with
@@ -345,7 +351,11 @@ public final class LeaderLoop implements Store.Listener {
                       "this is a bug in skep; the leader's log says where"));
       // Otherwise the node would repeat the report for ever.
       case Reported report -> report.taken().run();
-      case NodeSeen _, ManagerSeen _, NodeDescribed _, LeaderInput.VolumesSeen _ -> {}
+      case NodeSeen _,
+          ManagerSeen _,
+          NodeDescribed _,
+          LeaderInput.VolumesSeen _,
+          LeaderInput.CopySeen _ -> {}
     }
   }
 
@@ -366,6 +376,7 @@ public final class LeaderLoop implements Store.Listener {
       case NodeSeen seen -> "the state of node " + seen.nodeId();
       case ManagerSeen seen -> "the state of manager " + seen.nodeId();
       case LeaderInput.VolumesSeen seen -> "the volumes of node " + seen.nodeId();
+      case LeaderInput.CopySeen seen -> "a copy job of node " + seen.nodeId();
       case NodeDescribed described -> "the description of node " + described.nodeId();
     };
   }
@@ -586,6 +597,8 @@ public final class LeaderLoop implements Store.Listener {
 
     record VolumesSeen(String nodeId, SortedMap<String, VolumeCopy> copies)
         implements LeaderInput {}
+
+    record CopySeen(String nodeId, CopyOutcome outcome) implements LeaderInput {}
 
     record NodeDescribed(String nodeId, NodeDescription description) implements LeaderInput {}
   }

@@ -28,6 +28,7 @@ import skep.model.Task.TaskStatus;
 import skep.orchestrator.LostContact;
 import skep.session.AgentMessage.Observed;
 import skep.store.Draft;
+import skep.volumes.CopyJobs;
 import skep.volumes.VolumeReports;
 
 /// Turns agents' reports and changes of node states into changes of the store. Ignores reports that
@@ -52,6 +53,8 @@ final class Observations {
           node(nodeId, state, message, address);
       case NodeDescribed(var nodeId, var description) -> description(nodeId, description);
       case LeaderInput.VolumesSeen(var nodeId, var copies) -> volumes(nodeId, copies);
+      case LeaderInput.CopySeen(var nodeId, var outcome) ->
+          CopyJobs.record(draft, nodeId, outcome, now);
       case ManagerSeen(var nodeId, var raftId, var message) -> manager(nodeId, raftId, message);
     }
   }

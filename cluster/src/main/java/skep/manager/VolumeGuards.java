@@ -6,16 +6,20 @@ import java.util.Map;
 import java.util.Optional;
 import skep.manager.ControlException.Kind;
 import skep.model.ClusterObject;
+import skep.model.CopyLocation;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.Standby;
+import skep.model.StandbyPolicy;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.Volume.VolumeSpec;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.store.Draft;
+import skep.volumes.CopyFacts;
 import skep.volumes.VolumeFacts;
 import skep.volumes.VolumeGroup;
 import skep.volumes.VolumeUser;
@@ -61,6 +65,52 @@ final class VolumeGuards {
 
   static void checkLabels(VolumeSpec spec) {
     checkLabel(spec.labels(), Volume.SCRATCH_LABEL, List.of("true", "false"));
+    spec.labels()
+        .forEach(
+            (label, value) ->
+                StandbyPolicy.fault(label, value)
+                    .ifPresent(
+                        fault -> {
+                          throw new ControlException(Kind.INVALID, fault);
+                        }));
+  }
+
+  static void checkNotMoving(ClusterState state, String name) {
+    var move = new CopyFacts(state).runningMove(name);
+    if (move.isPresent()) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "the %s of volume %s to %s has not ended"
+              .formatted(move.get().cause().wire(), name, move.get().target().nodeName()),
+          "wait for it, or run `skep volume mv --cancel %s`".formatted(name));
+    }
+  }
+
+  /// Refuses to start empty while a standby copy has the only data: the next round would replace
+  /// it.
+  static void checkNoStandbyIsLeft(ClusterState state, Volume volume) {
+    var facts = new CopyFacts(state);
+    for (var home : volume.homes()) {
+      facts
+          .standby(volume.name(), home)
+          .flatMap(standby -> onlyCopy(facts, standby))
+          .filter(copy -> facts.isReady(copy.nodeId()))
+          .ifPresent(
+              copy -> {
+                throw new ControlException(
+                    Kind.PRECONDITION,
+                    "volume %s has a standby copy on %s, which starting empty would replace"
+                        .formatted(volume.name(), copy.nodeName()),
+                    "continue from it: `skep volume promote %s`".formatted(volume.name()));
+              });
+    }
+  }
+
+  private static Optional<CopyLocation> onlyCopy(CopyFacts facts, Standby standby) {
+    return standby
+        .copy()
+        .map(Standby.StandbyCopy::location)
+        .filter(_ -> !facts.areAvailable(facts.homes(standby.volumes())));
   }
 
   private static void checkLabel(Map<String, String> labels, String label, List<String> valid) {
@@ -104,8 +154,18 @@ final class VolumeGuards {
           Kind.PRECONDITION,
           "node %s has the data of volume%s %s"
               .formatted(node.name(), names.size() > 1 ? "s" : "", String.join(", ", names)),
-          "choose another home with `skep volume home %s NODE`, or remove the node with --force: tasks then wait until its host joins again"
+          "move the data with `skep volume mv %1$s NODE`, choose another home with `skep volume home %1$s NODE`, or remove the node with --force: tasks then wait until its host joins again"
               .formatted(names.getFirst()));
+    }
+    var facts = new CopyFacts(state);
+    for (var standby : facts.standbys()) {
+      if (onlyCopy(facts, standby).filter(copy -> copy.nodeId().equals(node.id())).isPresent()) {
+        throw new ControlException(
+            Kind.PRECONDITION,
+            "node %s has the standby copy of volume %s, whose home is not available"
+                .formatted(node.name(), standby.name()),
+            "the copy may be all that is left; to give it up, remove the node with --force");
+      }
     }
   }
 

@@ -13,7 +13,9 @@ import skep.manager.ControlException.Kind;
 import skep.model.Limits;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.RetiredCopy;
 import skep.model.Service;
+import skep.model.StandbyPolicy;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
 import skep.model.Volume.Home;
@@ -25,13 +27,14 @@ import skep.model.Volume.VolumeSpec;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.text.ClosestWord;
+import skep.volumes.CopyFacts;
 import skep.volumes.HomeSearch;
 import skep.volumes.VolumeFacts;
 
 /// Carries out users' requests about volumes. None of them touches data.
 final class VolumeRequests {
   /// Docker's rule for local volumes, within the length of a file name.
-  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}");
+  static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}");
 
   private final Draft draft;
   private final ClusterState state;
@@ -47,15 +50,19 @@ final class VolumeRequests {
     this.ids = ids;
   }
 
-  /// As in Docker, creating a volume again with the same settings changes nothing.
-  String create(ControlRequest.CreateVolume request) {
-    var name = request.name();
+  static void requireName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new ControlException(
           Kind.INVALID,
           "invalid volume name \"%s\": use 2 to 255 letters, digits, '_', '.' or '-', starting with a letter or digit"
               .formatted(Limits.shortened(name)));
     }
+  }
+
+  /// As in Docker, creating a volume again with the same settings changes nothing.
+  String create(ControlRequest.CreateVolume request) {
+    var name = request.name();
+    requireName(name);
     var spec = checked(request.spec());
     var node = request.node().map(reference -> Lookup.node(state, reference));
     var stored = facts.volume(name);
@@ -113,7 +120,28 @@ final class VolumeRequests {
                 .formatted(Volume.SCRATCH_LABEL));
       }
     }
+    if (spec.storage() != Storage.LOCAL) {
+      VolumeGuards.checkNotMoving(state, volume.name());
+    }
+    var interval =
+        request.addLabels().getOrDefault(StandbyPolicy.INTERVAL_LABEL, StandbyPolicy.OFF);
+    if (!interval.equals(StandbyPolicy.OFF)) {
+      requireOneCopy(volume.withSpec(spec));
+    }
     return put(volume.withSpec(spec));
+  }
+
+  private void requireOneCopy(Volume volume) {
+    var name = volume.name();
+    requireLocal(name, new VolumeFacts(VolumeGuards.with(state, volume)).storage(name));
+    var users = facts.usersOf(name);
+    if (!users.isEmpty() && users.stream().allMatch(facts::isPerNode)) {
+      throw new ControlException(
+          Kind.INVALID,
+          "volume %s has separate data on each node, so it cannot have a standby copy"
+              .formatted(name),
+          "put {{.Task.Slot}} into its name, which gives the volume of each replica a home");
+    }
   }
 
   private static VolumeSpec checked(VolumeSpec spec) {
@@ -127,7 +155,11 @@ final class VolumeRequests {
     var name = before.name();
     var node = Lookup.connectedNode(state, request.node());
     requireLocal(name, facts.storage(name));
+    VolumeGuards.checkNotMoving(state, name);
     requireCopy(name, node, request.mayBeEmpty());
+    if (request.mayBeEmpty()) {
+      VolumeGuards.checkNoStandbyIsLeft(state, before);
+    }
     var services = movedServices(before, node, request.service());
     requireOneHome(before, services);
     var replaced =
@@ -165,7 +197,7 @@ final class VolumeRequests {
     return put(after);
   }
 
-  private static void requireLocal(String name, Storage storage) {
+  static void requireLocal(String name, Storage storage) {
     if (storage != Storage.LOCAL) {
       throw new ControlException(
           Kind.INVALID,
@@ -181,7 +213,7 @@ final class VolumeRequests {
           Kind.PRECONDITION,
           "node %s has no copy of volume %s, and this command moves no data"
               .formatted(node.name(), name),
-          "copy the data there first, or start without it: `skep volume home %s %s --empty`"
+          "move it with `skep volume mv %1$s %2$s`, or start without it: `skep volume home %1$s %2$s --empty`"
               .formatted(name, node.name()));
     }
   }
@@ -272,6 +304,7 @@ final class VolumeRequests {
 
   /// Forgets a volume. An unknown name is no error: the caller has just deleted the last copy.
   String remove(String name) {
+    VolumeGuards.checkNotMoving(state, name);
     var users = facts.usersIncludingStopped(name).stream().map(Service::name).toList();
     if (!users.isEmpty()) {
       throw new ControlException(
@@ -289,11 +322,17 @@ final class VolumeRequests {
       }
     }
     facts.volume(name).ifPresent(volume -> draft.remove(Volume.KIND, volume.id()));
+    for (var copy : new CopyFacts(facts).replaced(name)) {
+      if (copy.volumes().stream()
+          .allMatch(each -> draft.state().object(Volume.KIND, each).isEmpty())) {
+        draft.put(RetiredCopy.obsolete(copy.location(), now));
+      }
+    }
     return name;
   }
 
   /// By its whole name, never by a prefix. A volume that only nodes or services know counts too.
-  private Volume find(String name) {
+  Volume find(String name) {
     var names = facts.names();
     if (!names.contains(name)) {
       throw new ControlException(

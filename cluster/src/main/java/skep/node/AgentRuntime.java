@@ -165,7 +165,8 @@ final class AgentRuntime implements AutoCloseable {
                 means.ingress(),
                 means.overlay(),
                 this::answer,
-                files),
+                files,
+                new CopierWorker(copier)),
             new AgentConfig(
                 identity.nodeId(),
                 hostname,

@@ -9,10 +9,12 @@ import skep.model.ClusterObject;
 import skep.model.Node;
 import skep.model.NodeVolumes;
 import skep.model.Service;
+import skep.model.Standby;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.Volume.Home;
 import skep.model.Volume.VolumeSpec;
+import skep.model.VolumeMove;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.volumes.VolumeFacts;
@@ -45,18 +47,29 @@ final class DirtyVolumes {
         concernsAll |= !spec(before, volume).equals(spec(after, volume));
       }
       case NodeVolumes list -> addList(list);
+      case VolumeMove move -> volumes.addAll(move.volumes().keySet());
+      case Standby standby -> volumes.addAll(standby.volumes().keySet());
       case Node node -> addNode(node);
-      case Service service ->
-          concernsWaiting |=
-              DataMounts.hasVolumes(service.spec().taskTemplate())
-                  || before
-                      .service(service.id())
-                      .filter(old -> DataMounts.hasVolumes(old.spec().taskTemplate()))
-                      .isPresent();
+      case Service service -> {
+        before.service(service.id()).ifPresent(this::addStandbys);
+        concernsWaiting |=
+            DataMounts.hasVolumes(service.spec().taskTemplate())
+                || before
+                    .service(service.id())
+                    .filter(old -> DataMounts.hasVolumes(old.spec().taskTemplate()))
+                    .isPresent();
+      }
       case Task task when task.state().isTerminal() && DataMounts.hasVolumes(task.spec()) ->
           DataMounts.volumes(task, before.service(task.serviceId()))
               .forEach(use -> volumes.add(use.name()));
       default -> {}
+    }
+  }
+
+  /// The service may have dropped the mount that asked for a standby copy.
+  private void addStandbys(Service old) {
+    if (DataMounts.hasVolumes(old.spec().taskTemplate())) {
+      after.all(Standby.KIND).values().forEach(this::add);
     }
   }
 
@@ -93,6 +106,7 @@ final class DirtyVolumes {
                             || was.isManagerOrToBe() != node.isManagerOrToBe())
                 .isPresent();
     concernsWaiting = true;
+    after.all(Standby.KIND).values().forEach(this::add);
     var facts = new VolumeFacts(after);
     for (var volume : after.all(Volume.KIND).values()) {
       if (volume.homeOn(node.id()).isPresent()

@@ -10,8 +10,10 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
+import skep.volumes.CopyFacts;
 import skep.volumes.HomeSearch;
 import skep.volumes.VolumeFacts;
+import skep.volumes.VolumeTexts;
 
 /// Effect of a node's state on its tasks. A node that is UNKNOWN or DISCONNECTED keeps its tasks;
 /// only a node that is Down, drained or removed loses them; {@link LostContact} has the exception.
@@ -46,6 +48,10 @@ final class NodeFitness {
       return Optional.empty();
     }
     var facts = new VolumeFacts(state);
+    var move = new CopyFacts(facts).hold(task);
+    if (move.isPresent()) {
+      return move.map(VolumeTexts::moving);
+    }
     for (var user : facts.needs(task)) {
       var home = facts.homeOf(user);
       if (home.isPresent() && !home.get().nodeId().equals(node.id())) {

@@ -16,8 +16,8 @@ import skep.store.TaskSize;
 /// The decisions of a reconciler.
 ///
 /// @param decisions in order
-/// @param wakeAt by service id: the earliest time at which the same state leads to another plan for
-///   that service; absent: never
+/// @param wakeAt by id of a service, a move or a standby: the earliest time at which the same state
+///   leads to another plan for it; absent: never
 public record Plan(List<Decision> decisions, SortedMap<String, Instant> wakeAt) {
 
   public static final Plan NOTHING = new Plan(List.of(), new TreeMap<>());

@@ -13,6 +13,7 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.volumes.CopyFacts;
 import skep.volumes.UpdateRoom;
 import skep.volumes.VolumeFacts;
 
@@ -178,7 +179,12 @@ final class SlotKeeper {
   /// for the delay when a node is Down, and skips it only when a node is drained.
   private Task move(Slot slot, Task task, String cause) {
     stop(task, cause);
-    if (slot.nodeId().isPresent() || !Restarts.allows(task, slot.tasks(), inputs.now())) {
+    // A move of its volumes gives a service back as it found it, whatever the restart policy.
+    boolean isAllowed =
+        Restarts.allows(task, slot.tasks(), inputs.now())
+            || (!service.spec().mode().isJob()
+                && new CopyFacts(inputs.state()).hold(task).isPresent());
+    if (slot.nodeId().isPresent() || !isAllowed) {
       return task.withDesiredState(TaskState.SHUTDOWN);
     }
     var start = new Start(task.startAfter(), Restarts.failuresBefore(task, inputs.now()));

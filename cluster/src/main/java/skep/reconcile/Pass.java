@@ -17,6 +17,7 @@ import skep.orchestrator.FileVersionReaper;
 import skep.orchestrator.GlobalReconciler;
 import skep.orchestrator.JobReconciler;
 import skep.orchestrator.LostContact;
+import skep.orchestrator.MoveReconciler;
 import skep.orchestrator.Plan;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler;
@@ -26,6 +27,7 @@ import skep.orchestrator.ReplicatedReconciler;
 import skep.orchestrator.RootRotationReconciler;
 import skep.orchestrator.ScheduleReconciler;
 import skep.orchestrator.SlotNodesReconciler;
+import skep.orchestrator.StandbyReconciler;
 import skep.orchestrator.TaskReaper;
 import skep.orchestrator.VolumeReconciler;
 import skep.scheduler.Scheduler;
@@ -43,6 +45,7 @@ public final class Pass {
           new RootRotationReconciler(),
           new RemovalReconciler(),
           new VolumeReconciler(),
+          new MoveReconciler(Scheduler::refusal),
           new SlotNodesReconciler(),
           new ReplicatedReconciler(Scheduler::fitsInPlaceOf),
           new GlobalReconciler(Scheduler::fitsInPlaceOf),
@@ -54,6 +57,7 @@ public final class Pass {
           new Dependencies(),
           new Allocator(),
           new Scheduler(),
+          new StandbyReconciler(),
           new NetworkUpgrade(),
           new NetworkMembers(),
           new TaskReaper(),

@@ -76,6 +76,23 @@ public final class Scheduler implements Reconciler {
     return NodeFilter.of(state, waiting).stream().allMatch(filter -> filter.check(load));
   }
 
+  /// Why `node` would not take all of these tasks, which are on other nodes now.
+  public static Optional<String> refusal(ClusterState state, List<Task> tasks, Node node) {
+    var table = new SchedulerNodes(state);
+    var load = table.load(node.id()).orElseThrow();
+    for (var task : tasks) {
+      table.count(state.tasksOfService(task.serviceId()).values());
+      for (var filter : NodeFilter.of(state, task)) {
+        if (!filter.check(load)) {
+          return Optional.of(
+              "%s cannot take %s (%s)".formatted(node.name(), task.name(), filter.explain(1)));
+        }
+      }
+      load.place(task);
+    }
+    return Optional.empty();
+  }
+
   /// Pending tasks by service, then spec version, in slot order.
   private static SortedMap<String, SortedMap<Long, List<Task>>> waitingGroups(Inputs inputs) {
     boolean isNodeDirty = !inputs.dirty().nodes().isEmpty();

@@ -15,6 +15,8 @@ import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Certificate;
+import skep.model.CopyJob;
+import skep.model.CopyJob.CopyOutcome;
 import skep.model.Epoch;
 import skep.model.Fields;
 import skep.model.Node;
@@ -177,6 +179,26 @@ public sealed interface AgentMessage {
       implements FromManager {
     public VolumeHomes {
       claims = Fields.list(claims);
+    }
+  }
+
+  /// All copy jobs of the node; sent after the first {@link Assignments}, after each change, and
+  /// again from time to time while there are any. The node responds with the outcomes it has.
+  ///
+  /// @param number rises within a session; a list that arrives again later is ignored
+  @Json
+  record CopyOrders(@Json.Property("Number") long number, @Json.Property("Jobs") List<CopyJob> jobs)
+      implements FromManager {
+    public CopyOrders {
+      jobs = Fields.list(jobs);
+    }
+  }
+
+  /// A job of {@link CopyOrders} has ended.
+  @Json
+  record CopyEnded(@Json.Property("Outcome") CopyOutcome outcome) implements FromAgent {
+    public CopyEnded {
+      outcome = Fields.need(outcome, "Outcome");
     }
   }
 

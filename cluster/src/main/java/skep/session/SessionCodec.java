@@ -43,6 +43,8 @@ public final class SessionCodec {
                   .named("OverlayServed", AgentMessage.OverlayServed.class)
                   .named("Volumes", AgentMessage.Volumes.class)
                   .named("VolumeHomes", AgentMessage.VolumeHomes.class)
+                  .named("CopyOrders", AgentMessage.CopyOrders.class)
+                  .named("CopyEnded", AgentMessage.CopyEnded.class)
                   .named("ReportTaken", AgentMessage.ReportTaken.class)
                   .named("HeartbeatTaken", AgentMessage.HeartbeatTaken.class)
                   .named("Trust", AgentMessage.Trust.class)

@@ -5,12 +5,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
+import skep.copier.VolumeCopier;
 import skep.images.ImageCopies;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
 import skep.store.ClusterState;
 import skep.tree.TreeExchange;
+import skep.volumes.CopyJobs;
 import skep.volumes.UsedTrees;
 
 /// The leader's decisions about a transfer. Pure.
@@ -27,6 +29,14 @@ public final class TransferRules {
           PushedImage.idIn(request.param(PushedImages.IMAGE))
               .filter(id -> ImageCopies.isNeededOn(state, nodeId, id))
               .isPresent();
+      case VolumeCopier.TRANSFER ->
+          CopyJobs.of(state, nodeId).stream()
+              .filter(job -> job.action().isRound() && job.copy().nodeId().equals(request.node()))
+              .anyMatch(
+                  job ->
+                      job.copy().id().equals(request.param(VolumeCopier.COPY_PARAM))
+                          && String.join(",", job.volumes().keySet())
+                              .equals(request.param(VolumeCopier.VOLUMES_PARAM)));
       default -> false;
     };
   }

@@ -42,8 +42,14 @@ public final class HomeUpdates {
     if (facts.ownStorage(name) != Storage.LOCAL) {
       return volume.withHomes(List.of());
     }
+    // A move changes its homes together, or takes the target's higher generation back.
+    boolean isInstalling =
+        new CopyFacts(facts)
+            .runningMove(name)
+            .filter(move -> move.phase().isInstalling())
+            .isPresent();
     for (var home : before.homes()) {
-      var successor = successor(volume, home);
+      var successor = isInstalling ? Optional.<Node>empty() : successor(volume, home);
       volume =
           successor.isPresent()
               ? moved(volume, home, successor.get())

@@ -107,6 +107,23 @@ public final class VolumeFacts {
     return Stream.concat(users(name).stream(), stopped).distinct().toList();
   }
 
+  /// The volumes of the service's tasks that mount this one, also while it is stopped; empty if it
+  /// does not mount it.
+  public List<VolumeUser> mountedWith(Service service, String name) {
+    var slots = new TreeSet<>(numbersIn(name));
+    slots.add(1);
+    for (int slot : slots) {
+      var all = mounts(service, slot);
+      var own = all.stream().filter(user -> user.volume().equals(name)).findFirst();
+      if (own.isPresent()) {
+        return own.get().use().scope() == Scope.SLOT
+            ? all
+            : Stream.concat(all.stream(), mounts(service).stream()).toList();
+      }
+    }
+    return List.of();
+  }
+
   /// The slots that a name may contain: 1, 2 and 12 in `db12`.
   private static SortedSet<Integer> numbersIn(String name) {
     var numbers = new TreeSet<Integer>();
@@ -349,12 +366,17 @@ public final class VolumeFacts {
 
   /// Ids of nodes with a copy that is not a home, not set aside and not a replica's own set.
   public List<String> otherCopies(String name) {
+    var installing =
+        new CopyFacts(this)
+            .runningMove(name)
+            .filter(move -> move.phase().isInstalling())
+            .map(move -> move.target().nodeId());
     return volume(name).filter(volume -> !volume.homes().isEmpty()).stream()
         .flatMap(
             volume ->
                 copies(name).keySet().stream()
                     .filter(id -> volume.homeOn(id).isEmpty() && !volume.isSetAsideOn(id))
-                    .filter(id -> !isReplicaSet(id, name)))
+                    .filter(id -> !isReplicaSet(id, name) && !installing.equals(Optional.of(id))))
         .toList();
   }
 
@@ -383,6 +405,7 @@ public final class VolumeFacts {
   /// have become the home again. None either unless each home is known to have its data.
   public List<SetAside> prunable(String name) {
     return volume(name)
+        .filter(_ -> new CopyFacts(this).runningMove(name).isEmpty())
         .filter(
             volume ->
                 volume.homes().stream().allMatch(home -> !home.isInDoubt() && hasData(name, home)))

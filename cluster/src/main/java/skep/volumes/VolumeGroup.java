@@ -105,7 +105,11 @@ public record VolumeGroup(
 
   /// Why no task of the group may start now, with the ways out.
   public Optional<String> obstacle(VolumeFacts facts) {
-    return undecided
+    return Stream.concat(located.stream().map(Located::user), fresh.stream())
+        .flatMap(user -> new CopyFacts(facts).hold(user).stream())
+        .findFirst()
+        .map(VolumeTexts::moving)
+        .or(() -> undecided)
         .or(() -> conflict(facts.state()))
         .or(
             () ->

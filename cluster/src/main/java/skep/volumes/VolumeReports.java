@@ -57,6 +57,7 @@ public final class VolumeReports {
     if (!facts.canStore() || !areNeeded(state)) {
       return;
     }
+    CopyJobs.withdraw(draft, now);
     for (var nodeId : state.nodes().keySet()) {
       var copies =
           state.object(NodeVolumes.KIND, nodeId).map(NodeVolumes::copies).orElseGet(TreeMap::new);

@@ -5,6 +5,7 @@ import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.VolumeMove;
 
 /// Why a task waits for its data, and the ways out. Clients rely on the first words: `volume` when
 /// somebody has to act, `waiting for` when the wait ends by itself.
@@ -26,6 +27,12 @@ public final class VolumeTexts {
                 node.name(),
                 availability == Availability.DRAIN ? "drained" : "paused",
                 node.name());
+  }
+
+  /// A move holds the volume's tasks.
+  public static String moving(VolumeMove move) {
+    return "waiting for the %s of volume %s to %s"
+        .formatted(move.cause().wire(), move.name(), move.target().nodeName());
   }
 
   static String removed(String volume, String node) {
@@ -74,7 +81,7 @@ public final class VolumeTexts {
   }
 
   static String differentHomes(VolumeGroup.Located one, VolumeGroup.Located other) {
-    return "volume %1$s is on %2$s and volume %3$s on %4$s, but they are needed on one node; mount only one, or copy the data and run `skep volume home %3$s %2$s`"
+    return "volume %1$s is on %2$s and volume %3$s on %4$s, but they are needed on one node; mount only one, or first move the other: `skep volume mv %3$s %2$s`"
         .formatted(
             one.user().volume(),
             one.home().nodeName(),
@@ -87,7 +94,7 @@ public final class VolumeTexts {
         user.constraints().stream()
             .filter(each -> !Constraint.allMet(List.of(each), node))
             .toList();
-    return "volume %1$s is on %2$s, which the constraint %3$s of %4$s excludes; change the constraint, or copy the data and run `skep volume home %1$s NODE`"
+    return "volume %1$s is on %2$s, which the constraint %3$s of %4$s excludes; change the constraint, or first move the data: `skep volume mv %1$s NODE`"
         .formatted(volume, node.name(), String.join(", ", unmet), user.service().name());
   }
 

@@ -109,6 +109,7 @@ final class FakeManagers implements SessionConnector {
           AgentMessage.Described _,
           AgentMessage.Goodbye _,
           AgentMessage.Volumes _,
+          AgentMessage.CopyEnded _,
           AgentMessage.IngressServed _,
           AgentMessage.IngressTraffic _,
           AgentMessage.CertificatesServed _,

@@ -326,7 +326,7 @@ class VolumeHomesTest {
             new ControlRequest.CreateService(on("n1", spec("other", 1, "data"))))) {
       assertThatThrownBy(() -> swarm.ask(request))
           .hasMessageContaining("volume data is on n2, which the constraint node.hostname==n1")
-          .hasMessageContaining("skep volume home data NODE");
+          .hasMessageContaining("skep volume mv data NODE");
     }
   }
 

@@ -30,6 +30,7 @@ import skep.api.tasks.ExecEndpoints;
 import skep.api.tasks.TaskEndpoints;
 import skep.api.transfers.TransferEndpoints;
 import skep.api.usage.UsageEndpoints;
+import skep.api.volumes.MoveEndpoints;
 import skep.api.volumes.VolumeEndpoints;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
@@ -69,6 +70,7 @@ final class RouteList {
     routes.addAll(TaskEndpoints.routes());
     routes.addAll(new UsageEndpoints(clock).routes());
     routes.addAll(VolumeEndpoints.routes());
+    routes.addAll(MoveEndpoints.routes());
     routes.add(TransferEndpoints.route());
     for (var kind : ObjectKind.all()) {
       for (var route : generic(kind)) {

@@ -26,6 +26,7 @@ import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.text.ClosestWord;
 import skep.view.NaturalOrder;
+import skep.volumes.CopyFacts;
 import skep.volumes.VolumeFacts;
 import skep.volumes.VolumeGroup;
 
@@ -93,6 +94,7 @@ public final class VolumeView {
             .findFirst()
             .or(() -> waitingTask(name, tasks));
     var spec = volume.withSpec(spec(volume, services)).redacted().spec();
+    var copyFacts = new CopyFacts(facts);
     return new VolumeInfo(
         name,
         spec.driver().isEmpty() ? "local" : spec.driver(),
@@ -104,7 +106,10 @@ public final class VolumeView {
             .orElse(services.isEmpty() ? VolumeState.UNUSED : VolumeState.OK),
         problem.map(Problem::cause).orElse(""),
         services.stream().map(Service::name).toList(),
-        copies(volume, tasks, problem.isEmpty()));
+        copies(volume, tasks, problem.isEmpty()),
+        new CopyView(copyFacts, this::nodeState).standby(volume),
+        copyFacts.lastMove(name),
+        copyFacts.replaced(name));
   }
 
   private Map<String, List<Task>> tasksByVolume(String serviceId) {

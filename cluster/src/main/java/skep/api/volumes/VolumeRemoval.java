@@ -47,6 +47,12 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
 
   private CompletableFuture<ApiResponse> run(ClusterState state) {
     var volume = new VolumeView(state).find(call.id());
+    if (volume.move().filter(move -> !move.phase().isOver()).isPresent()) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "volume %s is being moved".formatted(volume.name()),
+          "wait for the end, or run `skep volume mv --cancel %s`".formatted(volume.name()));
+    }
     var node = call.request().query("node");
     if (node.isPresent() || call.flag("setAside")) {
       var copy = deletableCopy(state, volume, Lookup.node(state, node.orElse("")));
