@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import skep.copier.CopierProgram.Exit;
+import skep.copier.CopierProgram.ProgramExit;
 
 /// A program that the copier runs. It is ended with its descendants when its guard fails, and when
 /// this is closed.
@@ -87,7 +87,7 @@ final class ChildProcess implements AutoCloseable {
     }
   }
 
-  static String firstLine(Exit exit) {
+  static String firstLine(ProgramExit exit) {
     return exit.stderr()
         .lines()
         .filter(line -> !line.isBlank())
@@ -117,13 +117,13 @@ final class ChildProcess implements AutoCloseable {
   /// Waits for the end.
   ///
   /// @throws IOException the cause, if it was aborted
-  Exit await() throws IOException {
+  ProgramExit await() throws IOException {
     try {
       int code = process.waitFor();
       stderrReader.join(END_TIMEOUT);
       requireNotAborted();
       synchronized (stderr) {
-        return new Exit(code, stderr.toString());
+        return new ProgramExit(code, stderr.toString());
       }
     } catch (InterruptedException e) {
       throw cancelled();

@@ -47,8 +47,8 @@ final class Chunks {
   }
 
   /// Connects a process to its peer in both directions, until both have ended their output.
-  static CopierProgram.Exit exchange(ChildProcess child, TransferStream peer, LongConsumer sent)
-      throws IOException {
+  static CopierProgram.ProgramExit exchange(
+      ChildProcess child, TransferStream peer, LongConsumer sent) throws IOException {
     var receiver =
         ChildProcess.thread(
             () -> {

@@ -40,8 +40,9 @@ public record CopierProgram(
 
   /// @param stderr its last 16 KiB
   @Json
-  public record Exit(@Json.Property("Code") int code, @Json.Property("Stderr") String stderr) {
-    public Exit {
+  public record ProgramExit(
+      @Json.Property("Code") int code, @Json.Property("Stderr") String stderr) {
+    public ProgramExit {
       stderr = Fields.text(stderr);
     }
   }

@@ -138,8 +138,8 @@ public final class MemoryCopier implements VolumeCopier {
   }
 
   @Override
-  public CopierProgram.Exit run(CopierProgram program, InputStream stdin, OutputStream stdout)
-      throws IOException {
+  public CopierProgram.ProgramExit run(
+      CopierProgram program, InputStream stdin, OutputStream stdout) throws IOException {
     throw noFiles();
   }
 

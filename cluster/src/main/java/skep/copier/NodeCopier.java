@@ -344,12 +344,12 @@ public final class NodeCopier implements VolumeCopier {
   }
 
   @Override
-  public CopierProgram.Exit run(CopierProgram program, InputStream stdin, OutputStream stdout)
-      throws IOException {
+  public CopierProgram.ProgramExit run(
+      CopierProgram program, InputStream stdin, OutputStream stdout) throws IOException {
     return run(new RunCall(program, Optional.empty()), stdin, stdout);
   }
 
-  private CopierProgram.Exit run(RunCall call, InputStream stdin, OutputStream stdout)
+  private CopierProgram.ProgramExit run(RunCall call, InputStream stdin, OutputStream stdout)
       throws IOException {
     var inputError = new AtomicReference<Optional<IOException>>(Optional.empty());
     try (var copier = call(CopierOperation.RUN, call)) {
@@ -364,7 +364,7 @@ public final class NodeCopier implements VolumeCopier {
                 }
               });
       Chunks.receive(copier, stdout);
-      return RoundMessages.read(copier, CopierProgram.Exit.class);
+      return RoundMessages.read(copier, CopierProgram.ProgramExit.class);
     } catch (IOException e) {
       throw inputError.get().orElse(e);
     }
@@ -399,8 +399,8 @@ public final class NodeCopier implements VolumeCopier {
     }
 
     @Override
-    public CopierProgram.Exit run(CopierProgram program, InputStream stdin, OutputStream stdout)
-        throws IOException {
+    public CopierProgram.ProgramExit run(
+        CopierProgram program, InputStream stdin, OutputStream stdout) throws IOException {
       var exit = NodeCopier.this.run(new RunCall(program, Optional.of(lease)), stdin, stdout);
       stream.requireConnected();
       return exit;

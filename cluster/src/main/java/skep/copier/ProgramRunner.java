@@ -30,7 +30,7 @@ final class ProgramRunner {
   void run(CopierProgram program, Path directory, Path home, Guard guard, TransferStream daemon)
       throws IOException {
     var files = Files.createDirectory(secrets.resolve(UUID.randomUUID().toString()));
-    CopierProgram.Exit exit;
+    CopierProgram.ProgramExit exit;
     try {
       for (var file : program.files().entrySet()) {
         var path = files.resolve(WholeCopy.requireName(file.getKey()));

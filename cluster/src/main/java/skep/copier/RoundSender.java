@@ -17,7 +17,7 @@ import skep.copier.ChildProcess.Guard;
 import skep.copier.CopierCalls.LocalVolume;
 import skep.copier.CopierCalls.SendCall;
 import skep.copier.CopierCalls.SendEvent;
-import skep.copier.CopierProgram.Exit;
+import skep.copier.CopierProgram.ProgramExit;
 import skep.copier.FileStamps.WritableMaps;
 import skep.copier.RoundMessages.RoundOffer;
 import skep.copier.RoundMessages.RoundStep;
@@ -179,12 +179,12 @@ final class RoundSender {
         RoundMessages.write(receiver, new RoundStep(Optional.of(pass), Optional.empty()));
         stamps.write(receiver.out());
         var here = Chunks.exchange(rsync, receiver, this::sent);
-        check(volume, here, RoundMessages.read(receiver, Exit.class), isLive);
+        check(volume, here, RoundMessages.read(receiver, ProgramExit.class), isLive);
       }
     }
   }
 
-  private static void check(LocalVolume volume, Exit here, Exit there, boolean isLive)
+  private static void check(LocalVolume volume, ProgramExit here, ProgramExit there, boolean isLive)
       throws IOException {
     var tolerated = isLive ? List.of(0, Rsync.PARTIAL, Rsync.VANISHED) : List.of(0);
     if (!tolerated.contains(here.code()) || !tolerated.contains(there.code())) {

@@ -69,7 +69,7 @@ public interface VolumeCopier extends AutoCloseable {
   IncomingCopy create(String name, long expectedBytes) throws IOException;
 
   /// Runs a program in an empty directory.
-  CopierProgram.Exit run(CopierProgram program, InputStream stdin, OutputStream stdout)
+  CopierProgram.ProgramExit run(CopierProgram program, InputStream stdin, OutputStream stdout)
       throws IOException;
 
   @Override
@@ -80,7 +80,7 @@ public interface VolumeCopier extends AutoCloseable {
   interface CopyDirectory extends AutoCloseable {
     /// Runs a program with this as its working directory, and returns when it has ended. The path
     /// differs between rounds. Neither stream is closed; if one fails, the program is killed.
-    CopierProgram.Exit run(CopierProgram program, InputStream stdin, OutputStream stdout)
+    CopierProgram.ProgramExit run(CopierProgram program, InputStream stdin, OutputStream stdout)
         throws IOException;
 
     @Override
