@@ -5,23 +5,35 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executors;
 
 /// Debian's packages for hosts of the lab, which have no way out: a proxy on this machine that
-/// fetches from Debian and from nobody else.
-record Mirror(HttpServer server) implements AutoCloseable {
+/// fetches from the host of this machine's Debian mirror and from nobody else.
+record Mirror(HttpServer server, String upstream) implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final String PROBE = "http://deb.debian.org/debian/dists/bookworm/Release";
+
+  private static Result configured() {
+    return Result.of(LIMIT, List.of("./debian-mirror"));
+  }
 
   /// Whether this machine reaches Debian.
   static boolean isReachable() {
+    var mirror = configured();
+    if (mirror.exit() != 0) {
+      return false;
+    }
     try (var client = HttpClient.newHttpClient()) {
       var request =
-          HttpRequest.newBuilder(java.net.URI.create(PROBE)).timeout(LIMIT).HEAD().build();
+          HttpRequest.newBuilder(URI.create(mirror.ok() + "/dists/stable/Release"))
+              .timeout(LIMIT)
+              .HEAD()
+              .build();
       return client.send(request, BodyHandlers.discarding()).statusCode() == 200;
     } catch (IOException _) {
       return false;
@@ -36,19 +48,20 @@ record Mirror(HttpServer server) implements AutoCloseable {
     try {
       var server = HttpServer.create(new InetSocketAddress(address, 0), 0);
       server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-      server.createContext("/", Mirror::fetch);
+      var mirror = new Mirror(server, String.valueOf(URI.create(configured().ok()).getHost()));
+      server.createContext("/", mirror::fetch);
       server.start();
-      return new Mirror(server);
+      return mirror;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static void fetch(HttpExchange exchange) throws IOException {
+  private void fetch(HttpExchange exchange) throws IOException {
     try (exchange;
         var client = HttpClient.newHttpClient()) {
       var host = String.valueOf(exchange.getRequestURI().getHost());
-      if (!host.endsWith(".debian.org") || !exchange.getRequestMethod().equals("GET")) {
+      if (!host.equals(upstream) || !exchange.getRequestMethod().equals("GET")) {
         exchange.sendResponseHeaders(403, -1);
         return;
       }
@@ -73,9 +86,9 @@ record Mirror(HttpServer server) implements AutoCloseable {
             "-ec",
             """
             echo 'Acquire::http::Proxy "http://%s:%d";' >/etc/apt/apt.conf.d/99lab
-            cd /etc/apt/sources.list.d; grep -L debian.org * | xargs -r rm -f
+            cd /etc/apt/sources.list.d; grep -FL %s * | xargs -r rm -f
             """
-                .formatted(place.getHostString(), place.getPort()))
+                .formatted(place.getHostString(), place.getPort(), upstream))
         .ok();
   }
 
