@@ -28,8 +28,8 @@
 #   MVNW_USERNAME/MVNW_PASSWORD - user and password for downloading maven
 #   MVNW_VERBOSE - true: enable verbose log; debug: trace the mvnw script; others: silence the output
 # ----------------------------------------------------------------------------
-# Changed for skep, each place marked `skep:`: finds a JDK 25 by itself, falls back to an installed
-# Maven when the pinned one cannot be fetched, and MVNW_REPOURL may name any Maven repository.
+# Changed for skep, each place marked `skep:`: finds or fetches a JDK 25, prefers an installed Maven to
+# a download, downloads from the mirror in settings.xml, and MVNW_REPOURL may name any Maven repository.
 
 set -euf
 [ "${MVNW_VERBOSE-}" != debug ] || set -x
@@ -115,25 +115,39 @@ scriptName="$(basename "$0")"
 
 # skep: the JDK
 . "$scriptDir/.mvn/jdk25.sh"
-use_jdk25 mvnw || exit 1
+provide_jdk25 mvnw "$scriptDir" || exit 1
 
-# skep: what to do when the pinned Maven cannot be fetched. A wrong checksum never comes here.
-fetch_failed() {
-  echo "mvnw: cannot download Maven from $distributionUrl" >&2
+# skep: a fetched JDK does not know the CAs that were added to this machine, such as a proxy's
+if [ "$JAVA_HOME" = "$jdk25_cached" ]; then
+  for trustStore in /etc/ssl/certs/java/cacerts /etc/pki/java/cacerts; do
+    if [ -s "$trustStore" ]; then
+      export MAVEN_OPTS="-Djavax.net.ssl.trustStore=$trustStore ${MAVEN_OPTS-}"
+      break
+    fi
+  done
+fi
+
+# skep: runs the installed Maven if the pom accepts its version, else returns
+exec_installed_maven() {
   installed=$(mvn --version 2>/dev/null | sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p') || installed=
   case "$installed" in
-  3.8.* | 3.9.*)
-    echo "mvnw: using the installed Maven $installed instead" >&2
-    clean || :
-    # before 3.9 Maven does not read MAVEN_ARGS itself
-    case "$installed" in 3.9.*) mavenArgs= ;; *) mavenArgs=${MAVEN_ARGS-} ;; esac
-    # the libraries of 3.8 make JDK 25 warn on every run
+  3.8.[7-9])
+    verbose "using the installed Maven $installed"
+    # 3.8 does not read MAVEN_ARGS itself, and its libraries make JDK 25 warn on every run
     export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS-}"
     # shellcheck disable=SC2086 # several options in one variable
-    exec mvn $mavenArgs "$@"
+    exec mvn ${MAVEN_ARGS-} "$@"
+    ;;
+  3.9.*)
+    verbose "using the installed Maven $installed"
+    exec mvn "$@"
     ;;
   esac
-  die "hint: check the network and https_proxy, set MVNW_REPOURL to a Maven repository that can be reached, or install Maven 3.8 or 3.9"
+}
+
+fetch_failed() {
+  echo "mvnw: cannot download Maven from $(printf %s "$distributionUrl" | sed 's|//[^/]*@|//|')" >&2
+  die "hint: check the network and https_proxy, set MVNW_REPOURL to a Maven repository that can be reached, or install Maven 3.9"
 }
 
 # parse distributionUrl and optional distributionSha256Sum, requires .mvn/wrapper/maven-wrapper.properties
@@ -166,12 +180,7 @@ esac
 
 # apply MVNW_REPOURL and calculate MAVEN_HOME
 # maven home pattern: ~/.m2/wrapper/dists/{apache-maven-<version>,maven-mvnd-<version>-<platform>}/<hash>
-# skep: the repository layout, whatever the layout of distributionUrl
-if [ -n "${MVNW_REPOURL-}" ]; then
-  mavenVersion="${distributionUrl##*/apache-maven-}"
-  mavenVersion="${mavenVersion%-bin.zip}"
-  distributionUrl="${MVNW_REPOURL%/}${_MVNW_REPO_PATTERN}apache-maven/$mavenVersion/${distributionUrl##*/}"
-fi
+# skep: the pinned Maven has one home, wherever it comes from
 distributionUrlName="${distributionUrl##*/}"
 distributionUrlNameMain="${distributionUrlName%.*}"
 distributionUrlNameMain="${distributionUrlNameMain%-bin}"
@@ -188,35 +197,43 @@ if [ -d "$MAVEN_HOME" ]; then
   exec_maven "$@"
 fi
 
+# skep: an installed Maven, else this machine's mirror, in the layout of a repository
+if [ -z "${MVNW_REPOURL-}" ]; then
+  exec_installed_maven "$@"
+  if [ -r "$MAVEN_USER_HOME/settings.xml" ]; then
+    MVNW_REPOURL=$("$JAVA_HOME/bin/java" "$scriptDir/.mvn/CentralMirror.java" "$MAVEN_USER_HOME/settings.xml") || exit 1
+  fi
+fi
+if [ -n "${MVNW_REPOURL-}" ]; then
+  distributionUrl="${MVNW_REPOURL%/}${_MVNW_REPO_PATTERN}apache-maven/${distributionUrlNameMain#apache-maven-}/$distributionUrlName"
+fi
+
 case "${distributionUrl-}" in
 *?-bin.zip | *?maven-mvnd-?*-?*.zip) ;;
 *) die "distributionUrl is not valid, must match *-bin.zip or maven-mvnd-*.zip, but found '${distributionUrl-}'" ;;
 esac
 
 # prepare tmp dir
-if TMP_DOWNLOAD_DIR="$(mktemp -d)" && [ -d "$TMP_DOWNLOAD_DIR" ]; then
+# skep: beside MAVEN_HOME, so that the last step is one rename
+mkdir -p -- "${MAVEN_HOME%/*}"
+if TMP_DOWNLOAD_DIR="$(mktemp -d "$MAVEN_HOME.XXXXXX")" && [ -d "$TMP_DOWNLOAD_DIR" ]; then
   clean() { rm -rf -- "$TMP_DOWNLOAD_DIR"; }
-  trap clean HUP INT TERM EXIT
+  trap clean EXIT
+  trap 'exit 130' HUP INT TERM
 else
   die "cannot create temp dir"
 fi
 
-mkdir -p -- "${MAVEN_HOME%/*}"
+echo "mvnw: fetching $distributionUrlNameMain into ${MAVEN_HOME%/*/*} (once, SHA-256 checked)" >&2 # skep
 
 # Download and Install Apache Maven
 verbose "Couldn't find MAVEN_HOME, downloading and installing it ..."
 verbose "Downloading from: $distributionUrl"
 verbose "Downloading to: $TMP_DOWNLOAD_DIR/$distributionUrlName"
 
-# select .zip or .tar.gz
-if ! command -v unzip >/dev/null; then
-  distributionUrl="${distributionUrl%.zip}.tar.gz"
-  distributionUrlName="${distributionUrl##*/}"
-fi
-
 # verbose opt
-__MVNW_QUIET_WGET=--quiet __MVNW_QUIET_CURL=--silent __MVNW_QUIET_UNZIP=-q __MVNW_QUIET_TAR=''
-[ "${MVNW_VERBOSE-}" != true ] || __MVNW_QUIET_WGET='' __MVNW_QUIET_CURL='' __MVNW_QUIET_UNZIP='' __MVNW_QUIET_TAR=v
+__MVNW_QUIET_WGET=--quiet __MVNW_QUIET_CURL=--silent __MVNW_QUIET_UNZIP=-q
+[ "${MVNW_VERBOSE-}" != true ] || __MVNW_QUIET_WGET='' __MVNW_QUIET_CURL='' __MVNW_QUIET_UNZIP=''
 
 # normalize http auth
 case "${MVNW_PASSWORD:+has-password}" in
@@ -227,11 +244,11 @@ esac
 if [ -z "${MVNW_USERNAME-}" ] && command -v wget >/dev/null; then
   verbose "Found wget ... using wget"
   # skep: bounded, and not the end
-  wget --tries=2 --timeout=20 ${__MVNW_QUIET_WGET:+"$__MVNW_QUIET_WGET"} "$distributionUrl" -O "$TMP_DOWNLOAD_DIR/$distributionUrlName" || fetch_failed "$@"
+  wget --tries=2 --timeout=20 ${__MVNW_QUIET_WGET:+"$__MVNW_QUIET_WGET"} "$distributionUrl" -O "$TMP_DOWNLOAD_DIR/$distributionUrlName" || fetch_failed
 elif [ -z "${MVNW_USERNAME-}" ] && command -v curl >/dev/null; then
   verbose "Found curl ... using curl"
   # skep: bounded, and not the end
-  curl --connect-timeout 20 --speed-time 20 --speed-limit 1 ${__MVNW_QUIET_CURL:+"$__MVNW_QUIET_CURL"} -f -L -o "$TMP_DOWNLOAD_DIR/$distributionUrlName" "$distributionUrl" || fetch_failed "$@"
+  curl --connect-timeout 20 --speed-time 20 --speed-limit 1 ${__MVNW_QUIET_CURL:+"$__MVNW_QUIET_CURL"} -f -L -o "$TMP_DOWNLOAD_DIR/$distributionUrlName" "$distributionUrl" || fetch_failed
 elif set_java_home; then
   verbose "Falling back to use Java to download"
   javaSource="$TMP_DOWNLOAD_DIR/Downloader.java"
@@ -254,7 +271,7 @@ elif set_java_home; then
   verbose " - Compiling Downloader.java ..."
   "$(native_path "$JAVACCMD")" "$(native_path "$javaSource")" || die "Failed to compile Downloader.java"
   verbose " - Running Downloader.java ..."
-  "$(native_path "$JAVACMD")" -cp "$(native_path "$TMP_DOWNLOAD_DIR")" Downloader "$distributionUrl" "$(native_path "$targetZip")" || fetch_failed "$@" # skep
+  "$(native_path "$JAVACMD")" -cp "$(native_path "$TMP_DOWNLOAD_DIR")" Downloader "$distributionUrl" "$(native_path "$targetZip")" || fetch_failed # skep
 fi
 
 # If specified, validate the SHA-256 sum of the Maven distribution zip file
@@ -288,8 +305,11 @@ fi
 if command -v unzip >/dev/null; then
   unzip ${__MVNW_QUIET_UNZIP:+"$__MVNW_QUIET_UNZIP"} "$TMP_DOWNLOAD_DIR/$distributionUrlName" -d "$TMP_DOWNLOAD_DIR" || die "failed to unzip"
 else
-  tar xzf${__MVNW_QUIET_TAR:+"$__MVNW_QUIET_TAR"} "$TMP_DOWNLOAD_DIR/$distributionUrlName" -C "$TMP_DOWNLOAD_DIR" || die "failed to untar"
+  # skep: the checksum is that of the .zip, which the JDK can unpack too
+  (jar=$(cd "$JAVA_HOME" && pwd)/bin/jar && cd "$TMP_DOWNLOAD_DIR" && "$jar" xf "$distributionUrlName") ||
+    die "failed to unzip"
 fi
+chmod +x "$TMP_DOWNLOAD_DIR/$distributionUrlNameMain/bin/$MVN_CMD" 2>/dev/null || : # skep: jar keeps no modes
 
 # Find the actual extracted directory name (handles snapshots where filename != directory name)
 actualDistributionDir=""
@@ -324,7 +344,8 @@ fi
 
 verbose "Found extracted Maven distribution directory: $actualDistributionDir"
 printf %s\\n "$distributionUrl" >"$TMP_DOWNLOAD_DIR/$actualDistributionDir/mvnw.url"
-mv -- "$TMP_DOWNLOAD_DIR/$actualDistributionDir" "$MAVEN_HOME" || [ -d "$MAVEN_HOME" ] || die "fail to move MAVEN_HOME"
+# skep: a concurrent run may have been faster
+[ -d "$MAVEN_HOME" ] || mv -- "$TMP_DOWNLOAD_DIR/$actualDistributionDir" "$MAVEN_HOME" || [ -d "$MAVEN_HOME" ] || die "fail to move MAVEN_HOME"
 
 clean || :
 exec_maven "$@"

@@ -422,7 +422,7 @@
               <rules>
                 <requireJavaVersion>
                   <version>[25,26)</version>
-                  <message>skep is built with a JDK 25; ./mvnw finds one by itself where one is installed.</message>
+                  <message>skep is built with a JDK 25; ./mvnw finds or fetches one by itself.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.8.7,4)</version>
@@ -575,6 +575,17 @@
         <enforcer.skip>true</enforcer.skip>
         <mdep.analyze.skip>true</mdep.analyze.skip>
       </properties>
+    </profile>
+    <!-- With `quick`: what ./skep and packaging/build run. It has a directory of its own, because
+         `verify` would take classes that were compiled without lint for up to date. -->
+    <profile>
+      <id>run</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/run</directory>
+      </build>
     </profile>
   </profiles>
 </project>

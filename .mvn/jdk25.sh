@@ -12,9 +12,12 @@ is_jdk25() {
   return 1
 }
 
-# use_jdk25 PROGRAM: exports JAVA_HOME, or says on stderr what to install and returns 1. Looks at
-# JAVA_HOME, at `java` on PATH, then where packages and people put JDKs.
-use_jdk25() {
+# Where `fetch-jdk` puts a JDK. launch.sh and `skep install` look there too.
+jdk25_cached=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/skep/jdk/25
+
+# find_jdk25: exports JAVA_HOME, or returns 1. Looks at JAVA_HOME, at `java` on PATH, where packages
+# and people put JDKs, then in the user's cache.
+find_jdk25() {
   if [ -n "${JAVA_HOME-}" ] && is_jdk25 "$JAVA_HOME"; then
     export JAVA_HOME
     return 0
@@ -36,7 +39,8 @@ use_jdk25() {
   esac
   jdk25_found=
   for jdk25_dir in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* /opt/java* /opt/java/* /opt/jdk* \
-    /Library/Java/JavaVirtualMachines/*/Contents/Home "${HOME:-/nonexistent}"/.sdkman/candidates/java/*; do
+    /Library/Java/JavaVirtualMachines/*/Contents/Home /opt/homebrew/opt/openjdk*/libexec/*/Contents/Home \
+    /usr/local/opt/openjdk*/libexec/*/Contents/Home "${HOME:-/nonexistent}"/.sdkman/candidates/java/* "$jdk25_cached"; do
     if is_jdk25 "$jdk25_dir"; then
       jdk25_found=$jdk25_dir
       break
@@ -48,8 +52,19 @@ use_jdk25() {
     export JAVA_HOME
     return 0
   fi
+  return 1
+}
+
+# use_jdk25 PROGRAM: as find_jdk25, and says on stderr what to install.
+use_jdk25() {
+  if find_jdk25; then return 0; fi
   printf '%s\n' \
     "$1: no JDK 25 found in JAVA_HOME, on PATH, under /usr/lib/jvm, /usr/java or /opt/java*" \
-    "hint: install a JDK 25 (for example the package temurin-25-jdk of Eclipse Adoptium), or set JAVA_HOME to one" >&2
+    "hint: ./mvnw --version fetches one; or install a JDK 25, or set JAVA_HOME to one" >&2
   return 1
+}
+
+# provide_jdk25 PROGRAM CHECKOUT: as find_jdk25, and fetches a JDK if there is none.
+provide_jdk25() {
+  find_jdk25 || { sh "$2/.mvn/fetch-jdk" "$1" "$jdk25_cached" && use_jdk25 "$1"; }
 }

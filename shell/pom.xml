@@ -90,6 +90,32 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- the jar's entry point, which an old Java can load -->
+            <id>java-8</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <release>8</release>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.basedir}/src/main/java8</compileSourceRoot>
+              </compileSourceRoots>
+              <proc>none</proc>
+              <compilerArgs combine.self="override">
+                <arg>-Xlint:all,-options</arg>
+                <arg>-Werror</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.self="override" />
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
@@ -99,7 +125,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <outputFile>${project.build.directory}/skep.jar</outputFile>
+              <outputFile>${project.basedir}/target/skep.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <!-- leaves out classes that nothing refers to -->
               <minimizeJar>true</minimizeJar>
@@ -196,6 +222,8 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/DEPENDENCIES</exclude>
+                    <!-- JGroups' copy of the Apache License, which would look like skep's -->
+                    <exclude>LICENSE</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
@@ -224,7 +252,8 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
-                    <Main-Class>skep.Main</Main-Class>
+                    <Main-Class>skep.JavaVersionCheck</Main-Class>
+                    <Git-Commit>${skep.commit}</Git-Commit>
                     <Implementation-Version>${project.version}</Implementation-Version>
                     <Multi-Release>true</Multi-Release>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
@@ -240,6 +269,30 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- sets skep.commit: from git, else from what `git archive` has filled in, else `unknown` -->
+            <id>commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false"
+                      outputproperty="git.output" errorproperty="git.error" resultproperty="git.exit">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=40 --exclude=*" />
+                </exec>
+                <condition property="skep.commit" value="${git.output}">
+                  <equals arg1="${git.exit}" arg2="0" />
+                </condition>
+                <property file="${project.basedir}/../.mvn/archive.properties" />
+                <condition property="skep.commit" value="${archived.commit}" else="unknown">
+                  <matches string="${archived.commit}" pattern="^[0-9a-f]+$" />
+                </condition>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <!-- a jar that runs by itself: `target/skep node ls`, and still `java -jar target/skep` -->
             <id>program</id>
             <phase>package</phase>
@@ -248,12 +301,12 @@
             </goals>
             <configuration>
               <target>
-                <concat destfile="${project.build.directory}/skep" binary="true" overwrite="true" force="true">
+                <concat destfile="${project.basedir}/target/skep" binary="true" overwrite="true" force="true">
                   <fileset file="${project.basedir}/src/main/sh/self.sh" />
                   <fileset file="${project.basedir}/../ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh" />
-                  <fileset file="${project.build.directory}/skep.jar" />
+                  <fileset file="${project.basedir}/target/skep.jar" />
                 </concat>
-                <chmod file="${project.build.directory}/skep" perm="755" />
+                <chmod file="${project.basedir}/target/skep" perm="755" />
               </target>
             </configuration>
           </execution>
