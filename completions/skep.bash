@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps restart run scale start stop top up version why'
+    choices='bootstrap certificate config context image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps restart run scale start stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -630,7 +630,7 @@ _skep() {
     takes=' --format -f '
     ;;
   'install')
-    flags='--prefix --jar --service --dry-run --help'
+    flags='--prefix --jar --service --with-java --dry-run --help'
     takes=' --prefix --jar '
     ;;
   'logs')
@@ -664,6 +664,10 @@ _skep() {
     ;;
   'top')
     flags='--ascii --read-only --help'
+    ;;
+  'uninstall')
+    flags='--dry-run --prefix --purge --yes --help'
+    takes=' --prefix '
     ;;
   'up')
     flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --no-build --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --timeout --wait --with-registry-auth --yes -y --help'

@@ -200,7 +200,7 @@ class CommandLineFuzzTest {
     if (random.nextInt(10) == 0) {
       words.add(random.nextInt(words.size() + 1), WORDS.get(random.nextInt(WORDS.size())));
     }
-    if (command.path().getFirst().equals("install")) {
+    if (command.path().getFirst().endsWith("install")) {
       words.addAll(List.of("--prefix", directory.toString(), "--dry-run"));
     }
     return words;

@@ -39,7 +39,7 @@ final class DryRunAndFormatTest {
       middleware inspect | gzip
       down | -p shop
       up | -f DIR/stack.yml -p other
-      install | --prefix DIR/prefix
+      install, uninstall | --prefix DIR/prefix
       logs, restart, stop, service inspect, service logs, service ps | web
       service restart, service rm, service rollback, service stop | web
       start, service start | idle

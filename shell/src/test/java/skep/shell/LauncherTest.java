@@ -165,6 +165,29 @@ class LauncherTest {
     assertThat(directory.resolve("options")).content().startsWith("-XX:AOTCache=" + cache);
   }
 
+  /// The stub in `JAVA_HOME` stands for Java of this version. Whatever runs in its place fails.
+  @ParameterizedTest
+  @CsvSource({"1.8.0_252,false", "9,false", "17.0.25,false", "24,false", "25,true", "26.0.1,true"})
+  void an_older_java_home_is_passed_over(String version, boolean isUsed) throws Exception {
+    var release = directory.resolve("release");
+    Files.writeString(release, "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"%s\"\n".formatted(version));
+    try {
+      assertThat(run("sh", "--version").exit() == JAVA).isEqualTo(isUsed);
+    } finally {
+      Files.delete(release);
+    }
+  }
+
+  @Test
+  void a_runtime_beside_the_jar_wins_over_java_home(@TempDir Path lib) throws Exception {
+    var java = Files.createDirectories(lib.resolve("skep-java/bin")).resolve("java");
+    Files.writeString(java, "#!/bin/sh\necho bundled\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+
+    assertThat(run("sh", Map.of("SKEP_JAR", lib + "/skep.jar"), "--version"))
+        .isEqualTo(new Result(0, "bundled\n", ""));
+  }
+
   @Test
   void the_daemon_answers_where_perl_reports_macos(@TempDir Path modules) throws Exception {
     Files.writeString(modules.resolve("Mac.pm"), "$^O = 'darwin';\n");

@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import skep.client.ApiClient;
 import skep.shell.kit.Api;
+import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
+import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.kit.Pacer;
 import skep.shell.kit.Shell;
@@ -84,14 +86,32 @@ public final class Run implements Pacer, NodeEntry {
       boolean isTerminal,
       FakeKeyboard keyboard,
       Map<String, String> environment) {
+    return of(Commands.table(), api, line, isTerminal, keyboard, environment);
+  }
+
+  private static Run of(
+      CommandTable table,
+      Api api,
+      String line,
+      boolean isTerminal,
+      FakeKeyboard keyboard,
+      Map<String, String> environment) {
     var run = new Run();
     run.isRealTime = api instanceof ClientApi;
     var console =
         new Console(run.stream(run.out), run.stream(run.err), isTerminal, environment, keyboard);
     var session =
         new CommandContext(console, api, run, () -> run.started.add("daemon"), run, () -> "1.2.3");
-    run.exit = new Shell(Commands.table(), session).run(ShellWords.split(line));
+    run.exit = new Shell(table, session).run(ShellWords.split(line));
     return run;
+  }
+
+  /// With a table of this one command.
+  public static Run alone(
+      Command command, Map<String, String> environment, String line, String... typed) {
+    var keyboard = typed.length == 0 ? FakeKeyboard.NOBODY : new FakeKeyboard(typed);
+    var table = new CommandTable(Map.of(), List.of(command));
+    return of(table, new FakeApi(), line, false, keyboard, environment);
   }
 
   /// For tests of a part of a command; the output is discarded.

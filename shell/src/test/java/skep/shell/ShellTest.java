@@ -105,6 +105,7 @@ class ShellTest {
               start        The same as skep service start
               stop         The same as skep service stop
               top          The same as skep dash
+              uninstall    Remove this program and its caches from this machine
               up           Build and deploy the Compose project in this directory
               version      Show the skep version information
               why          The same as skep service why

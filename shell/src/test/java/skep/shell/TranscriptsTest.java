@@ -109,6 +109,7 @@ class TranscriptsTest {
           "swarm recover",
           "swarm restore",
           "swarm unlock",
+          "uninstall",
           "up");
 
   private static final List<String> ELSEWHERE =

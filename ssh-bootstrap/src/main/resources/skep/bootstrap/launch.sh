@@ -78,17 +78,31 @@ if [ -S "$socket" ] && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null;
   if [ "$code" != 99 ]; then exit "$code"; fi
 fi
 
-java=${JAVA_HOME:+$JAVA_HOME/bin/java}
-if [ ! -x "$java" ]; then
+# is_usable JAVA: it is executable, and the `release` file of its home names no version below 25
+is_usable() {
+  [ -x "$1" ] || return 1
+  [ -r "${1%/bin/java}/release" ] || return 0
+  while IFS= read -r line; do
+    case $line in JAVA_VERSION=\"[1-9][.\"]* | JAVA_VERSION=\"1[0-9][!0-9]* | JAVA_VERSION=\"2[0-4][!0-9]*) return 1 ;; esac
+  done <"${1%/bin/java}/release" || :
+}
+
+# The packages, and `skep install`, put a runtime beside the jar.
+for java in "${jar%/*}/skep-java/bin/java" "${JAVA_HOME:+$JAVA_HOME/bin/java}" ''; do
+  if is_usable "$java"; then break; fi
+done
+if [ -z "$java" ]; then
+  fetched=${XDG_CACHE_HOME:-${HOME-}/.cache}/skep/jdk/25/bin/java
+  if [ ! -O "$fetched" ]; then fetched=; fi # root runs no other user's Java
   for java in /usr/lib/jvm/*25*/bin/java /usr/lib64/jvm/*25*/bin/java /usr/java/*25*/bin/java \
     /opt/*25*/bin/java /Library/Java/JavaVirtualMachines/*25*/Contents/Home/bin/java \
-    /opt/homebrew/opt/openjdk@25/bin/java /usr/local/opt/openjdk@25/bin/java java; do
-    if [ -x "$java" ]; then break; fi
+    /opt/homebrew/opt/openjdk@25/bin/java /usr/local/opt/openjdk@25/bin/java "$fetched" ''; do
+    if is_usable "$java"; then break; fi
   done
-  case $java in
-  */*) ;;
-  *) java=$(command -v java) || { echo "error: no Java found: install a Java 25 runtime or set JAVA_HOME" >&2; exit 1; } ;;
-  esac
+fi
+if [ -z "$java" ] && ! { java=$(command -v java) && is_usable "$(readlink -f "$java" 2>/dev/null || echo "$java")"; }; then
+  echo "error: skep needs Java 25, and found none: install it, or set JAVA_HOME to it" >&2
+  exit 1
 fi
 
 # heap_limit: sets heap, in MiB, to SKEP_HEAP, else to a quarter of the host's or cgroup's memory,
@@ -196,6 +210,8 @@ compiler=-XX:TieredStopAtLevel=1
 case ${1-} in
 # encrypts what it uploads, which only the second compiler does fast
 bootstrap) compiler= ;;
+# must not fill the cache that it removes
+uninstall) SKEP_AOT=0 ;;
 # open all day, maybe with thousands of tasks in it: a heap that has room for them, and gives back what
 # it needed to read them
 dash | top)

@@ -11,7 +11,7 @@ import skep.shell.kit.UserError;
 /// This host's daemon as a service: where systemd runs, its unit starts the daemon, now and at
 /// boot. Anywhere else the daemon is a detached process.
 public final class DaemonService implements DaemonStarter {
-  private static final Path SOCKET = Path.of("/run/skep/skep.sock");
+  static final Path SOCKET = Path.of("/run/skep/skep.sock");
 
   private final DetachedDaemon detached;
   private final BootUnit unit;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import skep.bootstrap.run.RuntimeImage;
 import skep.shell.bootstrap.ProgramJar;
 import skep.shell.docs.GeneratedDocs;
 import skep.shell.kit.Arguments;
@@ -24,13 +25,15 @@ import skep.shell.kit.CommandTable;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Shell;
 import skep.shell.kit.UserError;
+import skep.shell.kit.UserError.FileTrouble;
 
 /// `skep install`: puts this program where shells and man find it and its parts.
 final class InstallCommand {
   static final String LAUNCHER = "/skep/bootstrap/launch.sh";
-  private static final String DEFAULT_PREFIX = "/usr/local";
-  private static final String JAR = "lib/skep.jar";
-  private static final Map<String, String> COMPLETIONS =
+  static final String DEFAULT_PREFIX = "/usr/local";
+  static final String JAR = "lib/skep.jar";
+  static final String RUNTIME = "lib/" + RuntimeImage.BUNDLED;
+  static final Map<String, String> COMPLETIONS =
       Map.of(
           "completions/skep.bash", "share/bash-completion/completions/skep",
           "completions/_skep", "share/zsh/site-functions/_skep",
@@ -44,6 +47,7 @@ final class InstallCommand {
             Option.value("--prefix", "path", "Directory to install under (default /usr/local)"),
             Option.value("--jar", "path", "The jar to install (default: this one)"),
             Option.flag("--service", "", "Start this host's daemon, now and at boot (systemd)"),
+            Option.flag("--with-java", "", "Also install a Java runtime, made from this one"),
             Option.flag("--dry-run", "", "Print what would be written and stop"))
         .examples(
             "skep install",
@@ -63,12 +67,20 @@ final class InstallCommand {
       throw UserError.usage(
           "the service runs " + DEFAULT_PREFIX + "/bin/skep", "leave --prefix or --service out");
     }
+    boolean withJava = arguments.isOn("--with-java");
+    if (withJava && !RuntimeImage.canReduce(javaHome())) {
+      throw UserError.usage(
+          "--with-java needs jlink, and " + javaHome() + " has none", "set JAVA_HOME to a JDK 25");
+    }
     if (arguments.isOn("--dry-run")) {
       texts.keySet().forEach(file -> session.line(prefix.resolve(file).toString()));
       session.line(prefix.resolve(JAR).toString());
+      if (withJava || needsRuntime(prefix, javaHome())) {
+        session.line(prefix.resolve(RUNTIME).toString());
+      }
       return Exit.OK;
     }
-    installProgram(prefix, arguments.text("--jar"));
+    installProgram(prefix, arguments.text("--jar"), withJava);
     write(prefix, texts);
     session.line("skep is " + prefix.resolve("bin/skep"));
     var path = session.console().environment().getOrDefault("PATH", "");
@@ -86,12 +98,39 @@ final class InstallCommand {
   ///
   /// @param given path of the jar; empty: of this program
   static void installProgram(Path prefix, String given) {
+    installProgram(prefix, given, false);
+  }
+
+  private static void installProgram(Path prefix, String given, boolean withJava) {
     try (var jar = ProgramJar.of(given)) {
       replace(prefix.resolve(JAR), Files.readAllBytes(jar.path()), "rw-r--r--");
     } catch (IOException e) {
       throw unwritable(e);
     }
+    if (withJava || needsRuntime(prefix, javaHome())) {
+      try {
+        RuntimeImage.install(javaHome(), prefix.resolve(RUNTIME));
+      } catch (IOException e) {
+        throw new UserError(
+            Exit.FAILED,
+            "cannot install a Java runtime: " + FileTrouble.reason(e),
+            "check the free space, or install a JDK 25 and set JAVA_HOME to it");
+      }
+    }
     write(prefix, Map.of("bin/skep", launcher(prefix)));
+  }
+
+  /// Other users and systemd would not find a Java that came with a package or was fetched into a
+  /// user's cache. The runtime of an earlier installation is renewed.
+  static boolean needsRuntime(Path prefix, Path javaHome) {
+    return RuntimeImage.canReduce(javaHome)
+        && (javaHome.endsWith(RuntimeImage.BUNDLED)
+            || javaHome.toString().contains("/skep/jdk/")
+            || Files.exists(prefix.resolve(RUNTIME)));
+  }
+
+  private static Path javaHome() {
+    return Path.of(System.getProperty("java.home", "/"));
   }
 
   private static void write(Path prefix, Map<String, String> texts) {

@@ -49,6 +49,7 @@ public final class SystemCommands {
             .reads()
             .runs(SystemCommands::runInfo),
         InstallCommand.command(table),
+        UninstallCommand.command(),
         Command.of("version", "Show the skep version information")
             .flags(OutputFlags.INSPECT_FORMAT)
             .examples("skep version")
@@ -90,12 +91,14 @@ public final class SystemCommands {
     var client =
         Value.noFields()
             .with("Version", session.version())
+            .with("GitCommit", BuildCommit.ofThisProgram())
             .with("Java", Runtime.version().toString())
             .with("OsArch", System.getProperty("os.name") + "/" + System.getProperty("os.arch"));
     var text =
         new Lines()
             .add("Client: skep")
             .add(" Version:           " + client.get("Version").text())
+            .add(" Git commit:        " + client.get("GitCommit").text())
             .add(" Java version:      " + client.get("Java").text())
             .add(" OS/Arch:           " + client.get("OsArch").text());
     if (!arguments.has("--format")) {

@@ -7,11 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.bootstrap.run.RuntimeImage;
 import skep.shell.Commands;
 import skep.shell.FakeApi;
 import skep.shell.Run;
@@ -78,6 +80,28 @@ class InstallCommandTest {
 
     assertThat(directory.resolve("p/lib/skep.jar")).hasSameBinaryContentAs(jar);
     assertThat(directory.resolve("p/lib")).isDirectoryNotContaining("glob:**.skep*");
+  }
+
+  @Test
+  void a_java_that_other_users_would_not_find_is_installed_too() throws IOException {
+    var prefix = directory.resolve("p");
+    var system = javaWith("usr/lib/jvm/25", "jlink");
+
+    assertThat(InstallCommand.needsRuntime(prefix, system)).isFalse();
+    assertThat(InstallCommand.needsRuntime(prefix, javaWith(".cache/skep/jdk/25", "jlink")))
+        .isTrue();
+    assertThat(InstallCommand.needsRuntime(prefix, javaWith("tarball/skep-java", "java"))).isTrue();
+
+    RuntimeImage.install(directory.resolve("tarball/skep-java"), prefix.resolve("lib/skep-java"));
+    assertThat(prefix.resolve("lib/skep-java/bin/java")).isExecutable();
+    assertThat(InstallCommand.needsRuntime(prefix, system)).as("is renewed").isTrue();
+  }
+
+  private Path javaWith(String home, String program) throws IOException {
+    var file = Files.createDirectories(directory.resolve(home + "/bin")).resolve(program);
+    Files.writeString(file, "#!/bin/sh\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    return directory.resolve(home);
   }
 
   @Test

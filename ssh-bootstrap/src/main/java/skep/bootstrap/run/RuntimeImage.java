@@ -14,7 +14,10 @@ import skep.bootstrap.plan.Runtimes;
 
 /// The Java runtime for hosts: this machine's own Java, reduced by `jlink` to the modules that skep
 /// needs. Created once for each Java version, then cached.
-final class RuntimeImage {
+public final class RuntimeImage {
+  /// Name of the runtime directory beside a packaged or installed jar. `launch.sh` looks for it.
+  public static final String BUNDLED = "skep-java";
+
   private static final long USUAL_BYTES = 32L * 1024 * 1024;
   private static final int LIMIT_SECONDS = 180;
 
@@ -30,7 +33,7 @@ final class RuntimeImage {
   /// The runtime that would be created; none if this Java cannot create one.
   Optional<Release.JavaRuntime> runtime() {
     boolean isLinux = System.getProperty("os.name", "").equals("Linux");
-    if (!isLinux || !Files.isExecutable(javaHome.resolve("bin/jlink"))) {
+    if (!isLinux || !canReduce(javaHome)) {
       return Optional.empty();
     }
     var arch = System.getProperty("os.arch", "");
@@ -72,16 +75,7 @@ final class RuntimeImage {
     var directory = Files.createTempDirectory(cache, "making-");
     try {
       var image = directory.resolve("java");
-      run(
-          List.of(
-              javaHome.resolve("bin/jlink").toString(),
-              "--add-modules",
-              Runtimes.MODULES,
-              "--strip-java-debug-attributes",
-              "--no-header-files",
-              "--no-man-pages",
-              "--output",
-              image.toString()));
+      reduce(javaHome, image);
       var packed = directory.resolve("java.tar.gz");
       var archive = directory.resolve("java.tar").toString();
       run(List.of("tar", "-C", image.toString(), "-cf", archive, "."));
@@ -91,6 +85,62 @@ final class RuntimeImage {
     } finally {
       delete(directory);
     }
+  }
+
+  /// Whether this Java has `jlink`, or is a bundled runtime, which is reduced already.
+  public static boolean canReduce(Path javaHome) {
+    return javaHome.endsWith(BUNDLED) || Files.isExecutable(javaHome.resolve("bin/jlink"));
+  }
+
+  /// Makes `target` a runtime from this Java, for all users. An equal one is left in place, because
+  /// a daemon may run on it.
+  public static void install(Path javaHome, Path target) throws IOException {
+    var parent = Files.createDirectories(target.toAbsolutePath().getParent());
+    var directory = Files.createTempDirectory(parent, ".skep");
+    try {
+      var image = directory.resolve("new");
+      reduceOrCopy(javaHome, image);
+      run(List.of("chmod", "-R", "a+rX", image.toString()));
+      run(List.of(image.resolve("bin/java").toString(), "-version"));
+      var release = target.resolve("release");
+      if (Files.exists(release) && Files.mismatch(release, image.resolve("release")) < 0) {
+        return;
+      }
+      if (Files.exists(target)) {
+        Files.move(target, directory.resolve("old"));
+      }
+      Files.move(image, target);
+    } finally {
+      delete(directory);
+    }
+  }
+
+  /// Some JDKs, such as conda-forge's, come without the module files that `jlink` needs.
+  private static void reduceOrCopy(Path javaHome, Path image) throws IOException {
+    try {
+      reduce(javaHome, image);
+    } catch (IOException e) {
+      if (Files.exists(image) || Files.exists(javaHome.resolve("jmods"))) {
+        throw e;
+      }
+      run(List.of("cp", "-RL", javaHome.toString(), image.toString()));
+      Files.deleteIfExists(image.resolve("lib/src.zip"));
+    }
+  }
+
+  private static void reduce(Path javaHome, Path image) throws IOException {
+    run(
+        javaHome.endsWith(BUNDLED)
+            ? List.of("cp", "-RP", javaHome.toString(), image.toString())
+            : List.of(
+                javaHome.resolve("bin/jlink").toString(),
+                "--add-modules",
+                Runtimes.MODULES,
+                "--strip-java-debug-attributes",
+                "--no-header-files",
+                "--no-man-pages",
+                "--output",
+                image.toString()));
   }
 
   private static void run(List<String> words) throws IOException {

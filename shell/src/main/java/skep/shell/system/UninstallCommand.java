@@ -1,0 +1,168 @@
+package skep.shell.system;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.kit.UserError.FileTrouble;
+
+/// `skep uninstall`: removes skep from the operator's machine. It contacts no daemon and no host.
+final class UninstallCommand {
+  private static final int SSH_TIMEOUT_SECONDS = 5;
+
+  private UninstallCommand() {}
+
+  static Command command() {
+    return command(
+        BootUnit::ofThisHost,
+        () -> Path.of(System.getProperty("java.class.path", "")).toAbsolutePath().normalize());
+  }
+
+  /// @param program the file that runs
+  static Command command(Supplier<BootUnit> host, Supplier<Path> program) {
+    return Command.of("uninstall", "Remove this program and its caches from this machine")
+        .flags(
+            Option.flag("--dry-run", "", "Print what would be removed and stop"),
+            Option.value("--prefix", "path", "Directory it is installed under (default: its own)"),
+            Option.flag("--purge", "", "Also remove contexts, inventories, history and logs"),
+            Confirmation.YES)
+        .examples("skep uninstall", "skep uninstall --purge", "skep uninstall --dry-run")
+        .runs(
+            (session, arguments) ->
+                run(session, arguments, plan(session, arguments, host.get(), program.get())));
+  }
+
+  private static Exit run(CommandContext session, Arguments arguments, UninstallPlan plan) {
+    boolean isDryRun = arguments.isOn("--dry-run");
+    if (plan.groups().isEmpty()) {
+      session.line("nothing to delete");
+    } else {
+      session.line(isDryRun ? "This would remove:" : "This removes:");
+      plan.groups().forEach(group -> session.line("  " + describe(group)));
+      if (!plan.connections().isEmpty()) {
+        session.line("  kept SSH connections: " + plan.connections().size());
+      }
+    }
+    plan.notes().forEach(note -> session.line("note: " + note));
+    if (isDryRun || plan.groups().isEmpty()) {
+      return Exit.OK;
+    }
+    requireWritable(plan);
+    if (!arguments.isOn("--yes")) {
+      confirm(session);
+    }
+    plan.connections().forEach(socket -> close(session, socket));
+    plan.groups().forEach(group -> group.paths().forEach(UninstallCommand::delete));
+    plan.directories().stream()
+        .filter(directory -> Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS))
+        .forEach(directory -> directory.toFile().delete());
+    session.line("removed");
+    return Exit.OK;
+  }
+
+  private static UninstallPlan plan(
+      CommandContext session, Arguments arguments, BootUnit host, Path program) {
+    try {
+      var prefix =
+          Optional.of(arguments.text("--prefix"))
+              .filter(given -> !given.isEmpty())
+              .map(given -> Path.of(given).toAbsolutePath().normalize());
+      return UninstallPlan.of(
+          session.console().environment(), host, program, prefix, arguments.isOn("--purge"));
+    } catch (InvalidPathException e) {
+      throw UserError.usage("invalid path: " + e.getReason(), "check --prefix");
+    } catch (IOException e) {
+      throw new UserError(Exit.FAILED, "cannot read " + e.getMessage(), "run it as root");
+    }
+  }
+
+  private static String describe(UninstallPlan.Group group) {
+    int count = group.paths().size();
+    return group.paths().getFirst().equals(group.place())
+        ? "%s: %s".formatted(group.what(), group.place())
+        : "%s: %d in %s".formatted(group.what(), count, group.place());
+  }
+
+  private static void requireWritable(UninstallPlan plan) {
+    for (var group : plan.groups()) {
+      for (var path : group.paths()) {
+        if (!Files.isWritable(path.resolveSibling("."))) {
+          throw new UserError(
+              Exit.FAILED,
+              "cannot remove " + path + ": permission denied; nothing was removed",
+              "run it as root");
+        }
+      }
+    }
+  }
+
+  private static void confirm(CommandContext session) {
+    var keyboard = session.console().keyboard();
+    session.console().out().flush();
+    if (!keyboard.isAttended() || !keyboard.line("Go on? [y/N] ").matches("(?i)y(es)?")) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION,
+          "not confirmed; nothing was removed",
+          keyboard.isAttended() ? "" : "use --yes");
+    }
+  }
+
+  /// The exit code does not matter: ssh also fails if the connection has ended already.
+  private static void close(CommandContext session, Path socket) {
+    try {
+      var ssh =
+          new ProcessBuilder("ssh", "-F/dev/null", "-S", socket.toString(), "-O", "exit", "skep")
+              .redirectInput(Redirect.from(new File("/dev/null")))
+              .redirectOutput(Redirect.DISCARD)
+              .redirectError(Redirect.DISCARD)
+              .start();
+      if (!ssh.waitFor(SSH_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        ssh.destroy();
+        session.warn("warning: the SSH connection at " + socket + " does not respond");
+      }
+    } catch (IOException e) {
+      session.warn("warning: cannot end the SSH connection at " + socket + ": " + e.getMessage());
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted; no file was removed", "");
+    }
+  }
+
+  /// Follows no symbolic link.
+  private static void delete(Path top) {
+    if (!Files.exists(top, LinkOption.NOFOLLOW_LINKS)) {
+      return; // ssh removes its own sockets
+    }
+    try (var paths = Files.walk(top)) {
+      for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(path);
+      }
+    } catch (IOException e) {
+      throw undeletable(top, e);
+    } catch (UncheckedIOException e) {
+      throw undeletable(top, Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  private static UserError undeletable(Path path, IOException e) {
+    return new UserError(
+        Exit.FAILED,
+        "cannot remove " + path + ": " + FileTrouble.reason(e),
+        "run it again as the owner of that file");
+  }
+}

@@ -1,0 +1,40 @@
+package skep.shell.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class BuildCommitTest {
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource({
+    "Git-Commit, 0123456789abcdef0123456789abcdef01234567, 01234567",
+    "Git-Commit, 0123456789abcdef0123456789abcdef01234567-dirty, 01234567-dirty",
+    "Git-Commit, unknown, unknown",
+    "Other, 01234567, unknown"
+  })
+  void the_commit_comes_from_the_manifest(String name, String value, String shown)
+      throws IOException {
+    var manifest = new Manifest();
+    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+    manifest.getMainAttributes().putValue(name, value);
+    var jar = directory.resolve("skep.jar");
+    new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+
+    assertThat(BuildCommit.of(jar.toString())).isEqualTo(shown);
+  }
+
+  @Test
+  void classes_without_a_jar_have_none() {
+    assertThat(BuildCommit.of(directory.toString())).isEqualTo("unknown");
+  }
+}
