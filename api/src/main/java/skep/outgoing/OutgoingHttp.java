@@ -20,6 +20,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,6 +33,8 @@ import java.util.concurrent.TimeoutException;
 /// URL's path or any credentials.
 public final class OutgoingHttp implements AutoCloseable {
   private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
+
+  private static volatile Optional<String> refusal = Optional.empty();
 
   static {
     allowProxyCredentials();
@@ -69,6 +72,16 @@ public final class OutgoingHttp implements AutoCloseable {
     System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
   }
 
+  /// Makes every later request of this process fail with `reason`.
+  public static void refuseAll(String reason) {
+    refusal = Optional.of(reason);
+  }
+
+  /// The reason given to {@link #refuseAll}; empty if requests are sent.
+  public static Optional<String> refusal() {
+    return refusal;
+  }
+
   /// Whether requests to `url` go through a proxy.
   ///
   /// @throws IOException if the proxy variable is malformed
@@ -79,6 +92,9 @@ public final class OutgoingHttp implements AutoCloseable {
   /// Sends the request and returns the response, whatever its status.
   public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> body)
       throws IOException, InterruptedException {
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
     var proxy = HttpProxy.of(environment, request.uri());
     var complete = HttpRequest.newBuilder(request, (_, _) -> true).setHeader("User-Agent", "skep");
     if (proxy.isPresent() && !proxy.get().authorization().isEmpty()) {

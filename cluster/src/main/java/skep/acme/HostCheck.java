@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import skep.acme.NameProbe.NameResult;
 import skep.client.HttpReader;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.tls.HostCertificates;
@@ -48,6 +49,10 @@ record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
 
   @Override
   public NameResult find(String host, String swarmId) throws InterruptedException {
+    var refusal = OutgoingHttp.refusal();
+    if (refusal.isPresent()) {
+      return new NameResult.Elsewhere(refusal.get());
+    }
     long begun = System.nanoTime();
     var result = ask(host, swarmId);
     while (result instanceof NameResult.Silent && System.nanoTime() - begun < OPENING.toNanos()) {

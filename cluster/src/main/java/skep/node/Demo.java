@@ -11,6 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +33,8 @@ import skep.log.DaemonLog;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterSpec.CaConfig;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.outgoing.OutgoingHttp;
 
 /// The `skep demo` command: three managers and two workers in this process, on loopback, with the
 /// real manager group and the real sessions. Containers are small HTTP servers of this process, or
@@ -45,6 +50,10 @@ public final class Demo implements AutoCloseable {
   private final boolean isDocker;
   private final CommandHandler commands;
   private final List<Daemon> daemons = new ArrayList<>();
+  private final List<NodeSettings> settings = new ArrayList<>();
+
+  /// Numbers of the nodes that were killed.
+  private final SortedSet<Integer> killed = new TreeSet<>();
 
   /// Where the simulated containers of all nodes answer, by task id.
   private final Map<String, Integer> ports = new ConcurrentHashMap<>();
@@ -83,9 +92,50 @@ public final class Demo implements AutoCloseable {
     }
   }
 
+  /// The temporary directory, which ends with the demo.
+  public Path directory() {
+    return directory;
+  }
+
   /// The first manager's API.
   public Path socket() {
     return socket(1);
+  }
+
+  /// Stops a node and its simulated containers without telling the others. Its state and its
+  /// volumes stay.
+  ///
+  /// @throws IOException if it is the first node, which has the socket and the published ports
+  public synchronized void kill(String name) throws IOException {
+    int number = settings.stream().map(NodeSettings::hostname).toList().indexOf(name) + 1;
+    if (number == 0 || number > daemons.size()) {
+      throw new IOException(name + " is not a node of this demo");
+    }
+    if (number == 1) {
+      throw new IOException(name + " serves this terminal and the ports; choose another node");
+    }
+    if (!killed.add(number)) {
+      throw new IOException(name + " was killed already");
+    }
+    daemon(number).close();
+  }
+
+  /// Starts the killed nodes again, and returns their names.
+  public synchronized List<String> revive() throws IOException {
+    var names = new ArrayList<String>();
+    for (int number : List.copyOf(killed)) {
+      daemons.set(number - 1, new Daemon(settings.get(number - 1)));
+      killed.remove(number);
+      names.add(settings.get(number - 1).hostname());
+    }
+    return names;
+  }
+
+  /// For a demo that has the whole screen: from now on this process logs nothing, and contacts no
+  /// CA and no webhook.
+  public static void isolateProcess() {
+    DaemonLog.off();
+    OutgoingHttp.refuseAll("the demo contacts nothing outside of this machine");
   }
 
   /// Node `number`, from 1: managers first.
@@ -126,30 +176,31 @@ public final class Demo implements AutoCloseable {
 
   private Daemon add(int number, boolean isDocker, String version) throws IOException {
     var name = "node" + number;
+    var disk = new TreeMap<String, VolumeCopy>();
     Function<String, Engine> engine =
         isDocker
             ? clusterId -> DockerEngine.ofEnvironment(clusterId + "-" + name)
-            : _ -> new EmbeddedEngine(name, version, ports);
+            : _ -> new EmbeddedEngine(name, version, ports, disk);
     // All nodes share this machine's ports: the first answers them for all.
     Function<String, Ingress> ingress = number == 1 ? IngressRuntime::portable : _ -> Ingress.NONE;
-    var daemon =
-        new Daemon(
-            new NodeSettings(
-                directory.resolve(name),
-                socket(number),
-                name,
-                engine,
-                isDocker ? DockerEngine.dialerOfEnvironment() : EngineDialer.NONE,
-                ingress,
-                (made, nodeId) ->
-                    made instanceof EmbeddedEngine simulated
-                        ? simulated.overlay()
-                        : bridges.orElseThrow().of(nodeId),
-                version,
-                CaConfig.MIN_EXPIRY,
-                commands,
-                () -> {},
-                Optional.empty()));
+    settings.add(
+        new NodeSettings(
+            directory.resolve(name),
+            socket(number),
+            name,
+            engine,
+            isDocker ? DockerEngine.dialerOfEnvironment() : EngineDialer.NONE,
+            ingress,
+            (made, nodeId) ->
+                made instanceof EmbeddedEngine simulated
+                    ? simulated.overlay()
+                    : bridges.orElseThrow().of(nodeId),
+            version,
+            CaConfig.MIN_EXPIRY,
+            commands,
+            () -> {},
+            Optional.empty()));
+    var daemon = new Daemon(settings.getLast());
     daemons.add(daemon);
     return daemon;
   }
@@ -205,9 +256,12 @@ public final class Demo implements AutoCloseable {
         await(left, "left");
       }
     }
-    for (var daemon : daemons) {
-      daemon.close();
+    for (int number = 1; number <= daemons.size(); number++) {
+      if (!killed.contains(number)) {
+        daemon(number).close();
+      }
     }
+    killed.clear();
     daemons.clear();
     bridges.ifPresent(SharedBridges::close);
     delete(directory);

@@ -42,6 +42,13 @@ public final class DaemonLog {
     Logger.getLogger("").setLevel(Level.SEVERE);
   }
 
+  /// For a process whose standard error is a full-screen terminal.
+  public static void off() {
+    for (var handler : Logger.getLogger("").getHandlers()) {
+      handler.setLevel(Level.OFF);
+    }
+  }
+
   /// A logger that nobody holds forgets its level.
   private static final List<Logger> HELD = new ArrayList<>();
 

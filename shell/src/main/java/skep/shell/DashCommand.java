@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import skep.shell.context.DaemonApi;
 import skep.shell.kit.Arguments;
@@ -78,6 +79,22 @@ public final class DashCommand {
   public static Exit open(
       CommandContext session, TerminalDevice device, boolean isPlain, boolean isReadOnly)
       throws IOException {
+    var demo =
+        session.nodeEntry() instanceof NodeEntries entries
+            ? entries.demoAt(session.api())
+            : Optional.<InteractiveDemo>empty();
+    show(session, device, isPlain, isReadOnly, demo);
+    return Exit.OK;
+  }
+
+  /// @param demo that the daemon belongs to, if it runs in this process
+  static Dashboard.Departure show(
+      CommandContext session,
+      TerminalDevice device,
+      boolean isPlain,
+      boolean isReadOnly,
+      Optional<InteractiveDemo> demo)
+      throws IOException {
     var size = device.size();
     var least = DashView.SMALLEST;
     if (size.width() < least.width() || size.height() < least.height()) {
@@ -91,6 +108,7 @@ public final class DashCommand {
     }
     var environment = session.console().environment();
     var notices = new ArrayList<String>();
+    demo.ifPresent(running -> notices.add(running.greeting()));
     var setup =
         new Dashboard.Setup(
             daemon.client(),
@@ -98,11 +116,12 @@ public final class DashCommand {
             keys(environment, notices),
             isReadOnly,
             isPlain || !Terminals.isUnicode(environment),
-            notices);
+            notices,
+            daemon.title(),
+            demo.map(running -> running));
     try (var screen = DashScreen.open(device, environment)) {
-      Dashboard.run(setup, screen);
+      return Dashboard.run(setup, screen);
     }
-    return Exit.OK;
   }
 
   /// Shows the dashboard for a moment to nobody, for [Program.Training].

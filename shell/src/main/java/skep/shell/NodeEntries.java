@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import skep.bootstrap.host.FactsScript;
@@ -12,6 +13,7 @@ import skep.node.DaemonMain;
 import skep.node.Demo;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
+import skep.shell.kit.Api;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
 import skep.shell.kit.Console;
@@ -25,8 +27,19 @@ public final class NodeEntries implements NodeEntry {
   private final Console console;
   private final Map<String, String> environment;
   private final Supplier<String> version;
+  private final Optional<InteractiveDemo> running;
 
   public NodeEntries(Console console, Map<String, String> environment, Supplier<String> version) {
+    this(console, environment, version, Optional.empty());
+  }
+
+  /// @param running the demo that this process runs already
+  NodeEntries(
+      Console console,
+      Map<String, String> environment,
+      Supplier<String> version,
+      Optional<InteractiveDemo> running) {
+    this.running = running;
     this.console = console;
     this.environment = environment;
     this.version = version;
@@ -51,8 +64,16 @@ public final class NodeEntries implements NodeEntry {
     }
   }
 
+  /// The demo of this process, if `api` leads to it.
+  Optional<InteractiveDemo> demoAt(Api api) {
+    return running.filter(demo -> demo.socket().toString().equals(api.place()));
+  }
+
   @Override
   public int demo(List<String> arguments) {
+    if (running.isPresent()) {
+      throw UserError.usage("this prompt belongs to a demo that runs already", "`dash` shows it");
+    }
     var options = new ArrayList<>(arguments);
     boolean isDocker = options.remove("--docker");
     boolean hasCommand = !options.isEmpty() && options.getFirst().equals("--");
@@ -64,6 +85,9 @@ public final class NodeEntries implements NodeEntry {
     try (var demo = Demo.start(isDocker, version.get(), DaemonCommands.ofThisProgram(version))) {
       if (hasCommand) {
         return command(demo, options.subList(1, options.size()));
+      }
+      if (!isDocker && InteractiveDemo.fits(console)) {
+        return InteractiveDemo.run(demo, console, version);
       }
       summary(demo, isDocker);
       new CountDownLatch(1).await();
@@ -90,9 +114,9 @@ public final class NodeEntries implements NodeEntry {
             ? "Containers are real, run by this machine's Docker Engine. Networks are its"
                 + " bridges:\n"
                 + "names lead to tasks, there are no virtual addresses, and nothing is encrypted."
-            : "Containers are SIMULATED: each is a small HTTP server in this process, on all"
-                + " ports.\n"
-                + "They reach each other by name, and get no files from secrets and configs.";
+            : "Containers are SIMULATED: each is a small HTTP server in this process,\n"
+                + "on all ports. "
+                + "They reach each other by name, and get no secrets or configs.";
     console
         .out()
         .print(

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import skep.client.ApiClient;
 import skep.shell.ShellCompletion.DaemonNames;
@@ -49,12 +50,24 @@ public final class Program {
   private final ApiClient client;
   private final Supplier<String> version;
 
+  /// The demo that runs in this process.
+  private final Optional<InteractiveDemo> demo;
+
   /// `main` makes this first of all that takes time.
   private final long startedNanos = System.nanoTime();
 
   /// @param console of the process
   /// @param endpoint the daemon that commands are for
   public Program(Console console, DaemonEndpoint endpoint, Supplier<String> version) {
+    this(console, endpoint, version, Optional.empty());
+  }
+
+  Program(
+      Console console,
+      DaemonEndpoint endpoint,
+      Supplier<String> version,
+      Optional<InteractiveDemo> demo) {
+    this.demo = demo;
     this.console = console;
     this.endpoint = endpoint;
     this.client =
@@ -109,14 +122,19 @@ public final class Program {
     return new Shell(Commands.table(words), session(own, pacer)).run(words);
   }
 
-  private CommandContext session(Console own, Pacer pacer) {
+  /// The same program for another daemon, or with another console.
+  Program with(Console other, DaemonEndpoint daemon) {
+    return new Program(other, daemon, version, demo);
+  }
+
+  CommandContext session(Console own, Pacer pacer) {
     var api = new DaemonApi(client(), endpoint, own::warn);
     return new CommandContext(
         own,
         api,
         pacer,
         starter(api, pacer, own),
-        new NodeEntries(own, own.environment(), version),
+        new NodeEntries(own, own.environment(), version, demo),
         version);
   }
 

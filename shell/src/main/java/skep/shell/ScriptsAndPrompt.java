@@ -150,7 +150,7 @@ final class ScriptsAndPrompt {
     @Override
     public synchronized void noteTo(Console notes) {
       all.clear();
-      faces = new Program(notes, endpoint, faces.version());
+      faces = faces.with(notes, endpoint);
       all.put(endpoint, faces);
     }
 
@@ -250,8 +250,7 @@ final class ScriptsAndPrompt {
     }
 
     private synchronized Program of(DaemonEndpoint wanted) {
-      return all.computeIfAbsent(
-          wanted.alone(), alone -> new Program(faces.console(), alone, faces.version()));
+      return all.computeIfAbsent(wanted.alone(), alone -> faces.with(faces.console(), alone));
     }
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
+import skep.engine.Engine.EngineListener;
 import skep.engine.EngineImages;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
@@ -52,6 +54,7 @@ import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PortConfig;
 import skep.model.PushedImage;
 import skep.model.Task;
@@ -79,7 +82,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   private final EmbeddedOverlay overlay;
   private final EmbeddedImages images;
-  private final MemoryVolumes volumes = new MemoryVolumes(new VolumeHost(), new TreeMap<>());
+  private final MemoryVolumes volumes;
   private final Random random = new Random();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
@@ -95,6 +98,13 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   /// @param ports shared by the engines whose containers reach each other in overlay networks
   public EmbeddedEngine(String node, String version, Map<String, Integer> ports) {
+    this(node, version, ports, new TreeMap<>());
+  }
+
+  /// @param disk the node's volumes, which outlive this engine
+  public EmbeddedEngine(
+      String node, String version, Map<String, Integer> ports, SortedMap<String, VolumeCopy> disk) {
+    this.volumes = new MemoryVolumes(new VolumeHost(), disk);
     this.node = node;
     this.version = version;
     this.ports = ports;

@@ -29,6 +29,7 @@ public final class DaemonApi implements Api {
   private final ApiClient client;
   private final boolean isLocal;
   private final String place;
+  private final String title;
   private final Consumer<String> warnings;
   private boolean hasWarned;
 
@@ -39,24 +40,27 @@ public final class DaemonApi implements Api {
         client,
         endpoint.socket().isPresent(),
         endpoint.socket().map(Path::toString).orElseGet(endpoint::title),
+        endpoint.context().isEmpty() && endpoint.socket().isPresent() ? "" : endpoint.title(),
         warnings);
   }
 
   /// A daemon of which nothing else is known.
   public DaemonApi(ApiClient client, Consumer<String> warnings) {
-    this(client, false, "its socket", warnings);
+    this(client, false, "its socket", "", warnings);
   }
 
-  private DaemonApi(ApiClient client, boolean isLocal, String place, Consumer<String> warnings) {
+  private DaemonApi(
+      ApiClient client, boolean isLocal, String place, String title, Consumer<String> warnings) {
     this.client = client;
     this.isLocal = isLocal;
     this.place = place;
+    this.title = title;
     this.warnings = warnings;
   }
 
   /// The same daemon, for somebody else.
   public DaemonApi telling(Consumer<String> others) {
-    return new DaemonApi(client, isLocal, place, others);
+    return new DaemonApi(client, isLocal, place, title, others);
   }
 
   @Override
@@ -67,6 +71,11 @@ public final class DaemonApi implements Api {
   @Override
   public String place() {
     return place;
+  }
+
+  /// The swarm's name in the prompt; empty for a local socket without a context.
+  public String title() {
+    return title;
   }
 
   /// What it calls, for who follows streams.

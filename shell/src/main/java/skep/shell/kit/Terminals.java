@@ -23,6 +23,19 @@ public final class Terminals {
     }
   }
 
+  /// Whether this process may use its terminal: false for a background job of a shell. True where
+  /// that cannot be told.
+  public static boolean isForeground() {
+    try {
+      var stat = Files.readString(Path.of("/proc/self/stat"));
+      // After the name: state, parent, process group, session, terminal, its foreground group.
+      var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      return fields[2].equals(fields[5]);
+    } catch (IOException _) {
+      return true;
+    }
+  }
+
   /// Whether another process reads it or writes to it; false when that is not known.
   ///
   /// @param descriptor 0: standard input, 1: standard output

@@ -23,6 +23,8 @@ import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
+import skep.tui.model.DemoKeys;
+import skep.tui.model.DemoMode;
 import skep.tui.model.Popup;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.DashScreen;
@@ -42,16 +44,37 @@ public final class Dashboard {
   ///
   /// @param isPlain whether only ASCII may be drawn
   /// @param notices what is to be said at the start, such as mistakes in the keymap
+  /// @param context name of the swarm on this machine; empty: it has none
+  /// @param demo the swarm's nodes, if it is the demo of this process
   public record Setup(
       ApiClient client,
       CommandRunner desk,
       KeyMap keys,
       boolean isReadOnly,
       boolean isPlain,
-      List<String> notices) {
+      List<String> notices,
+      String context,
+      Optional<DemoNodes> demo) {
     public Setup {
       notices = List.copyOf(notices);
     }
+  }
+
+  /// The nodes of a demo. Called on a thread that may block.
+  public interface DemoNodes {
+    DemoMode mode();
+
+    /// @throws IOException with the reason for people
+    void kill(String name) throws IOException;
+
+    /// Starts all killed nodes again, and returns their names.
+    List<String> revive() throws IOException;
+  }
+
+  /// How the dashboard was left.
+  public enum Departure {
+    QUIT,
+    TO_PROMPT
   }
 
   private final Setup setup;
@@ -64,6 +87,9 @@ public final class Dashboard {
   /// What is only read does not wait for a command that takes long.
   private final ExecutorService questions = workers("dash-questions", AT_ONCE_ASKED);
 
+  private final ExecutorService demoKeys = workers("dash-demo", 1);
+
+  private Departure departure = Departure.QUIT;
   private DashModel model;
 
   /// What a person sees, and so clicks on.
@@ -78,7 +104,8 @@ public final class Dashboard {
     this.watch = SwarmWatch.of(setup.client(), true, swarm -> post(new DashEvent.Heard(swarm)));
     this.logs = new LogFeed(setup.client(), this::post);
     var settings =
-        new DashModel.Settings(setup.isReadOnly(), false, true, false, ZoneId.systemDefault());
+        new DashModel.Settings(setup.isReadOnly(), false, true, false, ZoneId.systemDefault())
+            .of(setup.context(), setup.demo().map(DemoNodes::mode).orElse(DemoMode.NONE));
     this.model =
         DashModel.start(screen.size(), setup.keys(), settings, Instant.now())
             .remembering(setup.desk().history());
@@ -97,9 +124,10 @@ public final class Dashboard {
   /// Shows the dashboard until it is left. The screen stays open.
   ///
   /// @throws IOException when the terminal goes away
-  public static void run(Setup setup, DashScreen screen) throws IOException {
+  public static Departure run(Setup setup, DashScreen screen) throws IOException {
     var dashboard = new Dashboard(setup, screen);
     dashboard.loop();
+    return dashboard.departure;
   }
 
   /// To be called when the terminal's size may have changed; any thread may.
@@ -147,6 +175,8 @@ public final class Dashboard {
       logs.close();
       commands.shutdownNow();
       questions.shutdownNow();
+      // An interrupt would leave a node half stopped.
+      demoKeys.shutdown();
       keys.interrupt();
     }
   }
@@ -212,7 +242,36 @@ public final class Dashboard {
         screen.suspend();
         post(new DashEvent.Resized(model.size()));
       }
+      case DashCall.KillNode(var name) -> demoKeys.execute(() -> kill(name));
+      case DashCall.ReviveNodes _ -> demoKeys.execute(this::revive);
+      case DashCall.ToPrompt _ -> {
+        departure = Departure.TO_PROMPT;
+        isOver = true;
+      }
       case DashCall.Quit _ -> isOver = true;
+    }
+  }
+
+  private void kill(String name) {
+    try {
+      setup.demo().orElseThrow().kill(name);
+      post(
+          new DashEvent.Noticed(
+              "killed %s: the swarm notices in a few seconds; %s revives it"
+                  .formatted(name, DemoKeys.REVIVE)));
+    } catch (IOException e) {
+      post(new DashEvent.Noticed("not killed: " + e.getMessage()));
+    }
+  }
+
+  private void revive() {
+    try {
+      var names = setup.demo().orElseThrow().revive();
+      post(
+          new DashEvent.Noticed(
+              names.isEmpty() ? "no node was killed" : "revived " + String.join(", ", names)));
+    } catch (IOException e) {
+      post(new DashEvent.Noticed("not revived: " + e.getMessage()));
     }
   }
 

@@ -51,5 +51,14 @@ public sealed interface DashCall {
 
   record Suspend() implements DashCall {}
 
+  /// Stops a node of the demo.
+  record KillNode(String name) implements DashCall {}
+
+  /// Starts the demo's killed nodes again.
+  record ReviveNodes() implements DashCall {}
+
+  /// Leaves the dashboard for the demo's prompt.
+  record ToPrompt() implements DashCall {}
+
   record Quit() implements DashCall {}
 }

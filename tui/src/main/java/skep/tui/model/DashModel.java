@@ -73,23 +73,39 @@ public record DashModel(
   /// @param isMouse whether the terminal sends mouse clicks
   /// @param isLeaving whether the next interrupt leaves the dashboard
   /// @param zone of the person who looks
+  /// @param context name of the swarm on this machine; empty: it has none
   public record Settings(
-      boolean isReadOnly, boolean isAbsolute, boolean isMouse, boolean isLeaving, ZoneId zone) {
+      boolean isReadOnly,
+      boolean isAbsolute,
+      boolean isMouse,
+      boolean isLeaving,
+      ZoneId zone,
+      String context,
+      DemoMode demo) {
+    /// Without a context, and of a real swarm.
+    public Settings(
+        boolean isReadOnly, boolean isAbsolute, boolean isMouse, boolean isLeaving, ZoneId zone) {
+      this(isReadOnly, isAbsolute, isMouse, isLeaving, zone, "", DemoMode.NONE);
+    }
 
     public Settings readOnly(boolean is) {
-      return new Settings(is, isAbsolute, isMouse, isLeaving, zone);
+      return new Settings(is, isAbsolute, isMouse, isLeaving, zone, context, demo);
     }
 
     public Settings absolute(boolean is) {
-      return new Settings(isReadOnly, is, isMouse, isLeaving, zone);
+      return new Settings(isReadOnly, is, isMouse, isLeaving, zone, context, demo);
     }
 
     public Settings mouse(boolean is) {
-      return new Settings(isReadOnly, isAbsolute, is, isLeaving, zone);
+      return new Settings(isReadOnly, isAbsolute, is, isLeaving, zone, context, demo);
     }
 
     public Settings leaving(boolean is) {
-      return new Settings(isReadOnly, isAbsolute, isMouse, is, zone);
+      return new Settings(isReadOnly, isAbsolute, isMouse, is, zone, context, demo);
+    }
+
+    public Settings of(String context, DemoMode demo) {
+      return new Settings(isReadOnly, isAbsolute, isMouse, isLeaving, zone, context, demo);
     }
   }
 

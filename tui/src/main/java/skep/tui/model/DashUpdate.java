@@ -13,6 +13,7 @@ import skep.tui.keys.Action;
 import skep.tui.keys.Key;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
+import skep.watch.SwarmView.DaemonConnection;
 
 /// Update function of the dashboard: the one place that decides what happens next. Pure.
 public final class DashUpdate {
@@ -42,7 +43,8 @@ public final class DashUpdate {
       case DashEvent.Scrolled(var isDown) -> scrolled(model, isDown ? Key.DOWN : Key.UP);
       case DashEvent.Resized(var size) -> DashStep.of(model.with(size), new DashCall.Redraw());
       case DashEvent.Ticked(var now) -> DashStep.of(model.at(now));
-      case DashEvent.Heard(var swarm) -> withAlert(model, withLastWords(model.with(swarm)));
+      case DashEvent.Heard(var swarm) ->
+          withRedraw(model, withAlert(model, withLastWords(model.with(swarm))));
       case DashEvent.LastWords(var task, var text) -> DashStep.of(said(model, task, text));
       case DashEvent.Explained(var about, var lines) -> DashStep.of(explained(model, about, lines));
       case DashEvent.Logged(var about, var entries) ->
@@ -52,8 +54,34 @@ public final class DashUpdate {
       case DashEvent.Ran ran -> DashStep.of(ran(model, ran));
       case DashEvent.Completed(var line, var candidates) ->
           DashStep.of(CommandPrompt.completed(model, line, candidates));
-      case DashEvent.Noticed(var text) -> DashStep.of(model.saying(text, Style.WARN));
+      case DashEvent.Noticed(var text) -> DashStep.of(noticed(model, text));
     };
+  }
+
+  /// A notice is not the result of the last command, so it does not stand beside that.
+  private static DashModel noticed(DashModel model, String text) {
+    return model.echo().running() > 0
+        ? model.saying(text, Style.WARN)
+        : model.with(DashModel.Echo.NOTHING).saying(text, Style.WARN);
+  }
+
+  /// The manager that answers, or the failed attempt to reach one.
+  private static String link(DashModel model) {
+    return switch (model.swarm().connection()) {
+      case DaemonConnection.Opening _ -> "";
+      case DaemonConnection.Live live -> live.via();
+      case DaemonConnection.Lost lost -> "attempt " + lost.attempt();
+    };
+  }
+
+  /// Connecting to another manager may print notes over the screen.
+  private static DashStep withRedraw(DashModel before, DashStep step) {
+    if (link(before).equals(link(step.model()))) {
+      return step;
+    }
+    var calls = new ArrayList<>(step.calls());
+    calls.add(new DashCall.Redraw());
+    return new DashStep(step.model(), calls);
   }
 
   private static boolean isOpen(DashModel model, Ref about) {

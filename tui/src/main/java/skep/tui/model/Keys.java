@@ -23,6 +23,10 @@ final class Keys {
   private Keys() {}
 
   static DashStep pressed(DashModel model, Key key) {
+    var demo = DemoKeys.pressed(model, key);
+    if (demo.isPresent()) {
+      return demo.get();
+    }
     var way = way(model, key);
     if (way.isPresent()) {
       return DashStep.of(model.with(new Popup.Confirm(way.get().proposal(), EditLine.EMPTY)));

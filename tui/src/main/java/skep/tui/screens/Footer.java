@@ -10,6 +10,8 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
 import skep.tui.model.DashModel;
+import skep.tui.model.DemoKeys;
+import skep.tui.model.DemoMode;
 import skep.tui.model.Pane;
 import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
@@ -32,12 +34,28 @@ final class Footer {
 
   private static final int GAP = 2;
 
+  private static final List<Hint> DEMO_HINTS =
+      List.of(
+          new Hint(DemoKeys.KILL.name(), "kill a node"),
+          new Hint(DemoKeys.REVIVE.name(), "revive"),
+          new Hint(DemoKeys.PROMPT.name(), "prompt"));
+
   private Footer() {}
 
   static void draw(Frame frame, Area whole, DashModel model, DashRows sight) {
     int bottom = whole.bottom() - 1;
     frame.horizontal(0, whole.right() - 1, bottom - 3);
     int limit = whole.right() - 2;
+    if (model.settings().demo() != DemoMode.NONE) {
+      int x = frame.put(2, bottom - 3, " DEMO: containers are simulated  ", Style.WARN);
+      frame.put(
+          x,
+          bottom - 3,
+          limit,
+          " ".repeat(DEMO_HINTS.stream().mapToInt(Hint::width).sum() - 1),
+          Style.PLAIN);
+      hints(frame, x, bottom - 3, limit, DEMO_HINTS);
+    }
     switch (model.popup()) {
       case Popup.Command prompt ->
           Prompts.command(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
@@ -55,7 +73,7 @@ final class Footer {
           Popup.Unlock _ ->
           echo(frame, bottom - 2, limit, model);
     }
-    hints(frame, bottom - 1, limit, hints(model, sight));
+    hints(frame, 2, bottom - 1, limit, hints(model, sight));
   }
 
   private static void echo(Frame frame, int y, int limit, DashModel model) {
@@ -81,12 +99,12 @@ final class Footer {
   }
 
   /// Those that fit, and those that are kept: who does not know the keys must find the help.
-  private static void hints(Frame frame, int y, int limit, List<Hint> hints) {
-    int room = limit + GAP - 2;
+  private static void hints(Frame frame, int left, int y, int limit, List<Hint> hints) {
+    int room = limit + GAP - left;
     for (var hint : hints) {
       room -= hint.isKept() ? hint.width() : 0;
     }
-    int x = 2;
+    int x = left;
     boolean isFull = false;
     for (var hint : hints) {
       isFull |= !hint.isKept() && hint.width() > room;

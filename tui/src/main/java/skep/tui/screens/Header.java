@@ -47,7 +47,7 @@ final class Header {
   private static List<Part> parts(DashModel model, DashRows sight) {
     var swarm = sight.swarm();
     var parts = new ArrayList<Part>();
-    parts.add(new Part(name(sight), Style.STRONG, 0));
+    parts.add(new Part(name(model, sight), Style.STRONG, 0));
     // A paused screen holds an old view on purpose.
     boolean isSilent = model.swarm().isSilent(model.now());
     parts.add(isSilent ? SILENT : state(sight));
@@ -81,8 +81,12 @@ final class Header {
     return parts;
   }
 
-  /// Most swarms are called `default`: then the node that answers tells them apart.
-  private static String name(DashRows sight) {
+  /// The context's name, as in the prompt. Without one, most swarms are called `default`: then the
+  /// node that answers tells them apart.
+  private static String name(DashModel model, DashRows sight) {
+    if (!model.settings().context().isEmpty()) {
+      return model.settings().context();
+    }
     var swarm = sight.swarm();
     var name = swarm.objects().clusterName();
     if (name.isEmpty()) {

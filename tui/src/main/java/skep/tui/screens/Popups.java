@@ -8,6 +8,7 @@ import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.model.DashModel;
+import skep.tui.model.DemoMode;
 import skep.tui.model.EditLine;
 import skep.tui.model.Popup;
 import skep.tui.model.ProposedActions.ProposedAction;
@@ -28,6 +29,12 @@ final class Popups {
       case Popup.Ask ask -> ask(frame, area, ask);
       case Popup.SortMenu menu -> sort(frame, area, menu);
       case Popup.Confirm(var proposal, var typed) -> confirm(frame, area, proposal, typed);
+      case Popup.Leave _ when model.settings().demo() == DemoMode.FIRST_SCREEN ->
+          box(
+              frame,
+              area,
+              "End the demo?",
+              List.of(Line.of("It leaves nothing behind."), Line.EMPTY, yesNo("end it", "stay")));
       case Popup.Leave _ ->
           box(
               frame,

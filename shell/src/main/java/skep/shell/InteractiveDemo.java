@@ -1,0 +1,142 @@
+package skep.shell;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import skep.node.Demo;
+import skep.shell.context.DaemonEndpoint;
+import skep.shell.kit.Console;
+import skep.shell.kit.Exit;
+import skep.shell.kit.SystemPacer;
+import skep.shell.kit.Terminals;
+import skep.tui.live.Dashboard;
+import skep.tui.model.DemoMode;
+import skep.tui.screens.DashView;
+import skep.tui.terminal.TtyDevice;
+
+/// `skep demo` on a terminal: the dashboard over a sample stack, and the prompt on request.
+final class InteractiveDemo implements Dashboard.DemoNodes {
+  private static final String CONTEXT = "demo";
+
+  private final Demo demo;
+  private final SampleStack stack;
+  private volatile DemoMode mode = DemoMode.FIRST_SCREEN;
+
+  private InteractiveDemo(Demo demo, SampleStack stack) {
+    this.demo = demo;
+    this.stack = stack;
+  }
+
+  /// Whether somebody sits at a terminal that can show the dashboard.
+  static boolean fits(Console console) {
+    var type = console.environment().getOrDefault("TERM", "");
+    if (!console.isTerminal()
+        || !Terminals.isTerminal(0)
+        || !Terminals.isForeground()
+        || type.isEmpty()
+        || type.equals("dumb")) {
+      return false;
+    }
+    try {
+      var size = TtyDevice.open().size();
+      return size.width() >= DashView.SMALLEST.width()
+          && size.height() >= DashView.SMALLEST.height();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Returns the exit code when the user ends the demo.
+  static int run(Demo demo, Console console, Supplier<String> version) throws IOException {
+    Demo.isolateProcess();
+    console.warn("deploying a sample stack ...");
+    try (var stack = new SampleStack()) {
+      var running = new InteractiveDemo(demo, stack);
+      var endpoint =
+          new DaemonEndpoint(CONTEXT, DaemonEndpoint.local(demo.socket()).ways(), List.of());
+      var program = new Program(console, endpoint, version, Optional.of(running));
+      var file = stack.writeTo(demo.directory());
+      quietly(program, "stack", "deploy", "--detach", "-c", file.toString(), SampleStack.NAME);
+      // The first node cannot be killed, and an election is worth seeing. Not needed otherwise.
+      program.command(
+          List.of("swarm", "transfer-leader", "node2"),
+          into(OutputStream.nullOutputStream(), console),
+          new SystemPacer());
+      stack.startTraffic();
+      var departure =
+          DashCommand.show(
+              program.session(console, new SystemPacer()),
+              TtyDevice.open(),
+              false,
+              false,
+              Optional.of(running));
+      if (departure == Dashboard.Departure.TO_PROMPT) {
+        running.prompt(program);
+      }
+    }
+    console.line("The demo has ended. For real hosts, see `skep bootstrap --help`.");
+    return Exit.OK.code();
+  }
+
+  private static void quietly(Program program, String... words) throws IOException {
+    var output = new ByteArrayOutputStream();
+    if (program.command(List.of(words), into(output, program.console()), new SystemPacer()) != 0) {
+      throw new IOException("the sample stack was not deployed: " + output.toString(UTF_8).strip());
+    }
+  }
+
+  private static Console into(OutputStream output, Console console) {
+    var stream = new PrintStream(output, true, UTF_8);
+    return new Console(stream, stream, false, console.environment(), Console.Keyboard.NOBODY);
+  }
+
+  private void prompt(Program program) {
+    mode = DemoMode.FROM_PROMPT;
+    program
+        .console()
+        .out()
+        .print(
+            """
+            This is the demo's prompt. Containers are simulated. Try:
+              service scale shop_web=6
+              service update --image shop/web:crash shop_web
+              node drain node4
+            F2 or `dash` opens the dashboard; `exit` ends the demo. In another terminal:
+              export SKEP_HOST=unix://%s
+            """
+                .formatted(socket()));
+    program.console().out().flush();
+    var _ = program.run(List.of("repl"));
+  }
+
+  Path socket() {
+    return demo.socket();
+  }
+
+  /// The dashboard's first message.
+  String greeting() {
+    return "the traffic is real: this process requests " + stack.url();
+  }
+
+  @Override
+  public DemoMode mode() {
+    return mode;
+  }
+
+  @Override
+  public void kill(String name) throws IOException {
+    demo.kill(name);
+  }
+
+  @Override
+  public List<String> revive() throws IOException {
+    return demo.revive();
+  }
+}
