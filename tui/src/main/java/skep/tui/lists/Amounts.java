@@ -1,6 +1,7 @@
 package skep.tui.lists;
 
 import java.util.List;
+import java.util.Locale;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 
@@ -32,6 +33,16 @@ public final class Amounts {
   public static String bar(long part, long whole, int width) {
     int filled = whole <= 0 ? 0 : (int) Math.min(width, part * width / whole);
     return "▓".repeat(filled) + "░".repeat(width - filled);
+  }
+
+  /// `0.4`, `75`, `1.2k`: events per second.
+  static String rate(double perSecond) {
+    if (perSecond >= 1000) {
+      return String.format(Locale.ROOT, "%.1fk", perSecond / 1000);
+    }
+    return perSecond >= 10 || perSecond == 0
+        ? String.valueOf(Math.round(perSecond))
+        : String.format(Locale.ROOT, "%.1f", perSecond);
   }
 
   /// `38%`; much of something stands out.

@@ -24,7 +24,8 @@ import skep.watch.SwarmView;
 ///
 /// @param clock how times are written
 /// @param lastWords the last lines that failed tasks have logged, by the tasks' ids
-public record DashRows(SwarmView swarm, Clock clock, SortedMap<String, String> lastWords) {
+public record DashRows(
+    SwarmView swarm, Clock clock, SortedMap<String, String> lastWords, Fetched fetched) {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
   private static final DateTimeFormatter DAY_AND_TIME =

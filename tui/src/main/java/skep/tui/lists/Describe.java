@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.model.HistoryEntry;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
@@ -41,6 +42,8 @@ public final class Describe {
       case NETWORK -> sight.network(ref.id()).ifPresent(describe::network);
       case VOLUME -> describe.volume(ref.id());
       case STACK -> describe.stack(sight.servicesOfStack(ref.id()));
+      case IMAGE -> ImageTable.find(sight, ref.id()).ifPresent(describe::image);
+      case CHANGE -> HistoryTable.find(sight, ref.id()).ifPresent(describe::change);
       case SECRET, CONFIG -> StoredFileTable.find(sight, ref).ifPresent(describe::storedFile);
       default -> {
         return List.of("There is no more to say about this row.");
@@ -69,9 +72,10 @@ public final class Describe {
         .swarm()
         .objects()
         .object(ref.kind().name(), ref.id())
+        .map(object -> object instanceof StoredFile file ? file.withoutData() : object)
         .map(ModelJson::write)
         .map(Describe::yaml)
-        .orElse(List.of("It no longer exists."));
+        .orElseGet(() -> of(sight, ref));
   }
 
   /// Why it is not as it should be: the reasons the swarm gave, newest first.
@@ -200,6 +204,29 @@ public final class Describe {
         .data()
         .volume(name)
         .ifPresent(volume -> lines.addAll(VolumeText.description(volume, sight.now())));
+  }
+
+  private void image(ImageTable.SwarmImage image) {
+    add("Name", image.name());
+    add("Digest", image.reference().replaceFirst("^[^@]*@?", "").replace("sha256:", ""));
+    add("From", ImageTable.source(image));
+    image.pushed().stream()
+        .flatMap(use -> use.image().variants().stream())
+        .forEach(
+            variant ->
+                add("Platform", variant.platformName() + ", " + Amounts.bytes(variant.size())));
+    add("Used by", String.join(", ", image.services()));
+    add("On nodes", String.join(", ", image.nodes()));
+  }
+
+  private void change(HistoryEntry entry) {
+    add("Time", HistoryTable.time(sight, entry.time()));
+    add("Who", entry.who());
+    add("Action", entry.action());
+    add("Object", entry.objectKind().replace('_', ' ') + " " + entry.name());
+    add("Stack", entry.stack());
+    lines.add("");
+    lines.addAll(HistoryTable.details(sight, entry));
   }
 
   /// Without the data: a config may hold a password too.

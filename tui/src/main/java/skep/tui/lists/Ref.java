@@ -26,6 +26,10 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     EVENT,
     SECRET,
     CONFIG,
+    /// Its id is the reference in a spec.
+    IMAGE,
+    /// An entry of the history.
+    CHANGE,
     /// A row of the list of views.
     VIEW,
     /// What all logs are searched for; its id is the pattern.

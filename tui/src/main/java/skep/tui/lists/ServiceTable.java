@@ -2,6 +2,8 @@ package skep.tui.lists;
 
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
@@ -30,6 +32,15 @@ public final class ServiceTable {
         Column.text("STATE", 8, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
         Column.text("IMAGE", 10, 2, row -> Cell.of(row.image())),
         Column.number(
+            "TRAFFIC",
+            7,
+            2,
+            row ->
+                ServiceFacts.traffic(sight, row)
+                    .map(rate -> Cell.of(Amounts.rate(rate) + "/s"))
+                    .orElse(Cell.dim("-")),
+            row -> ServiceFacts.traffic(sight, row).orElse(-1.0)),
+        Column.number(
             "CPU",
             4,
             3,
@@ -43,7 +54,7 @@ public final class ServiceTable {
             row -> newest(load(row, sight).memory())),
         Column.text("LOAD", SAMPLES, 4, row -> Cell.dim(spark(load(row, sight).cpu()))),
         Column.text("MODE", 6, 5, row -> Cell.dim(mode(row))),
-        Column.wide("PORTS/NOTE", 18, 1, ServiceTable::note));
+        Column.wide("PORTS/NOTE", 18, 1, row -> note(row, sight)));
   }
 
   private static LoadHistory load(ServiceHealth row, DashRows sight) {
@@ -70,13 +81,19 @@ public final class ServiceTable {
     return new Cell(text, row.running() == row.desired() ? Style.PLAIN : Style.of(row.tone()));
   }
 
+  private static String addresses(ServiceHealth row, DashRows sight) {
+    return Stream.concat(ServiceFacts.urls(sight, row).stream(), Stream.of(row.ports()))
+        .filter(text -> !text.isEmpty())
+        .collect(Collectors.joining(", "));
+  }
+
   private static String mode(ServiceHealth row) {
     var mode = row.service().spec().mode();
     return mode.isJob() ? "job" : mode.isReplicated() ? "repl" : "global";
   }
 
   /// Why it is not as it should be comes first.
-  private static Cell note(ServiceHealth row) {
+  private static Cell note(ServiceHealth row, DashRows sight) {
     var cause = CauseText.of(row);
     if (row.state() == ServiceState.UPDATING || row.state() == ServiceState.PAUSED) {
       var bar = Amounts.bar(row.updated(), row.desired(), BAR);
@@ -85,7 +102,11 @@ public final class ServiceTable {
               + (cause.isEmpty() ? "" : " " + cause),
           Style.WARN);
     }
-    var calm = row.service().scheduleStatus().map(ScheduleText::summary).orElseGet(row::ports);
+    var calm =
+        row.service()
+            .scheduleStatus()
+            .map(ScheduleText::summary)
+            .orElseGet(() -> addresses(row, sight));
     return cause.isEmpty() ? Cell.of(calm) : new Cell(cause, Style.of(row.tone()));
   }
 }

@@ -19,12 +19,14 @@ import skep.view.NaturalOrder;
 /// @param ref what a row stands for
 /// @param labels by which a row can be filtered
 /// @param whenEmpty shown in place of the rows if there are none
+/// @param footnote shown below the rows; empty: none
 public record Table<T>(
     List<Column<T>> columns,
     List<T> items,
     Function<T, Ref> ref,
     Function<T, SortedMap<String, String>> labels,
-    String whenEmpty) {
+    String whenEmpty,
+    String footnote) {
 
   /// The table of a pane that has none, or of an object that is gone.
   public static final Table<Ref> NONE = of(List.of(), List.of(), ref -> ref);
@@ -35,15 +37,20 @@ public record Table<T>(
         items,
         ref,
         _ -> Collections.unmodifiableSortedMap(new TreeMap<String, String>()),
-        "nothing here");
+        "nothing here",
+        "");
   }
 
   public Table<T> labelled(Function<T, SortedMap<String, String>> labels) {
-    return new Table<>(columns, items, ref, labels, whenEmpty);
+    return new Table<>(columns, items, ref, labels, whenEmpty, footnote);
+  }
+
+  public Table<T> withFootnote(String text) {
+    return new Table<>(columns, items, ref, labels, whenEmpty, text);
   }
 
   public Table<T> whenEmpty(String text) {
-    return new Table<>(columns, items, ref, labels, text);
+    return new Table<>(columns, items, ref, labels, text, footnote);
   }
 
   /// The rows to show, in the order to show them.
@@ -64,7 +71,7 @@ public record Table<T>(
     column(state.sort())
         .ifPresent(
             column -> shown.sort(state.isReverse() ? column.order().reversed() : column.order()));
-    return new Table<>(columns, shown, ref, labels, whenEmpty);
+    return new Table<>(columns, shown, ref, labels, whenEmpty, footnote);
   }
 
   public int size() {

@@ -82,6 +82,7 @@ public final class Dashboard {
   private final LinkedBlockingQueue<DashEvent> events = new LinkedBlockingQueue<>(QUEUE);
   private final SwarmWatch watch;
   private final LogFeed logs;
+  private final DetailPoller poller;
   private final ExecutorService commands = workers("dash-commands", 1);
 
   /// What is only read does not wait for a command that takes long.
@@ -103,6 +104,7 @@ public final class Dashboard {
     this.screen = screen;
     this.watch = SwarmWatch.of(setup.client(), true, swarm -> post(new DashEvent.Heard(swarm)));
     this.logs = new LogFeed(setup.client(), this::post);
+    this.poller = new DetailPoller(setup.client(), this::post);
     var settings =
         new DashModel.Settings(setup.isReadOnly(), false, true, false, ZoneId.systemDefault())
             .of(setup.context(), setup.demo().map(DemoNodes::mode).orElse(DemoMode.NONE));
@@ -172,6 +174,7 @@ public final class Dashboard {
       Thread.currentThread().interrupt();
     } finally {
       watch.close();
+      poller.close();
       logs.close();
       commands.shutdownNow();
       questions.shutdownNow();
@@ -197,6 +200,7 @@ public final class Dashboard {
           DashEvent.Ran _,
           DashEvent.Noticed _ ->
           true;
+      case DashEvent.Polled _ -> true;
       case DashEvent.Explained _ -> true;
       // The watch has paced them.
       case DashEvent.Heard _ -> true;
@@ -234,6 +238,7 @@ public final class Dashboard {
       case DashCall.Lend(var line) -> lend(line);
       case DashCall.OpenLogs(var about) -> logs.open(about);
       case DashCall.CloseLogs _ -> logs.close();
+      case DashCall.Poll(var request) -> request.ifPresentOrElse(poller::open, poller::close);
       case DashCall.Refresh _ -> watch.refresh();
       case DashCall.Save(var name, var lines) -> save(name, lines);
       case DashCall.Mouse(var isOn) -> screen.mouse(isOn);

@@ -1,6 +1,8 @@
 package skep.tui.model;
 
 import java.util.List;
+import java.util.Optional;
+import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 
 /// Call that an update asks the event loop to make.
@@ -19,6 +21,11 @@ public sealed interface DashCall {
   record OpenLogs(Ref about) implements DashCall {}
 
   record CloseLogs() implements DashCall {}
+
+  /// Repeats this request, and no other; answered by [DashEvent.Polled].
+  ///
+  /// @param request empty: none
+  record Poll(Optional<Fetched.Request> request) implements DashCall {}
 
   /// Reads the last line that a failed task has logged; answered by [DashEvent.LastWords].
   record ReadLastWords(String taskId) implements DashCall {}

@@ -5,6 +5,7 @@ import java.util.List;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.ClickTarget;
 import skep.tui.keys.Key;
+import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.model.LogBook.LogEntry;
 import skep.watch.SwarmView;
@@ -33,6 +34,9 @@ public sealed interface DashEvent {
       entries = List.copyOf(entries);
     }
   }
+
+  /// The response to a [DashCall.Poll].
+  record Polled(Fetched fetched) implements DashEvent {}
 
   /// No more lines come for now.
   record LogsEnded(Ref about, String why) implements DashEvent {}

@@ -12,6 +12,7 @@ import skep.tui.cells.Area.Size;
 import skep.tui.cells.Style;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched;
 import skep.watch.SwarmView;
 
 /// State of the dashboard.
@@ -33,8 +34,8 @@ public record DashModel(
     List<String> history,
     KeyMap keys,
     Size size,
-    Instant now) {
-
+    Instant now,
+    Fetched fetched) {
   private static final int HISTORY_KEPT = 500;
 
   /// The line that says what was done last.
@@ -128,7 +129,8 @@ public record DashModel(
         List.of(),
         keys,
         size,
-        now);
+        now,
+        Fetched.NOTHING);
   }
 
   /// What the screen shows of the swarm.
@@ -136,7 +138,8 @@ public record DashModel(
     return new DashRows(
         held.orElse(swarm),
         new DashRows.Clock(now, settings.zone(), settings.isAbsolute()),
-        lastWords);
+        lastWords,
+        fetched);
   }
 
   public Place here() {
@@ -145,12 +148,14 @@ public record DashModel(
 
   public DashModel with(SwarmView swarm) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   public DashModel with(Trail trail) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   public DashModel with(Place place) {
@@ -159,37 +164,50 @@ public record DashModel(
 
   public DashModel with(Popup popup) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   public DashModel with(Echo echo) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   public DashModel with(LogBook logs) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   public DashModel with(SortedMap<String, String> lastWords) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   public DashModel with(Settings settings) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   public DashModel with(Size size) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
+  }
+
+  public DashModel with(Fetched fetched) {
+    return new DashModel(
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   public DashModel at(Instant now) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
+        fetched);
   }
 
   /// Says something in the last line but one.
@@ -211,13 +229,15 @@ public record DashModel(
         history,
         keys,
         size,
-        now);
+        now,
+        fetched);
   }
 
   /// With lines typed in earlier sessions.
   public DashModel remembering(List<String> lines) {
     return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, lines, keys, size, now);
+        swarm, held, trail, popup, echo, logs, lastWords, settings, lines, keys, size, now,
+        fetched);
   }
 
   /// With one more line typed.

@@ -11,6 +11,7 @@ import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.keys.Key;
+import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
 import skep.watch.SwarmView.DaemonConnection;
@@ -29,7 +30,7 @@ public final class DashUpdate {
 
   /// The dashboard after an event, and what is to be done outside.
   public static DashStep update(DashModel model, DashEvent event) {
-    var step = withLogs(happened(model, event));
+    var step = withPoll(model, withLogs(happened(model, event)));
     var after = Movement.pinned(Panes.withoutTroublesOver(step.model()));
     return new DashStep(after, step.calls());
   }
@@ -51,6 +52,7 @@ public final class DashUpdate {
           DashStep.of(isOpen(model, about) ? model.with(model.logs().with(entries)) : model);
       case DashEvent.LogsEnded(var about, var why) ->
           DashStep.of(isOpen(model, about) ? model.with(model.logs().saying(why)) : model);
+      case DashEvent.Polled(var fetched) -> DashStep.of(polled(model, fetched));
       case DashEvent.Ran ran -> DashStep.of(ran(model, ran));
       case DashEvent.Completed(var line, var candidates) ->
           DashStep.of(CommandPrompt.completed(model, line, candidates));
@@ -139,10 +141,40 @@ public final class DashUpdate {
     return isAsked ? model.with(here.with(new Place.Text("", lines))) : model;
   }
 
+  private static DashStep withPoll(DashModel before, DashStep step) {
+    var request = step.model().here().request();
+    if (request.equals(before.here().request())) {
+      return step;
+    }
+    var calls = new ArrayList<>(step.calls());
+    calls.add(new DashCall.Poll(request));
+    return new DashStep(step.model(), calls);
+  }
+
+  /// Drops a late response to an earlier view, and news while the screen is paused.
+  private static DashModel polled(DashModel model, Fetched fetched) {
+    boolean isHeld =
+        model.held().isPresent() && fetched.request().equals(model.fetched().request());
+    return isHeld || !fetched.request().equals(model.here().request())
+        ? model
+        : model.with(model.fetched().then(fetched));
+  }
+
+  /// A service's page shows its log, unless that means following very many tasks.
+  private static boolean showsLogs(DashModel model) {
+    var here = model.here();
+    return here.view() == View.LOGS
+        || (here.view() == View.SERVICE
+            && here.about()
+                .flatMap(ref -> model.sight().health().service(ref.id()))
+                .filter(service -> service.desired() <= LogBook.TASKS_ON_PAGE)
+                .isPresent());
+  }
+
   /// Logs are open exactly while they are looked at.
   private static DashStep withLogs(DashStep step) {
     var here = step.model().here();
-    Optional<Ref> wanted = here.view() == View.LOGS ? here.about() : Optional.empty();
+    Optional<Ref> wanted = showsLogs(step.model()) ? here.about() : Optional.empty();
     if (wanted.equals(step.model().logs().about())) {
       return step;
     }

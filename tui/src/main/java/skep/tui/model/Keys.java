@@ -376,6 +376,9 @@ final class Keys {
 
     /// @param isWhole of the whole service, also where one of its tasks is meant
     private static DashModel logs(DashModel model, DashRows sight, Ref ref, boolean isWhole) {
+      if (ref.kind() == Ref.Kind.CHANGE && model.here().view() == View.SERVICE) {
+        return logs(model, sight, model.here().about().orElseThrow(), true);
+      }
       var about =
           ref.kind() == Ref.Kind.TASK && isWhole
               ? ProposedActions.serviceOf(sight, ref).orElse(ref)
@@ -445,7 +448,7 @@ final class Keys {
             Optional.of(Place.of(isUpdating(sight, ref) ? View.ROLLOUT : View.SERVICE, ref));
         case TASK -> Optional.of(Place.of(View.LOGS, ref));
         case NETWORK -> Optional.of(Place.of(View.NETWORK, ref));
-        case VOLUME, SECRET, CONFIG -> Optional.of(Place.of(View.DESCRIBE, ref));
+        case VOLUME, SECRET, CONFIG, IMAGE, CHANGE -> Optional.of(Place.of(View.DESCRIBE, ref));
         case STACK -> Optional.of(Place.of(View.STACK, ref));
         case PORT -> Optional.of(Place.of(View.PORT, ref));
         case ROUTE -> subject(sight, ref).flatMap(service -> place(sight, service));

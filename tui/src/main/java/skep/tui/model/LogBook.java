@@ -24,6 +24,9 @@ public record LogBook(
   /// How many of the last lines of each task a search looks at.
   public static final int SEARCHED = 2000;
 
+  /// The most tasks whose logs a service's page follows without being asked.
+  public static final int TASKS_ON_PAGE = 20;
+
   public static final LogBook CLOSED = new LogBook(Optional.empty(), List.of(), true, false, "");
 
   public LogBook {

@@ -6,6 +6,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.EventTable;
+import skep.tui.lists.Fetched;
 import skep.tui.lists.NodeTable;
 import skep.tui.lists.Ref;
 import skep.tui.lists.ServiceTable;
@@ -30,8 +31,17 @@ public final class Pane {
 
   private final String title;
   private final BiFunction<DashRows, Place, Table<?>> rows;
+  private final Function<String, Optional<Fetched.Request>> request;
 
   private Pane(String title, BiFunction<DashRows, Place, Table<?>> rows) {
+    this(title, rows, _ -> Optional.empty());
+  }
+
+  private Pane(
+      String title,
+      BiFunction<DashRows, Place, Table<?>> rows,
+      Function<String, Optional<Fetched.Request>> request) {
+    this.request = request;
     this.title = title;
     this.rows = rows;
   }
@@ -66,6 +76,17 @@ public final class Pane {
                 all,
                 tasks.apply(all.health(), place.about().map(Ref::id).orElse("")),
                 place.isAll()));
+  }
+
+  /// The same pane, with rows that have to be requested while it is shown.
+  ///
+  /// @param needed by the id of the view's object, which is empty for the whole swarm
+  Pane fetching(Function<String, Fetched.Request> needed) {
+    return new Pane(title, rows, needed.andThen(Optional::of));
+  }
+
+  Optional<Fetched.Request> request(Place place) {
+    return request.apply(place.about().map(Ref::id).orElse(""));
   }
 
   public String title() {

@@ -3,6 +3,7 @@ package skep.tui.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import skep.tui.lists.Fetched;
 import skep.tui.lists.ListState;
 import skep.tui.lists.Ref;
 
@@ -53,6 +54,11 @@ public record Place(
 
   public Pane pane() {
     return view.panes().get(focus);
+  }
+
+  /// What has to be requested while this is shown.
+  Optional<Fetched.Request> request() {
+    return view.panes().stream().flatMap(pane -> pane.request(this).stream()).findFirst();
   }
 
   /// How the pane with the focus is looked at.

@@ -6,6 +6,7 @@ import skep.model.ClusterObject;
 import skep.tui.lists.Describe;
 import skep.tui.lists.Ref;
 import skep.tui.model.LogBook.LogEntry;
+import skep.view.ServiceHealth;
 
 /// Contents of text views.
 public final class Texts {
@@ -44,6 +45,8 @@ public final class Texts {
           case TASK -> swarm.task(ref.id()).map(swarm::taskName);
           case NETWORK, SECRET, CONFIG ->
               swarm.object(ref.kind().name(), ref.id()).map(ClusterObject::name);
+          case IMAGE -> Optional.of(ServiceHealth.image(ref.id()));
+          case CHANGE -> Optional.of("change");
           case SEARCH -> Optional.of("of all tasks: " + ref.id());
           default -> Optional.of(ref.id());
         };

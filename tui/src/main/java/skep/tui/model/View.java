@@ -4,6 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched.Request;
+import skep.tui.lists.HistoryTable;
+import skep.tui.lists.ImageTable;
 import skep.tui.lists.IngressTables;
 import skep.tui.lists.JobTable;
 import skep.tui.lists.ManagerTable;
@@ -37,11 +40,23 @@ public enum View {
   SECRETS("secrets", "sec secret secrets", Pane.of("Secrets", StoredFileTable::secrets)),
   CONFIGS("configs", "cfg config configs", Pane.of("Configs", StoredFileTable::configs)),
   JOBS("jobs", "job jobs", Pane.of("Jobs", JobTable::of)),
+  IMAGES(
+      "images",
+      "img image images",
+      Pane.of("Images", ImageTable::of).fetching(_ -> new Request.Images())),
+  HISTORY(
+      "history",
+      "history changes",
+      Pane.of("History", HistoryTable::of).fetching(Request.Changes::new)),
   VIEWS("views", "views", Pane.of("Views", _ -> ViewTable.of())),
 
   // Pages of one object, which have no words: they are opened from a list.
   NODE("node", "", Pane.tasks(SwarmHealth::tasksOnNode)),
-  SERVICE("service", "", Pane.tasks(SwarmHealth::tasksOfService)),
+  SERVICE(
+      "service",
+      "",
+      Pane.tasks(SwarmHealth::tasksOfService),
+      Pane.about("Last changes", HistoryTable::ofService).fetching(Request.Changes::new)),
   /// A service's tasks while it is updated: before and after, side by side.
   ROLLOUT(
       "rollout",

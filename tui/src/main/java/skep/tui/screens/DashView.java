@@ -69,7 +69,7 @@ public final class DashView {
     } else {
       ListScreen.draw(frame, area, model, sight);
     }
-    if (isStale(sight)) {
+    if (isStale(sight) || model.swarm().isSilent(model.now())) {
       frame.fade(area);
     }
   }
@@ -289,6 +289,21 @@ public final class DashView {
         var why = book.state().isEmpty() ? "no lines yet" : "";
         frame.put(area.x() + 1, area.y(), area.right(), why, Style.DIM);
       }
+      int count = book.entries().size();
+      int last = book.isFollowing() ? count - 1 : Math.min(count - 1, model.here().list().index());
+      entries(frame, text, last, model.here().list().filter().highlight(), model, sight);
+      foot(frame, area, model, last);
+    }
+
+    /// Draws the entries that fit, up to the one at index `last`.
+    static void entries(
+        Frame frame,
+        Area text,
+        int last,
+        Optional<Pattern> wanted,
+        DashModel model,
+        DashRows sight) {
+      var book = model.logs();
       var styles = styles(book.entries());
       boolean isSearch = isSearch(book);
       int wide =
@@ -297,8 +312,6 @@ public final class DashView {
               .max()
               .orElse(0);
       var rows = new ArrayList<Line>();
-      int count = book.entries().size();
-      int last = book.isFollowing() ? count - 1 : Math.min(count - 1, model.here().list().index());
       for (int i = last; i >= 0 && rows.size() < text.height(); i--) {
         var entry = book.entries().get(i);
         var lines =
@@ -308,12 +321,10 @@ public final class DashView {
           rows.addFirst(lines.get(k));
         }
       }
-      var wanted = model.here().list().filter().highlight();
       for (int i = 0; i < rows.size(); i++) {
         rows.get(i).draw(frame, text.x() + 1, text.y() + i, text.right());
         mark(frame, text, text.y() + i, rows.get(i), wanted);
       }
-      foot(frame, area, model, last);
     }
 
     private static void foot(Frame frame, Area area, DashModel model, int last) {

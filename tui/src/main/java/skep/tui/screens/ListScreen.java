@@ -31,9 +31,13 @@ final class ListScreen {
   static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
     crumbs(frame, area, model, sight);
     var here = model.here();
+    if (here.view() == View.SERVICE && !here.isZoomed() && !here.isSplit()) {
+      ServicePage.draw(frame, area.below(1), model, sight);
+      return;
+    }
     var rest = plots(frame, area.below(1), sight, here);
     int count = here.view().panes().size();
-    if (here.isZoomed() || count == 1) {
+    if (here.isZoomed() || count == 1 || here.view() == View.SERVICE) {
       single(frame, rest, model, sight);
       return;
     }
@@ -204,7 +208,7 @@ final class ListScreen {
                   row ->
                       Line.of("%d/%d ".formatted(row.running(), row.desired()))
                           .plus(row.word(), Style.of(row.tone()))
-                          .plus("  " + row.image() + "  " + row.ports(), Style.DIM))
+                          .plus("  " + row.image(), Style.DIM))
               .findFirst()
               .orElse(Line.EMPTY);
       case NETWORK ->

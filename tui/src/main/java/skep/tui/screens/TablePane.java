@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Frame;
+import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.ListState;
@@ -32,10 +33,13 @@ final class TablePane {
 
   private TablePane() {}
 
-  static void draw(Frame frame, Area area, DashModel model, DashRows sight, int index) {
+  static void draw(Frame frame, Area whole, DashModel model, DashRows sight, int index) {
     var here = model.here();
     var table = Panes.table(sight, here, index);
     var list = here.lists().get(index);
+    var area = table.footnote().isEmpty() ? whole : whole.above(1);
+    Line.of(table.footnote(), Style.DIM)
+        .draw(frame, whole.x() + MARGIN, whole.bottom() - 1, whole.right());
     boolean hasFocus = here.focus() == index;
     if (table.size() == 0) {
       var text =
@@ -46,6 +50,9 @@ final class TablePane {
     }
     int position = table.position(list);
     var note = hasFocus ? note(table, position, area.width()) : List.<String>of();
+    // The row with the cursor stays in sight.
+    note = note.subList(0, Math.clamp(area.height() - 2, 0, note.size()));
+    var noteStyle = table.cell(position, table.columns().size() - 1).style();
     var rows = area.below(1).above(note.size());
     int first = first(position, rows.height(), table.size());
     int last = Math.min(table.size(), first + rows.height());
@@ -70,7 +77,7 @@ final class TablePane {
           area.bottom() - note.size() + i,
           area.right(),
           note.get(i),
-          Style.WARN);
+          noteStyle == Style.BAD ? Style.WARN : noteStyle);
     }
   }
 

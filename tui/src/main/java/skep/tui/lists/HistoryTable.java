@@ -1,0 +1,105 @@
+package skep.tui.lists;
+
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import skep.client.ChangeHistory;
+import skep.model.HistoryEntry;
+import skep.tui.cells.Style;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+
+/// Changes and failures, newest first, as `skep changes` has them.
+public final class HistoryTable {
+  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
+
+  private HistoryTable() {}
+
+  public static Table<HistoryEntry> of(DashRows rows) {
+    var fetched = rows.fetched().to(new Fetched.Request.Changes(""));
+    return table(rows, fetched, true)
+        .withFootnote(
+            fetched.gap().isEmpty()
+                ? fetched.history().map(history -> beginning(rows, history)).orElse("")
+                : fetched.gap());
+  }
+
+  public static Table<HistoryEntry> ofService(DashRows rows, Ref service) {
+    var fetched = rows.fetched().to(new Fetched.Request.Changes(service.id()));
+    var table = table(rows, fetched, false);
+    return table.size() == 0 ? table : table.withFootnote(fetched.gap());
+  }
+
+  private static Table<HistoryEntry> table(DashRows rows, Fetched fetched, boolean hasNames) {
+    var columns = new ArrayList<Column<HistoryEntry>>();
+    columns.add(
+        Column.text("WHEN", 7, 0, (HistoryEntry entry) -> Cell.dim(rows.relative(entry.time())))
+            .sortedBy(Comparator.comparing(HistoryEntry::time).reversed()));
+    columns.add(Column.text("WHO", 6, 1, entry -> Cell.of(entry.who())));
+    columns.add(Column.text("ACTION", 6, 0, HistoryTable::action));
+    if (hasNames) {
+      columns.add(
+          Column.text("KIND", 6, 4, entry -> Cell.dim(entry.objectKind().replace('_', ' '))));
+      columns.add(Column.text("NAME", 8, 0, entry -> Cell.of(entry.name())));
+    }
+    columns.add(
+        Column.wide("DETAILS", 12, 0, entry -> Cell.of(String.join("; ", details(rows, entry)))));
+    var entries = fetched.history().map(ChangeHistory::entries).orElse(List.of());
+    return Table.of(columns, entries.reversed(), entry -> new Ref(Ref.Kind.CHANGE, entry.id()))
+        .whenEmpty(fetched.gap().isEmpty() ? "nothing is recorded" : hasNames ? "" : fetched.gap());
+  }
+
+  static Optional<HistoryEntry> find(DashRows rows, String id) {
+    return rows.fetched().history().stream()
+        .flatMap(history -> history.entries().stream())
+        .filter(entry -> entry.id().equals(id))
+        .findFirst();
+  }
+
+  static List<String> details(DashRows rows, HistoryEntry entry) {
+    var lines = new ArrayList<>(entry.details());
+    var where = entry.nodes().isEmpty() ? "" : " on " + String.join(", ", entry.nodes());
+    if (entry.count() > 1) {
+      lines.add(
+          "%d times%s, last %s".formatted(entry.count(), where, rows.relative(entry.lastTime())));
+    } else if (!where.isEmpty()) {
+      lines.add(where.strip());
+    }
+    return lines;
+  }
+
+  static String time(DashRows rows, Instant at) {
+    return TIME.format(at.atZone(rows.clock().zone()));
+  }
+
+  private static Cell action(HistoryEntry entry) {
+    return new Cell(
+        entry.action(), entry.type() == HistoryEntry.EntryType.FAILURE ? Style.BAD : Style.PLAIN);
+  }
+
+  private static String beginning(DashRows rows, ChangeHistory history) {
+    if (!history.waitsFor().isEmpty()) {
+      return "nothing is recorded until %s has a newer skep"
+          .formatted(String.join(", ", history.waitsFor()));
+    }
+    if (history.omitted() > 0) {
+      return "%d older entries: `skep changes` shows them".formatted(history.omitted());
+    }
+    return history
+        .changesSince()
+        .map(
+            changes ->
+                history
+                    .failuresSince()
+                    .filter(failures -> !failures.equals(changes))
+                    .map(
+                        failures ->
+                            "changes since %s, failures since %s"
+                                .formatted(time(rows, changes), time(rows, failures)))
+                    .orElse("the history begins at " + time(rows, changes)))
+        .orElse("");
+  }
+}

@@ -1,0 +1,164 @@
+package skep.tui.lists;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.client.IngressPort;
+import skep.client.RouteInfo;
+import skep.model.StoredFile;
+import skep.tui.cells.Line;
+import skep.tui.cells.Style;
+import skep.view.ScheduleText;
+import skep.view.ServiceHealth;
+import skep.view.VolumeText;
+
+/// What a service's page says above its tasks: problems, addresses, traffic, data and files.
+public final class ServiceFacts {
+  private static final int LABEL = 9;
+  private static final int SAMPLES = 16;
+
+  private final DashRows rows;
+  private final ServiceHealth service;
+  private final List<Line> lines = new ArrayList<>();
+
+  private ServiceFacts(DashRows rows, ServiceHealth service) {
+    this.rows = rows;
+    this.service = service;
+  }
+
+  /// One line for each fact, the most important first.
+  public static List<Line> of(DashRows rows, ServiceHealth service) {
+    var facts = new ServiceFacts(rows, service);
+    facts.problems();
+    routes(rows, service).forEach(facts::route);
+    facts.ports();
+    facts.data();
+    facts.files();
+    service
+        .service()
+        .scheduleStatus()
+        .ifPresent(status -> facts.add("Runs", Line.of(ScheduleText.summary(status))));
+    return facts.lines;
+  }
+
+  /// The addresses of its routes.
+  static List<String> urls(DashRows rows, ServiceHealth service) {
+    return routes(rows, service).stream()
+        .filter(route -> !route.state().equals(RouteInfo.UNUSED))
+        .map(ServiceFacts::url)
+        .toList();
+  }
+
+  /// Requests to its routes and new connections to its ports, per second; empty without either.
+  static Optional<Double> traffic(DashRows rows, ServiceHealth service) {
+    return Stream.concat(
+            routes(rows, service).stream().map(RouteInfo::requestsPerSecond),
+            published(rows, service).stream().map(IngressPort::connectionsPerSecond))
+        .reduce(Double::sum);
+  }
+
+  private static List<RouteInfo> routes(DashRows rows, ServiceHealth service) {
+    return rows.swarm().routes().stream()
+        .filter(
+            route -> route.serviceId().equals(service.service().id()) && !route.route().isEmpty())
+        .toList();
+  }
+
+  private static List<IngressPort> published(DashRows rows, ServiceHealth service) {
+    return rows.swarm().ports().stream()
+        .filter(port -> port.serviceId().equals(service.service().id()))
+        .toList();
+  }
+
+  private static String url(RouteInfo route) {
+    return (route.tls().isEmpty() ? "http://" : "https://") + route.route();
+  }
+
+  private void problems() {
+    for (var problem : rows.swarm().problemList(rows.now())) {
+      boolean isOwn = problem.id().equals(service.service().id());
+      if (isOwn || problem.services().contains(service.name())) {
+        add(
+            "Problem",
+            Line.of(
+                (isOwn ? "" : problem.name() + ": ") + problem.cause(), Style.of(problem.tone())));
+      }
+    }
+  }
+
+  private void route(RouteInfo route) {
+    var line = Line.of(url(route), Style.STRONG);
+    if (!route.state().equals(RouteInfo.SERVING)) {
+      boolean isBroken = route.refusesClients() || route.state().equals(RouteInfo.FAILING);
+      line = line.plus("  " + route.state(), isBroken ? Style.BAD : Style.WARN);
+    }
+    if (route.isProxied()) {
+      line =
+          line.plus("  %s req/s".formatted(Amounts.rate(route.requestsPerSecond())))
+              .plus(
+                  route.errorsPerSecond() > 0
+                      ? "  %s err/s".formatted(Amounts.rate(route.errorsPerSecond()))
+                      : "",
+                  Style.BAD)
+              .plus(
+                  route.p95Millis() > 0 ? "  p95 <%dms".formatted(route.p95Millis()) : "",
+                  Style.DIM);
+    }
+    add("URL", line);
+  }
+
+  private void ports() {
+    if (!service.ports().isEmpty()) {
+      add("Ports", Line.of(service.ports(), Style.STRONG));
+    }
+    var ports = published(rows, service);
+    if (!ports.isEmpty()) {
+      double rate = ports.stream().mapToDouble(IngressPort::connectionsPerSecond).sum();
+      long open = ports.stream().mapToLong(IngressPort::active).sum();
+      var samples = rows.swarm().usage().history(service.service().id()).connections();
+      var last = samples.subList(Math.max(0, samples.size() - SAMPLES), samples.size());
+      add(
+          "Traffic",
+          Line.of("%s connections/s, %d open  ".formatted(Amounts.rate(rate), open))
+              .plus(Amounts.spark(last, last.stream().reduce(0.0, Math::max)), Style.HEADING));
+    }
+  }
+
+  private void data() {
+    for (var volume : rows.swarm().data().volumesOf(service.name())) {
+      var others = VolumeText.otherCopies(volume);
+      add(
+          "Data",
+          Line.of(volume.name() + " " + VolumeText.location(volume))
+              .plus(VolumeText.sizeBytes(volume).map(size -> ", " + Amounts.bytes(size)).orElse(""))
+              .plus("  " + VolumeText.state(volume), Style.of(VolumeText.tone(volume)))
+              .plus(others.isEmpty() ? "" : "  also on " + others, Style.DIM));
+    }
+    for (var mount : service.service().spec().taskTemplate().containerSpec().mounts()) {
+      if (mount.type().equals("bind")) {
+        add("Bind", Line.of(mount.source()).plus("  at " + mount.target(), Style.DIM));
+      }
+    }
+  }
+
+  private void files() {
+    var container = service.service().spec().taskTemplate().containerSpec();
+    names("Secrets", container.secrets());
+    names("Configs", container.configs());
+  }
+
+  private void names(String label, List<? extends StoredFile.FileReference> files) {
+    if (!files.isEmpty()) {
+      add(
+          label,
+          Line.of(
+              String.join(
+                  ", ", files.stream().map(StoredFile.FileReference::name).distinct().toList())));
+    }
+  }
+
+  private void add(String label, Line text) {
+    lines.add(Line.of(label, Style.HEADING).to(LABEL).plus(text));
+  }
+}

@@ -1,0 +1,79 @@
+package skep.tui.live;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.ChangeHistory;
+import skep.client.PushedImages;
+import skep.client.PushedImages.ImageUse;
+import skep.client.UnreachableException;
+import skep.model.ModelJson;
+import skep.tui.lists.Fetched;
+import skep.tui.model.DashEvent;
+
+/// Repeats the request of the view that is shown, on a thread of its own.
+final class DetailPoller implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int ENTRIES = 500;
+  private static final int ENTRIES_OF_SERVICE = 50;
+  private static final int NOT_FOUND = 404;
+
+  private final ApiClient client;
+  private final Consumer<DashEvent> sink;
+  private Optional<Thread> running = Optional.empty();
+
+  DetailPoller(ApiClient client, Consumer<DashEvent> sink) {
+    this.client = client.withTimeout(TIMEOUT);
+    this.sink = sink;
+  }
+
+  void open(Fetched.Request request) {
+    close();
+    running =
+        Optional.of(Thread.ofPlatform().daemon(true).name("dash-poll").start(() -> poll(request)));
+  }
+
+  @Override
+  public void close() {
+    running.ifPresent(Thread::interrupt);
+    running = Optional.empty();
+  }
+
+  private void poll(Fetched.Request request) {
+    try {
+      while (true) {
+        var fetched = read(request);
+        if (Thread.currentThread().isInterrupted()) {
+          return;
+        }
+        sink.accept(new DashEvent.Polled(fetched));
+        Thread.sleep(INTERVAL);
+      }
+    } catch (InterruptedException _) {
+      // another view is shown
+    }
+  }
+
+  private Fetched read(Fetched.Request request) {
+    try {
+      return switch (request) {
+        case Fetched.Request.Images _ ->
+            Fetched.of(ModelJson.readList(ImageUse.class, client.get(PushedImages.PATH).bytes()));
+        case Fetched.Request.Changes changes -> {
+          int limit = changes.subject().isEmpty() ? ENTRIES : ENTRIES_OF_SERVICE;
+          yield Fetched.of(
+              changes, ChangeHistory.read(client, changes.subject(), Optional.empty(), limit));
+        }
+      };
+    } catch (ApiException e) {
+      boolean isOlder = e.status() == NOT_FOUND && e.kind().isEmpty();
+      return Fetched.failed(
+          request, isOlder ? "the managers need a newer skep" : String.valueOf(e.getMessage()));
+    } catch (UnreachableException | IllegalArgumentException e) {
+      return Fetched.failed(request, String.valueOf(e.getMessage()));
+    }
+  }
+}
