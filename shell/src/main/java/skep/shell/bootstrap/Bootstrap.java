@@ -28,6 +28,7 @@ import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
 import skep.text.Value;
 
@@ -318,7 +319,12 @@ final class Bootstrap implements AutoCloseable {
     session.line(
         "Preflight  %d host%s  %s   (read-only, nothing changed yet)"
             .formatted(sights.size(), sights.size() == 1 ? "" : "s", RunLines.seconds(took)));
-    session.console().out().print(PreflightText.table(sights, firewalls().relevant(tries)));
+    session
+        .console()
+        .out()
+        .print(
+            PreflightText.table(
+                sights, firewalls().relevant(tries), OutputFlags.width(session.console())));
     session.console().out().print(PreflightText.faults(faults));
     var keys = HostProbe.newKeys(sights);
     if (!keys.isEmpty() && !looking.isNewTrusted()) {

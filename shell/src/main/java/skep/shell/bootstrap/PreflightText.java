@@ -19,11 +19,12 @@ final class PreflightText {
 
   private PreflightText() {}
 
-  static String table(List<HostReport> sights, List<PortTry> tries) {
+  /// @param columns of the terminal; 0: not known, or none
+  static String table(List<HostReport> sights, List<PortTry> tries, int columns) {
     var lines =
         new TextTable("HOST  SSH  KEY  SUDO  OS/ARCH  DOCKER  CPU/RAM/DISK  CLOCK  SKEP  PORTS TO");
     sights.forEach(sight -> lines.row(line(sight, tries)));
-    return lines.toString();
+    return lines.fitted(columns);
   }
 
   private static List<String> line(HostReport sight, List<PortTry> tries) {

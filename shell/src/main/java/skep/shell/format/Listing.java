@@ -6,13 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import skep.shell.format.TextTable.Spacing;
 import skep.template.Template;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.text.YamlText;
-import skep.view.DisplayWidth;
 
 /// A list of objects and the formats that it can be shown in. One call adds a column to the table,
 /// to JSON and YAML, and to templates. `-q` prints the first column.
@@ -178,78 +176,5 @@ public final class Listing<T> {
     var out = new StringBuilder();
     lines.forEach(line -> out.append(line).append('\n'));
     return out.toString();
-  }
-
-  /// Makes a table fit a terminal: with less space between the columns, then by cutting what can be
-  /// looked up elsewhere. An image loses its registry and keeps its tag; the rest of an id is not
-  /// needed in commands. Nothing else is cut, least of all errors.
-  static final class FitToWidth {
-    private static final String IMAGE = "IMAGE";
-    private static final String ID = "ID";
-    private static final List<String> CUT_FIRST = List.of(IMAGE, "PORTS", ID, "ENGINE VERSION");
-    private static final Pattern LONG_ID = Pattern.compile("^(\\w{12})\\w+");
-    private static final int MIN = 10;
-
-    private FitToWidth() {}
-
-    /// @param lines headers first
-    /// @param columns of the terminal; 0: not known, everything is shown
-    static String render(List<List<String>> lines, int columns, boolean isColoured) {
-      if (columns == 0 || TextTable.width(lines, Spacing.DOCKER) <= columns) {
-        return TextTable.render(lines, Spacing.DOCKER, isColoured);
-      }
-      var fitted = lines;
-      for (var header : CUT_FIRST) {
-        int excess = TextTable.width(fitted, Spacing.NARROW) - columns;
-        int column = lines.getFirst().indexOf(header);
-        if (excess > 0 && column >= 0) {
-          fitted = cut(fitted, column, excess);
-        }
-      }
-      return TextTable.render(fitted, Spacing.NARROW, isColoured);
-    }
-
-    private static List<List<String>> cut(List<List<String>> lines, int column, int excess) {
-      int widest =
-          lines.stream().mapToInt(line -> DisplayWidth.of(line.get(column))).max().orElse(0);
-      int limit = Math.max(MIN, widest - excess);
-      var header = lines.getFirst().get(column);
-      var cut = new ArrayList<List<String>>();
-      for (var line : lines) {
-        var cells = new ArrayList<>(line);
-        var cell = line.get(column);
-        cells.set(
-            column,
-            switch (header) {
-              case IMAGE -> end(cell, limit);
-              case ID -> LONG_ID.matcher(cell).replaceFirst("$1");
-              default -> start(cell, limit);
-            });
-        cut.add(cells);
-      }
-      return cut;
-    }
-
-    private static String end(String text, int limit) {
-      if (DisplayWidth.of(text) <= limit) {
-        return text;
-      }
-      int start = 0;
-      while (DisplayWidth.of(text.substring(start)) > limit - 1) {
-        start = text.offsetByCodePoints(start, 1);
-      }
-      return "…" + text.substring(start);
-    }
-
-    private static String start(String text, int limit) {
-      if (DisplayWidth.of(text) <= limit) {
-        return text;
-      }
-      int end = text.length();
-      while (DisplayWidth.of(text.substring(0, end)) > limit - 1) {
-        end = text.offsetByCodePoints(end, -1);
-      }
-      return text.substring(0, end) + "…";
-    }
   }
 }

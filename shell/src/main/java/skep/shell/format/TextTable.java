@@ -45,6 +45,13 @@ public final class TextTable {
     return render(lines);
   }
 
+  /// For a table with headers and a cell for each of them.
+  ///
+  /// @param columns of the terminal; 0: not known, or none
+  public String fitted(int columns) {
+    return FitToWidth.render(lines, columns, false);
+  }
+
   /// Lines of cells, each line ended by a newline; lines may have different numbers of cells.
   static String render(List<List<String>> table) {
     return render(table, Spacing.DOCKER, false);
@@ -55,10 +62,12 @@ public final class TextTable {
     var lines = table.stream().map(cells -> cells.stream().map(SafeText::line).toList()).toList();
     var widths = widths(lines, spacing);
     var out = new StringBuilder();
-    for (var cells : lines) {
+    for (int line = 0; line < lines.size(); line++) {
+      var cells = lines.get(line);
       for (int i = 0; i < cells.size(); i++) {
         var cell = cells.get(i);
-        boolean isRed = isColoured && TroubledCells.isWrong(lines.getFirst().get(i), cell);
+        boolean isRed =
+            isColoured && line > 0 && TroubledCells.isWrong(lines.getFirst().get(i), cell);
         out.append(isRed ? RED + cell + PLAIN : cell);
         if (i < cells.size() - 1) {
           out.repeat(' ', widths.get(i) - DisplayWidth.of(cell));

@@ -26,8 +26,71 @@ class FormatsTest {
             ID  IMAGE                         ERROR
             a1  …xample.com/team/image:1.2.3  a long error that nobody may cut, however narrow it gets
             """);
-    assertThat(LISTING.render("", 20, false)).contains("…age:1.2.3", "narrow it gets");
+    assertThat(LISTING.render("", 20, false).replaceAll("\\s+", " "))
+        .contains("image:1.2.3", "error: a long error that nobody may cut, however narrow it gets");
     assertThat(LISTING.render("", 0, false)).contains("registry.example.com/team/image");
+  }
+
+  @Test
+  void at_80_columns_an_error_stands_below_its_task() {
+    var tasks = new TextTable("ID  NAME  IMAGE  NODE  DESIRED STATE  CURRENT STATE  ERROR  PORTS");
+    tasks.row(
+        "7nyusgxtigat",
+        "shop_web.1",
+        "shop/web:1.4",
+        "docker-node01",
+        "Running",
+        "Running about a minute ago",
+        "",
+        "");
+    tasks.row(
+        "dh3s2skylwge",
+        "shop_web.2",
+        "shop/web:1.4",
+        "docker-node02",
+        "Shutdown",
+        "Failed 2 minutes ago",
+        "task: non-zero exit (1)",
+        "");
+
+    assertThat(tasks.fitted(80))
+        .isEqualTo(
+            """
+            NAME        IMAGE         NODE           CURRENT STATE               PORTS
+            shop_web.1  shop/web:1.4  docker-node01  Running about a minute ago
+            shop_web.2  shop/web:1.4  docker-node02  Failed 2 minutes ago
+                error: task: non-zero exit (1)
+            """);
+    assertThat(tasks.fitted(0)).isEqualTo(tasks.toString());
+  }
+
+  @Test
+  void at_80_columns_the_preflight_loses_nothing() {
+    var hosts =
+        new TextTable("HOST  SSH  KEY  SUDO  OS/ARCH  DOCKER  CPU/RAM/DISK  CLOCK  SKEP  PORTS TO");
+    var cells =
+        List.of(
+            "docker-node01",
+            "42ms",
+            "known",
+            "password",
+            "debian12/amd64",
+            "20.10.24",
+            "16/64G/400G",
+            "+0.1s",
+            "no swarm",
+            "docker-node02 ok  docker-node03 X");
+    hosts.row(cells);
+
+    assertThat(hosts.fitted(80)).contains(cells);
+    assertThat(hosts.fitted(80).lines()).allMatch(line -> line.length() <= 80);
+  }
+
+  @Test
+  void the_heading_of_errors_is_not_red() {
+    var table = List.of(List.of("NAME", "ERROR"), List.of("web.1", ""));
+
+    assertThat(TextTable.render(table, Spacing.DOCKER, true)).doesNotContain("\033");
   }
 
   @ParameterizedTest
