@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +32,6 @@ import skep.log.DaemonLog;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterSpec.CaConfig;
-import skep.model.NodeVolumes.VolumeCopy;
 import skep.outgoing.OutgoingHttp;
 
 /// The `skep demo` command: three managers and two workers in this process, on loopback, with the
@@ -51,6 +49,11 @@ public final class Demo implements AutoCloseable {
   private final CommandHandler commands;
   private final List<Daemon> daemons = new ArrayList<>();
   private final List<NodeSettings> settings = new ArrayList<>();
+
+  /// The last simulated engine of each node, and those that ended with their node; by its name.
+  private final Map<String, EmbeddedEngine> engines = new ConcurrentHashMap<>();
+
+  private final Map<String, EmbeddedEngine> crashed = new ConcurrentHashMap<>();
 
   /// Numbers of the nodes that were killed.
   private final SortedSet<Integer> killed = new TreeSet<>();
@@ -117,6 +120,7 @@ public final class Demo implements AutoCloseable {
     if (!killed.add(number)) {
       throw new IOException(name + " was killed already");
     }
+    Optional.ofNullable(engines.get(name)).ifPresent(engine -> crashed.put(name, engine));
     daemon(number).close();
   }
 
@@ -176,11 +180,11 @@ public final class Demo implements AutoCloseable {
 
   private Daemon add(int number, boolean isDocker, String version) throws IOException {
     var name = "node" + number;
-    var disk = new TreeMap<String, VolumeCopy>();
+
     Function<String, Engine> engine =
         isDocker
             ? clusterId -> DockerEngine.ofEnvironment(clusterId + "-" + name)
-            : _ -> new EmbeddedEngine(name, version, ports, disk);
+            : _ -> simulatedEngine(name, version);
     // All nodes share this machine's ports: the first answers them for all.
     Function<String, Ingress> ingress = number == 1 ? IngressRuntime::portable : _ -> Ingress.NONE;
     settings.add(
@@ -203,6 +207,13 @@ public final class Demo implements AutoCloseable {
     var daemon = new Daemon(settings.getLast());
     daemons.add(daemon);
     return daemon;
+  }
+
+  private Engine simulatedEngine(String name, String version) {
+    var before = crashed.remove(name);
+    var engine = before == null ? new EmbeddedEngine(name, version, ports) : before.restarted();
+    engines.put(name, engine);
+    return engine;
   }
 
   Path socket(int number) {

@@ -80,7 +80,7 @@ final class SampleStack implements AutoCloseable {
           secrets: [db_password]
           volumes: ["data:/var/lib/postgresql/data"]
         report:
-          image: hello-world
+          image: hello-world:1
           labels: {skep.schedule: "*/2 * * * *"}
       volumes:
         data:

@@ -88,7 +88,7 @@ class ShellTest {
               cp           Copy files or directories between this machine and a task
               daemon       Run this machine's node until told to stop
               dash         Show the whole swarm live, and run it, in a full-screen terminal
-              demo         Run a whole swarm on this machine, to try things out
+              demo         Try a swarm on this machine, with simulated containers
               dial-stdio   Connect standard input and output to this machine's daemon
               doctor       Check this node and its swarm, and suggest fixes
               down         Remove the Compose project in this directory, and keep its data

@@ -69,6 +69,9 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   private static final Duration END_AFTER = Duration.ofSeconds(1);
   private static final int ID_BYTES = 32;
 
+  /// The exit code that Docker gives the containers of a host that lost its power.
+  private static final int LOST_WITH_HOST = 255;
+
   private final TreeMap<String, BridgeNetwork> networks = new TreeMap<>();
 
   /// By container id.
@@ -83,6 +86,11 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   private final EmbeddedOverlay overlay;
   private final EmbeddedImages images;
   private final MemoryVolumes volumes;
+  private final SortedMap<String, VolumeCopy> disk;
+
+  /// The containers as {@link #close} left them. Guarded by `containers`.
+  private final List<EmbeddedContainer> stopped = new ArrayList<>();
+
   private final Random random = new Random();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
@@ -101,9 +109,9 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     this(node, version, ports, new TreeMap<>());
   }
 
-  /// @param disk the node's volumes, which outlive this engine
-  public EmbeddedEngine(
+  private EmbeddedEngine(
       String node, String version, Map<String, Integer> ports, SortedMap<String, VolumeCopy> disk) {
+    this.disk = disk;
     this.volumes = new MemoryVolumes(new VolumeHost(), disk);
     this.node = node;
     this.version = version;
@@ -124,11 +132,26 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
       for (var container : containers.values()) {
         container.server().ifPresent(server -> server.stop(0));
         ports.remove(container.task().id());
+        container.log().end();
+        stopped.add(
+            container.phase() == Phase.RUNNING
+                ? container.exited(LOST_WITH_HOST, Instant.now())
+                : container);
       }
       containers.clear();
     }
     threads.shutdownNow();
     images.close();
+  }
+
+  /// The engine of the same node after a restart: it has the volumes, and the containers have
+  /// exited. This engine must be closed.
+  public EmbeddedEngine restarted() {
+    var next = new EmbeddedEngine(node, version, ports, disk);
+    synchronized (containers) {
+      stopped.forEach(container -> next.containers.put(container.id(), container));
+    }
+    return next;
   }
 
   @Override

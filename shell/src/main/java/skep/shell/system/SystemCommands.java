@@ -37,9 +37,13 @@ public final class SystemCommands {
             .examples("skep daemon")
             .runs(
                 (session, arguments) -> exit(session.nodeEntry().daemon(arguments.positionals()))),
-        Command.of("demo", "Run a whole swarm on this machine, to try things out")
+        Command.of("demo", "Try a swarm on this machine, with simulated containers")
             .takes(Positionals.passedOn("[-- COMMAND [ARG...]]"))
-            .flags(Option.flag("--docker", "", "Real containers, by this machine's Docker Engine"))
+            .flags(
+                Option.flag(
+                    "--docker",
+                    "",
+                    "Real containers of this machine's Docker Engine; no dashboard"))
             .examples("skep demo", "skep demo --docker", "skep demo -- node ls")
             .runs((session, arguments) -> exit(session.nodeEntry().demo(arguments.positionals()))),
         DoctorCommand.command(),

@@ -127,7 +127,7 @@ public final class ServiceFacts {
 
   private void data() {
     for (var volume : rows.swarm().data().volumesOf(service.name())) {
-      var others = VolumeText.otherCopies(volume);
+      var others = VolumeText.homes(volume).isEmpty() ? "" : VolumeText.otherCopies(volume);
       add(
           "Data",
           Line.of(volume.name() + " " + VolumeText.location(volume))

@@ -1,5 +1,6 @@
 package skep.tui.lists;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -15,6 +16,7 @@ import skep.watch.SwarmUsage.LoadHistory;
 
 /// The list of services.
 public final class ServiceTable {
+  private static final String TRAFFIC = "TRAFFIC";
   private static final int BAR = 6;
   private static final int SAMPLES = 8;
   private static final double CORE = 100;
@@ -22,7 +24,11 @@ public final class ServiceTable {
   private ServiceTable() {}
 
   public static Table<ServiceHealth> of(DashRows sight, List<ServiceHealth> rows) {
-    return Table.of(columns(sight), rows, Ref::of).labelled(row -> row.service().spec().labels());
+    var columns = new ArrayList<>(columns(sight));
+    if (sight.swarm().ports().isEmpty() && sight.swarm().routes().isEmpty()) {
+      columns.removeIf(column -> column.title().equals(TRAFFIC));
+    }
+    return Table.of(columns, rows, Ref::of).labelled(row -> row.service().spec().labels());
   }
 
   private static List<Column<ServiceHealth>> columns(DashRows sight) {
@@ -32,9 +38,9 @@ public final class ServiceTable {
         Column.text("STATE", 8, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
         Column.text("IMAGE", 10, 2, row -> Cell.of(row.image())),
         Column.number(
-            "TRAFFIC",
+            TRAFFIC,
             7,
-            2,
+            1,
             row ->
                 ServiceFacts.traffic(sight, row)
                     .map(rate -> Cell.of(Amounts.rate(rate) + "/s"))

@@ -262,7 +262,7 @@ public final class Dashboard {
       setup.demo().orElseThrow().kill(name);
       post(
           new DashEvent.Noticed(
-              "killed %s: the swarm notices in a few seconds; %s revives it"
+              "killed %s: it counts as down after about 15 s; %s revives it"
                   .formatted(name, DemoKeys.REVIVE)));
     } catch (IOException e) {
       post(new DashEvent.Noticed("not killed: " + e.getMessage()));

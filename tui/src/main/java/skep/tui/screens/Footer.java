@@ -186,7 +186,10 @@ final class Footer {
     if (here.view().panes().size() > 1) {
       add(hints, model, Action.Move.PANE, "pane");
     }
-    hints.add(new Hint("0-9", "views"));
+    var views = model.keys().key(Action.Go.VIEWS);
+    if (!views.isEmpty()) {
+      hints.add(new Hint(views, "views", !isText && model.trail().isTop()));
+    }
     var help = model.keys().key(Action.Do.HELP);
     if (!help.isEmpty()) {
       hints.add(new Hint(help, "help", true));

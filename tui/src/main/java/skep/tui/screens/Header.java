@@ -123,6 +123,10 @@ final class Header {
     var quorum = status.quorumState();
     var tone = quorum.tone();
     var text = status.state();
+    if (tone == Tone.GOOD && sight.swarm().objects().isEmpty()) {
+      // Nothing is known of the services yet, or this node may not show them.
+      return new Part("… managers answer", Style.DIM, 0);
+    }
     if (!problems.isEmpty() && tone != Tone.BAD) {
       var count = Problem.count(problems).toUpperCase(Locale.ROOT);
       text = quorum == QuorumState.HEALTHY ? count : text + ", " + count;

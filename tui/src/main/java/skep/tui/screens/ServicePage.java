@@ -95,7 +95,7 @@ final class ServicePage {
     var key = model.keys().key(Action.Look.SERVICE_LOGS);
     var book = model.logs();
     Line.of(" Log ", Style.HEADING)
-        .plus(key.isEmpty() ? "" : key + " opens it ", Style.DIM)
+        .plus(key.isEmpty() ? "" : "(" + key + " opens it) ", Style.DIM)
         .plus(book.state().isEmpty() ? "" : " " + book.state() + " ", Style.WARN)
         .draw(frame, 2, area.y(), area.right() - 2);
     var inner = new Area(1, area.y() + 1, area.width() - 2, area.height() - 1);

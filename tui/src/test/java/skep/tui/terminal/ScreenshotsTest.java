@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.model.Task.TaskState;
 import skep.tui.BadUpdate;
+import skep.tui.SampleShop;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
@@ -35,6 +36,16 @@ final class ScreenshotsTest {
             model, SampleSwarm.down(5), SampleSwarm.moved("api", 5, "n7", TaskState.PREPARING));
 
     compare("map", model);
+  }
+
+  @Test
+  void a_service_page() throws IOException {
+    compare("service", SampleShop.after(new Size(100, 40), "3 / w e b Enter Enter"));
+  }
+
+  @Test
+  void the_history() throws IOException {
+    compare("history", SampleShop.after(new Size(100, 15), ": h i s t o r y Enter"));
   }
 
   @Test
