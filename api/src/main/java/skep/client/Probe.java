@@ -38,6 +38,9 @@ public record Probe(
   /// Whether the host forwards and masquerades what a network's containers send.
   public static final String EGRESS = "egress";
 
+  /// A program that copies or backups of volumes need. A node reports a missing one unasked.
+  public static final String PROGRAM = "program";
+
   /// @param detail the error, for people; may be empty
   public Result result(String outcome, String detail) {
     return new Result(this, outcome, detail);

@@ -61,12 +61,16 @@ final class ChildProcess implements AutoCloseable {
     var _ = thread(() -> watch(guard));
   }
 
-  /// The path of a program.
-  static String find(String program) throws IOException {
+  static Optional<Path> lookUp(String program) {
     return Stream.of(PATH.split(":"))
         .map(directory -> Path.of(directory, program))
         .filter(Files::isExecutable)
-        .findFirst()
+        .findFirst();
+  }
+
+  /// The path of a program.
+  static String find(String program) throws IOException {
+    return lookUp(program)
         .orElseThrow(
             () ->
                 new IOException(

@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import skep.client.DaemonDialer;
 import skep.client.TransferGrant;
 import skep.client.TransferStream;
@@ -64,6 +65,13 @@ public final class NodeCopier implements VolumeCopier {
     this.transfers = transfers;
     this.report = report;
     transfers.register(TRANSFER, this::receive);
+  }
+
+  /// The programs for copies and backups that this host lacks.
+  public static List<String> missingPrograms() {
+    return Stream.of("rsync", "restic")
+        .filter(name -> ChildProcess.lookUp(name).isEmpty())
+        .toList();
   }
 
   @Override

@@ -3,12 +3,14 @@ package skep.node;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import skep.api.ApiResponse;
 import skep.client.Probe;
 import skep.client.Probe.Result;
 import skep.client.ProbeReport;
 import skep.client.ProbeReport.ActiveFirewall;
 import skep.client.TcpProbe;
+import skep.copier.NodeCopier;
 import skep.firewall.linux.EgressProbe;
 import skep.firewall.rules.FirewallState;
 import skep.firewall.rules.Ruleset;
@@ -28,10 +30,13 @@ final class NodeProbes {
       return ApiResponse.error(501, "simulated nodes have no network to test");
     }
     var egress = new EgressProbe();
-    List<Result> results =
+    var asked =
         ModelJson.readList(Probe.class, request).stream()
-            .gather(Gatherers.mapConcurrent(CONCURRENCY, probe -> result(probe, egress)))
-            .toList();
+            .gather(Gatherers.mapConcurrent(CONCURRENCY, (Probe probe) -> result(probe, egress)));
+    var missing =
+        NodeCopier.missingPrograms().stream()
+            .map(name -> new Probe(Probe.PROGRAM, "", name, "", 0, 0).result(Result.FAILED, ""));
+    List<Result> results = Stream.concat(asked, missing).toList();
     var report = new ProbeReport("", "", firewall(means.ingress().firewall()), results);
     return ApiResponse.rawJson(200, ModelJson.write(report));
   }

@@ -60,7 +60,7 @@ public final class TestCopier implements AutoCloseable {
     requireProgram("rsync");
     this.nodeId = nodeId;
     this.root = Files.createDirectories(directory);
-    this.server = server(new StoreDisk());
+    this.server = server(new UnsyncedDisk());
     this.transfers =
         new Transfers(
             nodeId, this::grant, grant -> Objects.requireNonNull(granted.remove(grant.id())));
@@ -173,6 +173,12 @@ public final class TestCopier implements AutoCloseable {
   public void close() {
     awaitIdle();
     transfers.close();
+  }
+
+  /// Syncing the whole file system would wait for everything else on the machine.
+  static class UnsyncedDisk extends StoreDisk {
+    @Override
+    void sync(Path path) throws IOException {}
   }
 
   private final class Data implements EngineData {

@@ -17,7 +17,7 @@ elif have openrc-run; then say init openrc
 elif have update-rc.d || have chkconfig; then say init sysv
 else say init none; fi
 for p in apt-get dnf yum zypper apk pacman; do if have $p; then say packages ${p%-get}; break; fi; done
-for p in docker ip bridge nft nsenter sysctl tar gzip; do have $p || say missing $p; done
+for p in docker ip bridge nft nsenter sysctl tar gzip rsync restic; do have $p || say missing $p; done
 
 if [ "$(id -u)" = 0 ]; then say sudo root
 elif ! have sudo; then say sudo none

@@ -25,6 +25,7 @@ final class PlanText {
     var parts = new StringJoiner(" · ", "Plan: ", "");
     add(parts, plan, "docker.install", "install Docker on ");
     add(parts, plan, "programs.install", "install missing programs on ");
+    add(parts, plan, BootstrapPlan.OPTIONAL_PROGRAMS, "install rsync or restic on ");
     var downloading =
         plan.steps().stream()
             .filter(

@@ -86,6 +86,7 @@ final class ProbeFindings {
             Probe.EGRESS,
             "networks have their masquerading rules",
             ProbeFindings::egress));
+    findings.addAll(check("programs", Probe.PROGRAM, "", ProbeFindings::program));
     return findings;
   }
 
@@ -277,6 +278,15 @@ final class ProbeFindings {
             "egress",
             "tasks cannot connect to the outside: Docker's masquerading rules are missing on",
             "there: sudo systemctl restart docker (this restarts its containers)");
+  }
+
+  private static Finding program(Run run) {
+    var name = run.probe().subject();
+    return Finding.note(
+        "programs",
+        "%s, which %s of volumes need, is missing on"
+            .formatted(name, name.equals("restic") ? "backups" : "moves, copies and backups"),
+        "there: install the package " + name);
   }
 
   private static String allow(String port, String node) {

@@ -52,6 +52,7 @@ class ProbeFindingsTest {
           published | path    | ok            | UNKNOWN | not tested: 53/udp
           backends  | task    | failed        | FAIL    | app on m2 cannot be reached
           egress    | egress  | failed        | FAIL    | masquerading rules are missing on m1
+          programs  | program | failed        | NOTE    | is missing on m1
           egress    | egress  | no forwarding | FAIL    | IP forwarding is off on m1
           """)
   void a_check_is_ok_only_if_it_ran_and_passed(

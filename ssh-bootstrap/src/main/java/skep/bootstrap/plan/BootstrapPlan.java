@@ -17,6 +17,9 @@ import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 ///
 /// @param stages in order; never empty ones
 public record BootstrapPlan(List<Stage> stages) {
+  /// Id of the step that installs rsync and restic. Its failure is only a warning.
+  public static final String OPTIONAL_PROGRAMS = "copy-programs.install";
+
   private static final String VERSIONS = "/opt/skep/versions/";
 
   /// Label by which commands for nodes know the names of the inventory.
@@ -205,6 +208,7 @@ public record BootstrapPlan(List<Stage> stages) {
             UploadScripts.runtime(runtime.id()));
       }
       if (!has("version", directory)) {
+        copyPrograms();
         var home = facts.platform().java();
         boolean isHostJava = Runtimes.Source.HOST.provides(runtime);
         step(
@@ -224,6 +228,18 @@ public record BootstrapPlan(List<Stage> stages) {
             HostScripts.dockerContext());
       }
       version(directory);
+    }
+
+    /// Only with a new version, so that a host that cannot get them does not change in every run.
+    private void copyPrograms() {
+      var missing = HostPackages.missingOptional(facts);
+      if (!missing.isEmpty() && !facts.platform().packages().isEmpty()) {
+        step(
+            OPTIONAL_PROGRAMS,
+            "install " + String.join(", ", missing),
+            "copies and backups of volumes need them",
+            HostPackages.attempt(facts.platform(), missing));
+      }
     }
 
     private void docker() {

@@ -16,11 +16,19 @@ final class HostPackages {
       " iptables ca-certificates $(apt-cache pkgnames docker-cli | grep -x docker-cli)"
           + " $(grep -qs Y /sys/module/apparmor/parameters/enabled && echo apparmor)";
 
+  /// Only copies and backups of volumes need these.
+  private static final List<String> OPTIONAL = List.of("rsync", "restic");
+
   private HostPackages() {}
 
-  /// The missing programs, except a client that comes with a missing Engine.
+  static List<String> missingOptional(HostFacts facts) {
+    return OPTIONAL.stream().filter(facts.platform().missingPrograms()::contains).toList();
+  }
+
+  /// The missing programs that a node needs, except a client that comes with a missing Engine.
   static List<String> missing(HostFacts facts) {
     return facts.platform().missingPrograms().stream()
+        .filter(program -> !OPTIONAL.contains(program))
         .filter(program -> !program.equals("docker") || facts.docker().isInstalled())
         .toList();
   }
@@ -59,6 +67,18 @@ final class HostPackages {
         "for p in %s; do command -v $p >/dev/null || { echo \"$p is still missing\"; exit 1; }; done"
             .formatted(String.join(" ", programs));
     return new Work.Shell(check, action, check, TIMEOUT);
+  }
+
+  /// Installs one program after the other, because a distribution may lack one.
+  static Work.Shell attempt(HostFacts.Platform platform, List<String> programs) {
+    var all = installation(platform, programs);
+    var action =
+        programs.stream()
+            .map(
+                program ->
+                    "(%s\n) || true".formatted(installation(platform, List.of(program)).action()))
+            .collect(Collectors.joining("\n"));
+    return new Work.Shell(all.probe(), action, all.verify(), all.limit());
   }
 
   private static String command(HostFacts.Platform platform, List<String> programs) {

@@ -39,7 +39,7 @@ public record RunContext(
   /// Receives the progress of a run; from several threads at once.
   public interface RunListener {
 
-    /// @param state `begin`, `done`, `already`, `failed`
+    /// @param state `begin`, `done`, `already`, `failed`, `skipped`
     /// @param detail for people; empty if there is nothing to add
     void step(String host, String id, String title, String state, String detail);
 

@@ -9,6 +9,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
+import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.RunContext.WaitLimits;
@@ -40,7 +41,12 @@ final class StepRunner {
     var host = context.host(step.host());
     write(step, "begin");
     context.listener().step(step.host(), step.id(), step.title(), "begin", "");
-    boolean isChanged =
+    if (step.id().equals(BootstrapPlan.OPTIONAL_PROGRAMS)
+        && step.work() instanceof Work.Shell shell) {
+      return attempt(host, step, shell);
+    }
+    return finished(
+        step,
         switch (step.work()) {
           case Work.Shell shell -> shell(host, step, shell);
           case Work.Bring bring -> bring(host, step, bring);
@@ -49,7 +55,25 @@ final class StepRunner {
           case Work.Promote _ -> promote(host, step);
           case Work.Label label -> label(host, label);
           case Work.Roll roll -> roll(host, step, roll);
-        };
+        });
+  }
+
+  private boolean attempt(RemoteHost host, BootstrapStep step, Work.Shell work) {
+    try {
+      return finished(step, shell(host, step, work));
+    } catch (HostException e) {
+      write(step, "skipped");
+      context.listener().step(step.host(), step.id(), step.title(), "skipped", "");
+      context
+          .listener()
+          .say(
+              "warning: %s: %s; moves, standby copies or backups of its volumes will fail"
+                  .formatted(step.host(), e.text()));
+      return false;
+    }
+  }
+
+  private boolean finished(BootstrapStep step, boolean isChanged) {
     var state = isChanged ? "done" : "already";
     write(step, state);
     context.listener().step(step.host(), step.id(), step.title(), state, "");

@@ -23,9 +23,14 @@ final class Facts {
   private Facts() {}
 
   static HostFacts of(String hostname, DockerFacts docker, SkepFacts skep) {
+    return of(platform(hostname, "amd64", ""), docker, skep);
+  }
+
+  static HostFacts of(HostFacts.Platform platform, DockerFacts docker, SkepFacts skep) {
+    var hostname = platform.hostname();
     return new HostFacts(
         true,
-        platform(hostname, "amd64", ""),
+        platform,
         new HostFacts.Resources(2, 4 * GIB, 20 * GIB, 20 * GIB, 20 * GIB),
         Duration.ZERO,
         new HostFacts.Login("root", Sudo.IS_ROOT),

@@ -30,6 +30,9 @@ final class FakeHost implements RemoteHost {
   /// Ids of steps that have come true.
   final TreeSet<String> made = new TreeSet<>();
 
+  /// Programs that it lacks, and that its package manager does not find.
+  final List<String> unavailable = new ArrayList<>();
+
   final List<String> journal = new ArrayList<>();
   private List<BootstrapStep> steps = List.of();
   private String version = "";
@@ -104,7 +107,10 @@ final class FakeHost implements RemoteHost {
         isRunning()
             ? Optional.of(swarm.read(name))
             : Optional.<skep.bootstrap.host.HostFacts.SwarmMembership>empty();
-    return Facts.of(name, Facts.DOCKER, new SkepFacts(files, isRunning(), membership));
+    var platform =
+        new HostFacts.Platform(
+            name, "debian12", "amd64", "glibc", "none", "apt", "", unavailable, false);
+    return Facts.of(platform, Facts.DOCKER, new SkepFacts(files, isRunning(), membership));
   }
 
   private void put(SortedMap<String, String> files, String made, String file, String value) {
@@ -126,6 +132,9 @@ final class FakeHost implements RemoteHost {
     for (var step : steps) {
       switch (step.work()) {
         case Work.Shell shell when text.contains(shell.action()) -> {
+          if (step.id().equals(BootstrapPlan.OPTIONAL_PROGRAMS)) {
+            return new Outcome(1, "", "restic is still missing");
+          }
           if (made.contains(step.id()) && !step.id().startsWith("service.start")) {
             return new Outcome(ALREADY, "", "");
           }

@@ -220,6 +220,17 @@ class KilledRunTest {
   }
 
   @Test
+  void a_host_that_cannot_get_restic_joins_anyway() throws HostException {
+    var world = new World();
+    world.hosts.values().forEach(host -> host.unavailable.add("restic"));
+    assertThat(world.plan(OLD).steps()).anyMatch(step -> step.title().equals("install restic"));
+
+    world.run(OLD, -1, End.KILLED_BEFORE, "first");
+
+    assertThat(world.plan(OLD).steps()).isEmpty();
+  }
+
+  @Test
   void a_run_that_was_ended_at_any_call_is_finished_by_the_next() throws HostException {
     var undisturbed = new World();
     int calls = undisturbed.run(OLD, -1, End.KILLED_BEFORE, "only");
