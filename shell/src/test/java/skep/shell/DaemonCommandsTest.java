@@ -118,7 +118,8 @@ class DaemonCommandsTest {
     var narrow = printed("service ls", Map.of("terminal", "1", "COLUMNS", "60"));
 
     assertThat(wide.out).contains("nginx:1.27").doesNotContain("…");
-    assertThat(narrow.out).contains("…");
+    assertThat(wide.out.lines()).anyMatch(line -> line.length() > 60);
+    assertThat(narrow.out.lines()).isNotEmpty().allMatch(line -> line.length() <= 60);
   }
 
   /// Which only the operator's process can start; nothing must have been printed then.

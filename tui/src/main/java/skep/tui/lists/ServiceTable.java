@@ -40,7 +40,7 @@ public final class ServiceTable {
         Column.number(
             TRAFFIC,
             7,
-            1,
+            2,
             row ->
                 ServiceFacts.traffic(sight, row)
                     .map(rate -> Cell.of(Amounts.rate(rate) + "/s"))
