@@ -86,6 +86,7 @@ class FloorsTest {
     "skep.oci",
     "skep.api.images",
     "skep.api.problems",
+    "skep.api.rehearse",
     "skep.api.transfers",
     "skep.command",
     "skep.overlay"
@@ -104,6 +105,7 @@ class FloorsTest {
     "skep.notices..",
     "skep.images",
     "skep.history",
+    "skep.rehearse",
     "skep.revisions",
     "skep.volumes..",
     "skep.overlay.plan..",
@@ -130,6 +132,7 @@ class FloorsTest {
     "skep.notices..",
     "skep.images",
     "skep.history",
+    "skep.rehearse",
     "skep.revisions",
     "skep.volumes..",
     "skep.overlay.plan..",

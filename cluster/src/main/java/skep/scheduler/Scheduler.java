@@ -93,6 +93,19 @@ public final class Scheduler implements Reconciler {
     return Optional.empty();
   }
 
+  /// Why none of the nodes that are not Down takes a task like this one.
+  public static String refusal(ClusterState state, Task task) {
+    var table = new SchedulerNodes(state);
+    table.count(state.tasksOfService(task.serviceId()).values());
+    var explanation = new Explanation(NodeFilter.of(state, task));
+    for (int index = 0; index < table.size(); index++) {
+      if (table.load(index).node().status().state() != Node.NodeState.DOWN) {
+        explanation.ask(table.load(index));
+      }
+    }
+    return explanation.text();
+  }
+
   /// Pending tasks by service, then spec version, in slot order.
   private static SortedMap<String, SortedMap<Long, List<Task>>> waitingGroups(Inputs inputs) {
     boolean isNodeDirty = !inputs.dirty().nodes().isEmpty();

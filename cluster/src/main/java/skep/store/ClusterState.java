@@ -59,6 +59,15 @@ public record ClusterState(
           TreePMap.empty(),
           TreePVector.empty());
 
+  /// A state with these objects, which keep their versions.
+  public static ClusterState of(long revision, int level, List<ClusterObject> objects) {
+    var state = EMPTY.withRevision(revision).withLevel(level);
+    for (var object : objects) {
+      state = state.with(new StoreAction.Put(object));
+    }
+    return state;
+  }
+
   /// All objects of a kind, by id.
   @SuppressWarnings("unchecked") // objects are kept under the kind they say they are of
   public <T extends ClusterObject> PSortedMap<String, T> all(ObjectKind<T> kind) {

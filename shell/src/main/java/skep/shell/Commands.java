@@ -19,6 +19,7 @@ import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
 import skep.shell.project.DownCommand;
 import skep.shell.project.UpCommand;
+import skep.shell.rehearse.RehearseCommand;
 import skep.shell.service.JobCommands;
 import skep.shell.service.PortForward;
 import skep.shell.service.ServiceCommands;
@@ -47,6 +48,7 @@ public final class Commands {
     others.add(DashCommand.command("top", "The same as skep dash"));
     others.add(EventsCommand.command());
     others.add(PortForward.command());
+    others.add(RehearseCommand.command());
     others.add(ServiceRun.command());
     others.add(TaskCopy.command());
     others.add(UpCommand.command());

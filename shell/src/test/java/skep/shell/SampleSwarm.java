@@ -22,6 +22,7 @@ import skep.shell.kit.Console;
 import skep.shell.kit.Pacer;
 import skep.shell.kit.Shell;
 import skep.shell.line.LineShell.CommandRunner;
+import skep.shell.rehearse.MadeUpState;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.SwarmObjects;
@@ -180,6 +181,7 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
           .on("GET /skep/networks/problems", "[]")
           .on("GET /skep/engine-sockets", "[]")
           .on("GET /skep/routes", "[]")
+          .on("GET /skep/rehearsal-state", MadeUpState::small)
           .on("GET /skep/blocked-ports", "[]")
           .on("GET /skep/probes", "")
           .on("GET /skep/networks", "[]")

@@ -99,6 +99,7 @@ class ShellTest {
               install      Install this program, its completions and manual pages
               logs         The same as skep service logs
               ps           List the running tasks of all services, or the tasks of some
+              rehearse     Show what the failure of hosts would cost; changes nothing
               restart      The same as skep service restart
               run          Run a command in a new container like those of a service
               scale        The same as skep service scale

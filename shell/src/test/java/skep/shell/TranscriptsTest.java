@@ -43,6 +43,7 @@ class TranscriptsTest {
               Map.entry("node ls", ""),
               Map.entry("node ps", "m1"),
               Map.entry("ps", ""),
+              Map.entry("rehearse", "n4-id n5-id"),
               Map.entry("service inspect", "web"),
               Map.entry("service ls", ""),
               Map.entry("service ps", "web"),

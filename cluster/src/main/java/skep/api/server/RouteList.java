@@ -18,6 +18,7 @@ import skep.api.nodes.DiskEndpoints;
 import skep.api.nodes.MembershipEndpoints;
 import skep.api.nodes.NodeEndpoints;
 import skep.api.nodes.OutgoingEndpoint;
+import skep.api.rehearse.RehearsalEndpoint;
 import skep.api.secrets.SecretEndpoints;
 import skep.api.services.RevisionEndpoints;
 import skep.api.services.ServiceEndpoints;
@@ -61,6 +62,7 @@ final class RouteList {
     routes.addAll(PushedImageEndpoints.routes());
     routes.addAll(DiskEndpoints.routes());
     routes.addAll(RegistryEndpoints.routes());
+    routes.add(RehearsalEndpoint.route());
     routes.addAll(RevisionEndpoints.routes());
     routes.addAll(SecretEndpoints.routes());
     routes.addAll(ServiceEndpoints.routes());

@@ -13,8 +13,22 @@ final class CommandPrompt {
   /// held to be a change.
   private static final List<String> READS =
       List.of(
-          "ls", "ps", "inspect", "status", "info", "version", "logs", "test", "show", "help", "why",
-          "events", "wait", "doctor", "diff");
+          "ls",
+          "ps",
+          "inspect",
+          "status",
+          "info",
+          "version",
+          "logs",
+          "test",
+          "show",
+          "help",
+          "why",
+          "events",
+          "wait",
+          "doctor",
+          "diff",
+          "rehearse");
 
   /// Where the part for `/bin/sh` begins, which may do anything. Quoted ones count too.
   private static final Pattern SHELL = Pattern.compile("[|>;&\n]");

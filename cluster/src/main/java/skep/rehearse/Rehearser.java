@@ -1,0 +1,236 @@
+package skep.rehearse;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.RehearsalReport;
+import skep.client.RehearsalReport.FailureVerdict;
+import skep.client.RehearsalReport.MovedTask;
+import skep.client.RehearsalReport.ShortService;
+import skep.model.Constraint;
+import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
+import skep.model.Node.NodeStatus;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.rehearse.StateCopy.CopyHeader;
+import skep.store.ClusterState;
+import skep.view.NaturalOrder;
+
+/// Compares the swarm after an outage with the swarm as it is. Thread-safe.
+public final class Rehearser {
+  private static final Comparator<ShortService> BY_NAME =
+      Comparator.comparing(ShortService::name, NaturalOrder.ORDER);
+
+  private final CopyHeader header;
+  private final Set<String> failingSlots;
+  private final SurvivingImages images;
+  private final SortedMap<String, LocalData> data;
+
+  /// The swarm without an outage.
+  private final Aftermath present;
+
+  /// Its running slots, by service id; without jobs.
+  private final SortedMap<String, SortedMap<String, Task>> served = new TreeMap<>();
+
+  public Rehearser(StateCopy copy) {
+    header = copy.header();
+    failingSlots = failingSlots(copy.state());
+    images = SurvivingImages.of(copy.state());
+    data = LocalData.of(copy.state());
+    present = new Aftermath(copy.state(), header.time(), failingSlots, images, List.of());
+    if (header.quorumWithout(List.of()).isHeld()) {
+      present.catchUp();
+    }
+    for (var service : present.state().services().values()) {
+      if (!service.spec().mode().isJob()) {
+        served.put(service.id(), present.served(service));
+      }
+    }
+  }
+
+  /// Slots whose task has failed or follows a failure, and does not run yet.
+  private static Set<String> failingSlots(ClusterState state) {
+    var slots = new TreeSet<String>();
+    for (var task : state.tasks().values()) {
+      boolean hasFailed = task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
+      if (task.desiredState().compareTo(TaskState.RUNNING) <= 0
+          && (hasFailed || (task.attempt() > 0 && task.state() != TaskState.RUNNING))) {
+        slots.add(task.name());
+      }
+    }
+    return slots;
+  }
+
+  /// A report of the verdicts on many outages.
+  public RehearsalReport report(
+      List<FailureVerdict> hosts, List<FailureVerdict> pairs, List<FailureVerdict> labels) {
+    return report(hosts, pairs, labels, Optional.empty());
+  }
+
+  /// A report of one outage, with the tasks that move.
+  public RehearsalReport report(Outage outage) {
+    return report(List.of(), List.of(), List.of(), Optional.of(verdict(outage, true)));
+  }
+
+  private RehearsalReport report(
+      List<FailureVerdict> hosts,
+      List<FailureVerdict> pairs,
+      List<FailureVerdict> labels,
+      Optional<FailureVerdict> named) {
+    var down =
+        present.state().nodes().values().stream()
+            .filter(node -> node.status().state() == NodeState.DOWN)
+            .map(Node::name)
+            .sorted(NaturalOrder.ORDER)
+            .toList();
+    return new RehearsalReport(
+        header.revision(),
+        header.managers(),
+        header.reachable().size(),
+        down,
+        shortAlready(),
+        hosts,
+        pairs,
+        labels,
+        named);
+  }
+
+  private List<ShortService> shortAlready() {
+    var found = new ArrayList<ShortService>();
+    served.forEach(
+        (id, slots) -> {
+          var service = present.state().service(id).orElseThrow();
+          var lacking = new TreeSet<String>();
+          var completed = new TreeSet<String>();
+          for (var task : present.state().tasksOfService(id).values()) {
+            if (!slots.containsKey(task.name())) {
+              (task.state() == TaskState.COMPLETE ? completed : lacking).add(task.name());
+            }
+          }
+          completed.removeAll(lacking);
+          long wanted = wanted(service, slots.size());
+          if (slots.size() + completed.size() < wanted) {
+            var reason = present.reason(service, lacking);
+            found.add(new ShortService(service.name(), slots.size(), slots.size(), wanted, reason));
+          }
+        });
+    found.sort(BY_NAME);
+    return found;
+  }
+
+  private long wanted(Service service, int running) {
+    if (service.spec().mode().isReplicated()) {
+      return service.spec().mode().replicas();
+    }
+    var constraints = service.spec().taskTemplate().placement().constraints();
+    return Math.max(
+        running,
+        present.state().nodes().values().stream()
+            .filter(node -> node.status().state() == NodeState.READY)
+            .filter(node -> node.spec().availability() == Availability.ACTIVE)
+            .filter(node -> Constraint.allMet(constraints, node))
+            .count());
+  }
+
+  /// What the outage costs, without the tasks that move.
+  public FailureVerdict verdict(Outage outage) {
+    return verdict(outage, false);
+  }
+
+  private FailureVerdict verdict(Outage outage, boolean hasMoves) {
+    var lostIds = outage.isDrain() ? List.<String>of() : outage.ids();
+    var quorum = header.quorumWithout(lostIds);
+    var after = new Aftermath(present.state(), header.time(), failingSlots, images, lostIds);
+    var dirty = after.change(outage.ids().stream().map(id -> closed(id, outage)).toList());
+    if (quorum.isHeld()) {
+      after.settle(dirty);
+    }
+    var services = new ArrayList<ShortService>();
+    var moves = new ArrayList<MovedTask>();
+    for (var service : affected(outage)) {
+      var slots = after.served(service);
+      shortage(service, slots, after, quorum.isHeld()).ifPresent(services::add);
+      if (hasMoves) {
+        moves.addAll(moves(service, slots));
+      }
+    }
+    services.sort(BY_NAME);
+    var disks = lostIds.stream().flatMap(id -> Optional.ofNullable(data.get(id)).stream()).toList();
+    return new FailureVerdict(
+        outage.nodes().stream().map(Node::name).toList(),
+        outage.label(),
+        outage.isDrain(),
+        quorum.reachable(),
+        quorum.isHeld(),
+        services,
+        disks.stream().flatMap(disk -> disk.homes().stream()).toList(),
+        disks.stream().flatMap(disk -> disk.perNodeVolumes().stream()).toList(),
+        disks.stream().flatMap(disk -> disk.bindMounts().stream()).toList(),
+        images.lostWith(lostIds),
+        moves);
+  }
+
+  private Node closed(String id, Outage outage) {
+    var node = present.state().node(id).orElseThrow();
+    return outage.isDrain()
+        ? node.withSpec(node.spec().withAvailability(Availability.DRAIN))
+        : node.withStatus(new NodeStatus(NodeState.DOWN, "", node.status().addr()));
+  }
+
+  /// The services with a task on one of the nodes, by name; no other loses a task.
+  private Iterable<Service> affected(Outage outage) {
+    var state = present.state();
+    var services = new TreeMap<String, Service>();
+    outage.ids().stream()
+        .flatMap(id -> state.tasksOfNode(id).values().stream())
+        .filter(task -> task.isLive() && served.containsKey(task.serviceId()))
+        .flatMap(task -> state.service(task.serviceId()).stream())
+        .forEach(service -> services.put(service.name(), service));
+    return services.values();
+  }
+
+  /// A global service wants no task on a node that is gone, so it is never short, only down.
+  private Optional<ShortService> shortage(
+      Service service, SortedMap<String, Task> slots, Aftermath after, boolean hasQuorum) {
+    var before = served.getOrDefault(service.id(), slots);
+    boolean isReplicated = service.spec().mode().isReplicated();
+    if (slots.size() >= before.size() || (!isReplicated && !slots.isEmpty())) {
+      return Optional.empty();
+    }
+    var lost = new TreeSet<>(before.keySet());
+    lost.removeAll(slots.keySet());
+    var reason =
+        !isReplicated
+            ? "global, and it runs on no other node"
+            : hasQuorum ? after.reason(service, lost) : "no task is replaced without quorum";
+    return Optional.of(
+        new ShortService(
+            service.name(), slots.size(), before.size(), wanted(service, before.size()), reason));
+  }
+
+  private List<MovedTask> moves(Service service, SortedMap<String, Task> slots) {
+    var before = served.getOrDefault(service.id(), slots);
+    return slots.values().stream()
+        .filter(
+            task ->
+                Optional.ofNullable(before.get(task.name()))
+                    .filter(old -> !old.nodeId().equals(task.nodeId()))
+                    .isPresent())
+        .sorted(Comparator.comparingInt(Task::slot))
+        .map(
+            task ->
+                new MovedTask(
+                    service.name(),
+                    task.slot(),
+                    task.nodeId().flatMap(present.state()::node).orElseThrow().name()))
+        .toList();
+  }
+}

@@ -1,0 +1,5 @@
+/// `skep rehearse`.
+@NullMarked
+package skep.shell.rehearse;
+
+import org.jspecify.annotations.NullMarked;
