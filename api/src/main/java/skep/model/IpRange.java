@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -102,6 +103,20 @@ public record IpRange(List<Integer> octets, int prefixLength) {
     return value(parseAddress(address)).subtract(first()).longValue();
   }
 
+  /// [#offset] of an address that this block [#contains]; otherwise empty.
+  public OptionalLong offsetIfInside(String address) {
+    var other = parseAddress(address);
+    if (!agrees(other, prefixLength)) {
+      return OptionalLong.empty();
+    }
+    long value = 0;
+    for (int octet : other) {
+      value = value << 8 | octet;
+    }
+    int free = octets.size() * 8 - prefixLength;
+    return OptionalLong.of(free >= Long.SIZE ? value : value & ((1L << free) - 1));
+  }
+
   /// The part number `number` when the block is cut into parts of `length` bits.
   public IpRange part(int length, long number) {
     var start = BigInteger.valueOf(number).shiftLeft(octets.size() * 8 - length).add(first());
@@ -152,9 +167,12 @@ public record IpRange(List<Integer> octets, int prefixLength) {
   }
 
   private static List<Integer> parseV4(String text) {
-    var octets = new ArrayList<Integer>();
-    for (var part : text.split("\\.", -1)) {
-      int octet = number(part, 10);
+    var octets = new ArrayList<Integer>(4);
+    for (int start = 0; start <= text.length(); ) {
+      int dot = text.indexOf('.', start);
+      int end = dot < 0 ? text.length() : dot;
+      int octet = number(text, start, end, 10);
+      start = end + 1;
       if (octet < 0 || octet > 255) {
         return List.of();
       }
@@ -194,12 +212,16 @@ public record IpRange(List<Integer> octets, int prefixLength) {
   }
 
   private static int number(String digits, int radix) {
-    if (digits.isEmpty() || digits.length() > 4) {
+    return number(digits, 0, digits.length(), radix);
+  }
+
+  private static int number(String text, int start, int end, int radix) {
+    if (start == end || end - start > 4) {
       return -1;
     }
     int value = 0;
-    for (int i = 0; i < digits.length(); i++) {
-      int digit = Character.digit(digits.charAt(i), radix);
+    for (int i = start; i < end; i++) {
+      int digit = Character.digit(text.charAt(i), radix);
       if (digit < 0) {
         return -1;
       }

@@ -73,6 +73,10 @@ public final class RouteLabels {
 
   /// The auth servers that these labels name, without the cost of reading their routes.
   public static List<AuthAddress> authServers(SortedMap<String, String> labels) {
+    // Called for all services whenever one gets a task. Traefik's prefix sorts after ours.
+    if (labels.isEmpty() || labels.lastKey().compareTo(PREFIX) < 0) {
+      return List.of();
+    }
     var urls = new ArrayList<String>();
     for (var value : beginningWith(PREFIX, labels).values()) {
       urls.addAll(GuardOptions.values(KeyValue.list(value), GuardOptions.FORWARD_AUTH));

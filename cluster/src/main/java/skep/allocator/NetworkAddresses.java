@@ -2,7 +2,9 @@ package skep.allocator;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,6 +33,9 @@ public final class NetworkAddresses {
 
   private final ClusterState state;
   private final TreeMap<String, List<Pool>> pools = new TreeMap<>();
+
+  /// By network id; empty until it is needed.
+  private final Map<String, Users> users = new LinkedHashMap<>();
 
   NetworkAddresses(ClusterState state) {
     this.state = state;
@@ -77,9 +82,7 @@ public final class NetworkAddresses {
     }
 
     void take(String address) {
-      if (subnet.contains(IpRange.withoutLength(address))) {
-        taken.add(subnet.offset(IpRange.withoutLength(address)));
-      }
+      subnet.offsetIfInside(IpRange.withoutLength(address)).ifPresent(taken::add);
     }
 
     Optional<String> next() {
@@ -200,24 +203,48 @@ public final class NetworkAddresses {
     network.members().values().stream()
         .flatMap(member -> member.legs().stream())
         .forEach(leg -> found.forEach(pool -> pool.take(leg)));
-    state.nodes().values().stream()
-        .flatMap(node -> node.attachedContainers().stream())
-        .filter(container -> container.networkId().equals(networkId))
-        .flatMap(container -> container.ips().stream())
-        .forEach(ip -> found.forEach(pool -> pool.take(ip)));
-    for (var service : state.services().values()) {
-      service.endpoint().stream()
-          .flatMap(endpoint -> endpoint.virtualIps().stream())
-          .filter(ip -> ip.networkId().equals(networkId))
-          .forEach(ip -> found.forEach(pool -> pool.take(ip.address())));
-    }
-    state.tasks().values().stream()
-        .filter(task -> !task.networks().isEmpty())
-        .sorted(
-            Comparator.comparing(Task::createdAt)
-                .thenComparing(Task::version, Comparator.comparingLong(Version::index)))
-        .forEach(task -> take(task, networkId, found));
+    var own = users().getOrDefault(networkId, new Users());
+    own.addresses.forEach(address -> found.forEach(pool -> pool.take(address)));
+    own.tasks.sort(
+        Comparator.comparing(Task::createdAt)
+            .thenComparing(Task::version, Comparator.comparingLong(Version::index)));
+    own.tasks.forEach(task -> take(task, networkId, found));
     return found;
+  }
+
+  /// What has addresses in one network.
+  private static final class Users {
+    /// Of services, and of containers that are not tasks.
+    private final List<String> addresses = new ArrayList<>();
+
+    private final List<Task> tasks = new ArrayList<>();
+  }
+
+  /// Reads the state once for all networks: the failure of a node concerns many in one pass.
+  private Map<String, Users> users() {
+    if (!users.isEmpty()) {
+      return users;
+    }
+    for (var node : state.nodes().values()) {
+      for (var container : node.attachedContainers()) {
+        usersOf(container.networkId()).addresses.addAll(container.ips());
+      }
+    }
+    for (var service : state.services().values()) {
+      for (var ip : service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of())) {
+        usersOf(ip.networkId()).addresses.add(ip.address());
+      }
+    }
+    for (var task : state.tasks().values()) {
+      for (var attachment : task.networks()) {
+        usersOf(attachment.network().id()).tasks.add(task);
+      }
+    }
+    return users;
+  }
+
+  private Users usersOf(String networkId) {
+    return users.computeIfAbsent(networkId, _ -> new Users());
   }
 
   private static void take(Task task, String networkId, List<Pool> pools) {
@@ -227,10 +254,11 @@ public final class NetworkAddresses {
       }
       for (var address : attachment.addresses()) {
         for (var pool : pools) {
-          if (pool.subnet.contains(IpRange.withoutLength(address))) {
-            pool.latest = pool.subnet.offset(IpRange.withoutLength(address));
+          var number = pool.subnet.offsetIfInside(IpRange.withoutLength(address));
+          if (number.isPresent()) {
+            pool.latest = number.getAsLong();
             if (!task.state().isTerminal()) {
-              pool.take(address);
+              pool.taken.add(pool.latest);
             }
           }
         }
