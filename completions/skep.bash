@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps restart run scale start stop top uninstall up version why'
+    choices='bootstrap certificate config context image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -640,6 +640,10 @@ _skep() {
   'ps')
     flags='--filter -f --format --no-resolve --no-trunc --quiet -q --time --help'
     takes=' --filter -f --format --time '
+    ;;
+  'rehearse')
+    flags='--drain --fail-on --format --only --help'
+    takes=' --fail-on --format --only '
     ;;
   'restart')
     flags='--detach -d --dry-run --timeout --help'

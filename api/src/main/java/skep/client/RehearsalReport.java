@@ -93,16 +93,34 @@ public record RehearsalReport(
   /// A volume whose home is a lost node.
   ///
   /// @param services names of those that mount it
+  /// @param standby its standby copy, unless that is on a lost or Down node
+  /// @param backup its newest backup that is not on such a node
   @Json
   public record LostVolume(
       @Json.Property("Name") String name,
       @Json.Property("Node") String node,
-      @Json.Property("Services") List<String> services) {
+      @Json.Property("Services") List<String> services,
+      @Json.Property("Standby") Optional<SurvivingCopy> standby,
+      @Json.Property("Backup") Optional<SurvivingCopy> backup) {
 
     public LostVolume {
       services = Fields.list(services);
+      standby = Fields.option(standby);
+      backup = Fields.option(backup);
+    }
+
+    /// Whether only the writes since a standby copy or backup are lost.
+    public boolean hasFallback() {
+      return standby.isPresent() || backup.isPresent();
     }
   }
+
+  /// An earlier state of a lost volume.
+  ///
+  /// @param node name of the node that has it; empty if it is outside the swarm
+  @Json
+  public record SurvivingCopy(
+      @Json.Property("Node") String node, @Json.Property("AgeSeconds") long ageSeconds) {}
 
   /// Data that a service wrote on a lost node, and that has no home.
   ///

@@ -2,6 +2,7 @@ package skep.view;
 
 import static java.util.stream.Collectors.joining;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import skep.client.RehearsalReport.FailureVerdict;
 import skep.client.RehearsalReport.LostImage;
 import skep.client.RehearsalReport.LostVolume;
 import skep.client.RehearsalReport.ShortService;
+import skep.client.RehearsalReport.SurvivingCopy;
 
 /// One consequence of a rehearsed failure, in the words of every interface.
 ///
@@ -24,6 +26,7 @@ public record RehearsalLine(Effect effect, String subject, String reason) {
     DOWN("DOWN", Tone.BAD),
     LOST("LOST", Tone.BAD),
     SHORT("SHORT", Tone.WARNING),
+    FALLBACK("FALLBACK", Tone.WARNING),
     OK("ok", Tone.GOOD);
 
     private final String word;
@@ -74,7 +77,21 @@ public record RehearsalLine(Effect effect, String subject, String reason) {
   }
 
   private static RehearsalLine of(LostVolume volume) {
-    return lost("volume " + volume.name(), "no standby copy or backup");
+    var subject = "volume " + volume.name();
+    var copies = new ArrayList<String>();
+    volume.standby().ifPresent(copy -> copies.add(described("standby copy", copy)));
+    volume.backup().ifPresent(copy -> copies.add(described("backup", copy)));
+    return copies.isEmpty()
+        ? lost(subject, "no standby copy or backup")
+        : new RehearsalLine(Effect.FALLBACK, subject, String.join("; ", copies));
+  }
+
+  private static String described(String kind, SurvivingCopy copy) {
+    return "%s%s, %s old"
+        .formatted(
+            kind,
+            copy.node().isEmpty() ? "" : " on " + copy.node(),
+            QuorumText.age(Duration.ofSeconds(copy.ageSeconds())));
   }
 
   private static RehearsalLine of(LostImage image) {

@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.client.RehearsalReport.LostData;
-import skep.client.RehearsalReport.LostVolume;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.SlotNodes;
@@ -16,12 +15,17 @@ import skep.model.Volume;
 import skep.model.Volume.Storage;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
-import skep.view.NaturalOrder;
 import skep.volumes.VolumeFacts;
 import skep.volumes.VolumeUser;
 
 /// The data that is on one node's disk.
-record LocalData(List<LostVolume> homes, List<LostData> perNodeVolumes, List<LostData> bindMounts) {
+///
+/// @param homes names of the services that use each volume, by its name
+record LocalData(
+    Node node,
+    SortedMap<String, List<String>> homes,
+    List<LostData> perNodeVolumes,
+    List<LostData> bindMounts) {
 
   /// By node id.
   static SortedMap<String, LocalData> of(ClusterState state) {
@@ -41,7 +45,7 @@ record LocalData(List<LostVolume> homes, List<LostData> perNodeVolumes, List<Los
         DataMounts.writableBinds(service.spec().taskTemplate().containerSpec())
             .forEach(path -> binds.add(new LostData(path, node.name(), service.name())));
       }
-      all.put(node.id(), new LocalData(homes(facts, node), perNode, binds));
+      all.put(node.id(), new LocalData(node, homes(facts, node), perNode, binds));
     }
     return all;
   }
@@ -67,15 +71,13 @@ record LocalData(List<LostVolume> homes, List<LostData> perNodeVolumes, List<Los
   }
 
   /// Until all managers can store homes, the node of a running task stands in for one.
-  private static List<LostVolume> homes(VolumeFacts facts, Node node) {
+  private static SortedMap<String, List<String>> homes(VolumeFacts facts, Node node) {
     var held = facts.heldOn(node.id()).stream().flatMap(task -> facts.needs(task).stream());
-    return Stream.concat(
-            facts.homedOn(node.id()).stream().map(Volume::name), held.map(VolumeUser::volume))
-        .distinct()
+    var homes = new TreeMap<String, List<String>>();
+    Stream.concat(facts.homedOn(node.id()).stream().map(Volume::name), held.map(VolumeUser::volume))
         .filter(name -> facts.storage(name) == Storage.LOCAL)
-        .sorted(NaturalOrder.ORDER)
-        .map(name -> new LostVolume(name, node.name(), users(facts, name, node)))
-        .toList();
+        .forEach(name -> homes.put(name, users(facts, name, node)));
+    return homes;
   }
 
   private static List<String> users(VolumeFacts facts, String volume, Node node) {

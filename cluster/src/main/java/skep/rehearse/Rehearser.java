@@ -1,5 +1,6 @@
 package skep.rehearse;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -8,10 +9,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.client.RehearsalReport;
 import skep.client.RehearsalReport.FailureVerdict;
+import skep.client.RehearsalReport.LostVolume;
 import skep.client.RehearsalReport.MovedTask;
 import skep.client.RehearsalReport.ShortService;
+import skep.client.RehearsalReport.SurvivingCopy;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -23,6 +27,7 @@ import skep.model.Task.TaskState;
 import skep.rehearse.StateCopy.CopyHeader;
 import skep.store.ClusterState;
 import skep.view.NaturalOrder;
+import skep.volumes.CopyFacts;
 
 /// Compares the swarm after an outage with the swarm as it is. Thread-safe.
 public final class Rehearser {
@@ -171,11 +176,41 @@ public final class Rehearser {
         quorum.reachable(),
         quorum.isHeld(),
         services,
-        disks.stream().flatMap(disk -> disk.homes().stream()).toList(),
+        disks.stream().flatMap(disk -> volumes(disk, after.state())).toList(),
         disks.stream().flatMap(disk -> disk.perNodeVolumes().stream()).toList(),
         disks.stream().flatMap(disk -> disk.bindMounts().stream()).toList(),
         images.lostWith(lostIds),
         moves);
+  }
+
+  private Stream<LostVolume> volumes(LocalData disk, ClusterState after) {
+    return disk.homes().entrySet().stream()
+        .map(
+            home -> {
+              var own =
+                  header.fallbacks().stream()
+                      .filter(each -> each.volume().equals(home.getKey()))
+                      .filter(each -> each.homeId().equals(disk.node().id()))
+                      .toList();
+              return new LostVolume(
+                  home.getKey(),
+                  disk.node().name(),
+                  home.getValue(),
+                  newest(own.stream().filter(each -> !each.isBackup()), after),
+                  newest(own.stream().filter(VolumeFallback::isBackup), after));
+            });
+  }
+
+  /// Of those that are not on a Down or removed node.
+  private Optional<SurvivingCopy> newest(Stream<VolumeFallback> fallbacks, ClusterState after) {
+    return fallbacks
+        .filter(each -> each.nodeId().isEmpty() || !new CopyFacts(after).isLost(each.nodeId()))
+        .max(Comparator.comparing(VolumeFallback::asOf))
+        .map(
+            each ->
+                new SurvivingCopy(
+                    after.node(each.nodeId()).map(Node::name).orElse(""),
+                    Math.max(0, Duration.between(each.asOf(), header.time()).toSeconds())));
   }
 
   private Node closed(String id, Outage outage) {

@@ -26,6 +26,7 @@ public record StateCopy(CopyHeader header, ClusterState state) {
   /// @param managerLevel feature level of the manager that made the copy
   /// @param managers that have a vote
   /// @param reachable node ids of those that answer
+  /// @param fallbacks of all volumes
   @Json
   public record CopyHeader(
       @Json.Property("Revision") long revision,
@@ -33,10 +34,12 @@ public record StateCopy(CopyHeader header, ClusterState state) {
       @Json.Property("ManagerLevel") int managerLevel,
       @Json.Property("Time") Instant time,
       @Json.Property("Managers") int managers,
-      @Json.Property("Reachable") List<String> reachable) {
+      @Json.Property("Reachable") List<String> reachable,
+      @Json.Property("Fallbacks") List<VolumeFallback> fallbacks) {
 
     public CopyHeader {
       reachable = Fields.list(reachable);
+      fallbacks = Fields.list(fallbacks);
     }
 
     public static CopyHeader of(ClusterState state, GroupView group, Instant now) {
@@ -45,8 +48,19 @@ public record StateCopy(CopyHeader header, ClusterState state) {
               .filter(member -> member.voter() && group.answers(member))
               .map(member -> state.manager(member.id()).map(Node::id).orElse(member.id()))
               .toList();
+      return of(state, now, group.quorum().voters(), reachable);
+    }
+
+    public static CopyHeader of(
+        ClusterState state, Instant now, int managers, List<String> reachable) {
       return new CopyHeader(
-          state.revision(), state.level(), Feature.LEVEL, now, group.quorum().voters(), reachable);
+          state.revision(),
+          state.level(),
+          Feature.LEVEL,
+          now,
+          managers,
+          reachable,
+          VolumeFallback.of(state));
     }
 
     Quorum quorumWithout(List<String> nodeIds) {

@@ -5,6 +5,7 @@ import static skep.rehearse.SampleHosts.reserving;
 import static skep.rehearse.SampleHosts.spec;
 import static skep.rehearse.SampleHosts.where;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
+import skep.model.CopyLocation;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeVolumes;
@@ -20,7 +22,11 @@ import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.DependencyCondition;
+import skep.model.Standby;
+import skep.model.Standby.StandbyCopy;
+import skep.model.StandbyPolicy;
 import skep.model.Task.TaskState;
+import skep.model.Volume;
 import skep.model.Volume.Storage;
 import skep.reconcile.World;
 
@@ -113,6 +119,37 @@ class RehearserTest {
     world.run();
     assertThat(swarm.fails("n4"))
         .isEqualTo("LOST       volume pgdata: no standby copy or backup\n");
+  }
+
+  @Test
+  void a_standby_copy_counts_while_its_node_is_left() {
+    runOn("n4", spec("db", 1, "", "pgdata"));
+    var marker =
+        world.state().object(Volume.KIND, "pgdata").orElseThrow().homes().getFirst().marker();
+    var location = new CopyLocation("copy", "n5", "n5");
+    var now = world.now();
+    world.put(
+        new Standby(
+            "standby",
+            Version.NONE,
+            now,
+            now,
+            new TreeMap<>(Map.of("pgdata", marker)),
+            "n4",
+            new StandbyPolicy(Duration.ofMinutes(5), StandbyPolicy.DEFAULT_MAX_PAUSE),
+            Optional.of(new StandbyCopy(location, List.of("pgdata"), now.minusSeconds(240))),
+            Optional.of(location),
+            "",
+            now,
+            ""));
+    assertThat(swarm.fails("n4"))
+        .isEqualTo(
+            """
+            DOWN       db: volume pgdata is on n4
+            FALLBACK   volume pgdata: standby copy on n5, 4m old
+            """);
+    assertThat(swarm.overview())
+        .containsPattern("n4\\+n5 +LOST +volume pgdata: no standby copy or backup");
   }
 
   @Test

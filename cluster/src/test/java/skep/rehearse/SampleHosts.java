@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -77,8 +76,7 @@ final class SampleHosts {
     var state = world.state();
     var reachable =
         managers.stream().filter(id -> node(id).status().state() == NodeState.READY).toList();
-    var header =
-        new CopyHeader(7, state.level(), Feature.LEVEL, world.now(), managers.size(), reachable);
+    var header = CopyHeader.of(state, world.now(), managers.size(), reachable);
     return StateCopy.export(header, state).collect(joining(",", "[", "]"));
   }
 

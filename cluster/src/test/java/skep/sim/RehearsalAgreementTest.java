@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.client.RehearsalReport.FailureVerdict;
 import skep.manager.ControlRequest;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
 import skep.model.ServiceSpec;
@@ -166,14 +165,7 @@ class RehearsalAgreementTest {
               .filter(node -> node.managerStatus().isPresent())
               .map(node -> node.id())
               .toList();
-      var header =
-          new CopyHeader(
-              state.revision(),
-              state.level(),
-              Feature.LEVEL,
-              world.now(),
-              managers.size(),
-              managers);
+      var header = CopyHeader.of(state, world.now(), managers.size(), managers);
       return StateCopy.read(
           StateCopy.export(header, state).collect(joining(",", "[", "]")).getBytes(UTF_8));
     }

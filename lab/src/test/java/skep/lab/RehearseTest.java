@@ -90,7 +90,7 @@ final class RehearseTest {
       Await.within(
           LIMIT,
           "the hosts are Down",
-          () -> skep.typed(observer, "node ls").out().split("Down", -1).length > victims.size());
+          () -> skep.typed(observer, "node ls").stdout().split("Down", -1).length > victims.size());
     }
     awaitSteady(others, expected);
     assertThat(skep.typed(observer, "swarm update --task-history-limit 4").exit() == 0)

@@ -246,6 +246,8 @@ case ${1-} in
 esac
 case $verb in
 "cp "* | "exec "* | "forward "* | "image push" | "run "* | "service exec" | "up "*) compiler=$fast_ciphers ;;
+# runs the scheduler thousands of times
+"rehearse "*) compiler='' memory=-Xmn64m ;;
 esac
 
 # On Linux there is but one selector provider, which spares the JVM a search; a constructor that is

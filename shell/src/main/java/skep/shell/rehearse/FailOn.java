@@ -22,7 +22,7 @@ enum FailOn {
       case QUORUM -> !verdict.quorumHolds();
       case DOWN -> verdict.services().stream().anyMatch(service -> service.running() == 0);
       case SHORT -> !verdict.services().isEmpty();
-      case VOLUME -> !verdict.volumes().isEmpty();
+      case VOLUME -> verdict.volumes().stream().anyMatch(volume -> !volume.hasFallback());
       case DATA ->
           VOLUME.isMetBy(verdict)
               || !verdict.perNodeVolumes().isEmpty()

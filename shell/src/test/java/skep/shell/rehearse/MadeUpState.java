@@ -25,6 +25,7 @@ import skep.orchestrator.Dirty;
 import skep.reconcile.Pass;
 import skep.rehearse.StateCopy;
 import skep.rehearse.StateCopy.CopyHeader;
+import skep.rehearse.VolumeFallback;
 import skep.store.ClusterState;
 import skep.store.Draft;
 
@@ -68,6 +69,7 @@ public final class MadeUpState {
     state.service("db", 1, ON.formatted("n4"), "postgres", MOUNT.formatted("volume", "pgdata"));
     state.service(
         "shop", 1, ON.formatted("n5"), image.reference(), MOUNT.formatted("bind", "/srv"));
+    state.service("files", 1, ON.formatted("n4"), "nginx", MOUNT.formatted("volume", "uploads"));
     state.service("web", 5, "", "nginx", MOUNT.formatted("volume", "cache"));
     state.service("ml", 1, ON.formatted("gpu"), "ml", "");
     return state.json();
@@ -134,7 +136,11 @@ public final class MadeUpState {
       }
     }
     var managers = List.of("n1-id", "n2-id", "n3-id");
-    var header = new CopyHeader(7, Feature.LEVEL, Feature.LEVEL, NOW, 3, managers);
+    var fallbacks =
+        List.of(
+            new VolumeFallback("uploads", "n4-id", false, "n1-id", NOW.minusSeconds(240)),
+            new VolumeFallback("uploads", "n4-id", true, "", NOW.minusSeconds(7 * 3600)));
+    var header = new CopyHeader(7, Feature.LEVEL, Feature.LEVEL, NOW, 3, managers, fallbacks);
     return StateCopy.export(header, draft.state()).collect(joining(",", "[", "]"));
   }
 
