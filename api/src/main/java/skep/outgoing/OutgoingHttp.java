@@ -77,6 +77,11 @@ public final class OutgoingHttp implements AutoCloseable {
     refusal = Optional.of(reason);
   }
 
+  /// Undoes {@link #refuseAll}.
+  public static void allowAll() {
+    refusal = Optional.empty();
+  }
+
   /// The reason given to {@link #refuseAll}; empty if requests are sent.
   public static Optional<String> refusal() {
     return refusal;

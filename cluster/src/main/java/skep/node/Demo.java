@@ -64,6 +64,8 @@ public final class Demo implements AutoCloseable {
   /// With `--docker`.
   private final Optional<SharedBridges> bridges;
 
+  private boolean isIsolated;
+
   private Demo(Path directory, boolean isDocker, CommandHandler commands) {
     this.directory = directory;
     this.commands = commands;
@@ -135,9 +137,10 @@ public final class Demo implements AutoCloseable {
     return names;
   }
 
-  /// For a demo that has the whole screen: from now on this process logs nothing, and contacts no
-  /// CA and no webhook.
-  public static void isolateProcess() {
+  /// For a demo that has the whole screen: this process logs nothing any more, and until {@link
+  /// #close} it contacts no CA and no webhook.
+  public synchronized void isolateProcess() {
+    isIsolated = true;
     DaemonLog.off();
     OutgoingHttp.refuseAll("the demo contacts nothing outside of this machine");
   }
@@ -274,6 +277,10 @@ public final class Demo implements AutoCloseable {
     }
     killed.clear();
     daemons.clear();
+    if (isIsolated) {
+      // A prompt that has started the demo goes on, and may have to download.
+      OutgoingHttp.allowAll();
+    }
     bridges.ifPresent(SharedBridges::close);
     delete(directory);
   }

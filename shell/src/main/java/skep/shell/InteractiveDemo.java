@@ -55,7 +55,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
 
   /// Returns the exit code when the user ends the demo.
   static int run(Demo demo, Console console, Supplier<String> version) throws IOException {
-    Demo.isolateProcess();
+    demo.isolateProcess();
     console.warn("deploying a sample stack ...");
     try (var stack = new SampleStack()) {
       var running = new InteractiveDemo(demo, stack);

@@ -79,6 +79,7 @@ final class SampleStack implements AutoCloseable {
           image: postgres:17
           secrets: [db_password]
           volumes: ["data:/var/lib/postgresql/data"]
+          deploy: {placement: {constraints: [node.role == worker]}}
         report:
           image: hello-world:1
           labels: {skep.schedule: "*/2 * * * *"}

@@ -60,9 +60,9 @@ public final class DashUpdate {
     };
   }
 
-  /// A notice is not the result of the last command, so it does not stand beside that.
+  /// The news of a demo's node is not the result of the last command, so it replaces that.
   private static DashModel noticed(DashModel model, String text) {
-    return model.echo().running() > 0
+    return model.echo().running() > 0 || model.settings().demo() == DemoMode.NONE
         ? model.saying(text, Style.WARN)
         : model.with(DashModel.Echo.NOTHING).saying(text, Style.WARN);
   }

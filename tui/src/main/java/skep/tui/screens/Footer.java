@@ -33,6 +33,7 @@ final class Footer {
   }
 
   private static final int GAP = 2;
+  private static final int LEAST_COMMAND = 20;
 
   private static final List<Hint> DEMO_HINTS =
       List.of(
@@ -78,7 +79,7 @@ final class Footer {
 
   private static void echo(Frame frame, int y, int limit, DashModel model) {
     var echo = model.echo();
-    var line = Line.EMPTY;
+    int x = 2;
     int end = limit;
     if (!echo.command().isEmpty()) {
       int lines = echo.output().lines().size();
@@ -88,14 +89,27 @@ final class Footer {
             keys.plus(model.keys().key(Action.Do.OUTPUT), Style.KEY)
                 .plus(" all %d lines  ".formatted(lines), Style.DIM);
       }
-      keys =
-          keys.plus(model.keys().key(Action.Do.COPY_COMMAND), Style.KEY)
+      var copy =
+          Line.of(model.keys().key(Action.Do.COPY_COMMAND), Style.KEY)
               .plus(" copy command", Style.DIM);
-      end = limit - keys.width() - 2;
+      var command = Line.of("$ ", Style.DIM).plus(echo.command(), Style.STRONG);
+      // A failure or a warning gets its room first: the hint to copy goes, then most of the
+      // command.
+      int said =
+          echo.style() == Style.BAD || echo.style() == Style.WARN
+              ? DisplayWidth.of(echo.text())
+              : 0;
+      if (said == 0
+          || 2 + command.width() + GAP + said + GAP + keys.width() + copy.width() <= limit) {
+        keys = keys.plus(copy);
+      }
+      end = limit - keys.width() - GAP;
       keys.draw(frame, limit - keys.width(), y, limit);
-      line = line.plus("$ ", Style.DIM).plus(echo.command(), Style.STRONG).plus("  ");
+      x =
+          command.draw(frame, x, y, Math.max(x + LEAST_COMMAND, said == 0 ? end : end - said - GAP))
+              + GAP;
     }
-    line.plus(echo.text(), echo.style()).draw(frame, 2, y, end);
+    Line.of(echo.text(), echo.style()).draw(frame, x, y, end);
   }
 
   /// Those that fit, and those that are kept: who does not know the keys must find the help.

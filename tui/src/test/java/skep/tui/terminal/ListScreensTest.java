@@ -137,6 +137,18 @@ final class ListScreensTest {
   }
 
   @Test
+  void a_long_command_does_not_hide_its_failure() {
+    var line = "service update --detach --image registry.example.com/shop/web:2 web";
+    var typed = String.join(" ", line.chars().mapToObj(c -> Key.of(c).name()).toList());
+    var model = SampleShop.after(SMALL, ": " + typed + " Enter");
+
+    assertThat(
+            screen(
+                SampleSwarm.after(model, new DashEvent.Ran(line, 1, "", "error: No such image"))))
+        .contains("$ skep service update", "exit 1: error: No such image");
+  }
+
+  @Test
   void the_header_names_the_context() {
     var model = SampleSwarm.dashboard(SMALL);
 
