@@ -43,11 +43,16 @@ public final class VolumeChanges {
   ///
   /// @param node the new home; empty: the leader chooses. A promotion ignores it
   /// @param from the node of the old home, if the volume has several; else empty
+  /// @param avoid ids of nodes that the leader must not choose
   @Json
-  public record MoveOrder(@Json.Property("Node") String node, @Json.Property("From") String from) {
+  public record MoveOrder(
+      @Json.Property("Node") String node,
+      @Json.Property("From") String from,
+      @Json.Property("Avoid") List<String> avoid) {
     public MoveOrder {
       node = JsonDefaults.text(node);
       from = JsonDefaults.text(from);
+      avoid = JsonDefaults.list(avoid);
     }
   }
 

@@ -2,12 +2,17 @@ package skep.compose;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
+import skep.model.StandbyPolicy;
 import skep.model.Volume;
 import skep.text.ClosestWord;
 
 /// Warns of skep's volume labels where they have no effect, and of misspelled ones.
 final class VolumeLabels {
-  private static final List<String> LABELS = List.of(Volume.SCRATCH_LABEL, Volume.WRITERS_LABEL);
+  private static final List<String> OF_VOLUMES =
+      List.of(Volume.SCRATCH_LABEL, StandbyPolicy.INTERVAL_LABEL, StandbyPolicy.MAX_PAUSE_LABEL);
+  private static final List<String> LABELS =
+      Stream.concat(OF_VOLUMES.stream(), Stream.of(Volume.WRITERS_LABEL)).toList();
 
   private VolumeLabels() {}
 
@@ -15,7 +20,7 @@ final class VolumeLabels {
     file.fields("services")
         .forEach(
             (name, service) -> {
-              check("services." + name, service, "", faults);
+              check("services." + name, service, List.of(), faults);
               service
                   .get("deploy")
                   .ifPresent(
@@ -23,7 +28,7 @@ final class VolumeLabels {
                           check(
                               "services." + name + ".deploy",
                               deploy,
-                              Volume.WRITERS_LABEL,
+                              List.of(Volume.WRITERS_LABEL),
                               faults));
             });
     file.fields("volumes")
@@ -32,18 +37,18 @@ final class VolumeLabels {
                 check(
                     "volumes." + name,
                     volume,
-                    StackSpecs.isExternal(volume) ? "" : Volume.SCRATCH_LABEL,
+                    StackSpecs.isExternal(volume) ? List.of() : OF_VOLUMES,
                     faults));
   }
 
-  /// @param effective the label that has an effect here; empty: none
+  /// @param effective the labels that have an effect here
   private static void check(
-      String path, ComposeNode owner, String effective, ComposeFaults faults) {
+      String path, ComposeNode owner, List<String> effective, ComposeFaults faults) {
     owner
         .fields("labels")
         .forEach(
             (label, value) -> {
-              if (label.toLowerCase(Locale.ROOT).startsWith("skep") && !label.equals(effective)) {
+              if (label.toLowerCase(Locale.ROOT).startsWith("skep") && !effective.contains(label)) {
                 LABELS.stream()
                     .filter(known -> isSimilar(label, known))
                     .forEach(
@@ -63,13 +68,13 @@ final class VolumeLabels {
         .isPresent();
   }
 
-  private static String advice(String meant, String effective) {
-    if (meant.equals(effective)) {
+  private static String advice(String meant, List<String> effective) {
+    if (effective.contains(meant)) {
       return "did you mean %s?".formatted(meant);
     }
     return meant.equals(Volume.WRITERS_LABEL)
         ? "put %s under the service's deploy.labels".formatted(meant)
-        : "put %s under the volume's labels; for an external volume use `skep volume update --scratch`"
-            .formatted(meant);
+        : "put %s under the volume's labels; for an external volume use `skep volume update --%s`"
+            .formatted(meant, meant.substring("skep.".length()));
   }
 }

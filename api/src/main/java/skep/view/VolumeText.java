@@ -22,7 +22,10 @@ public final class VolumeText {
 
   /// The state, in capitals if it needs attention.
   public static String state(VolumeInfo volume) {
-    return volume.problem().isEmpty() ? volume.state().wire() : volume.state().name();
+    if (!volume.problem().isEmpty()) {
+      return volume.state().name();
+    }
+    return StandbyText.runningMove(volume).isPresent() ? "moving" : volume.state().wire();
   }
 
   public static Tone tone(VolumeInfo volume) {
@@ -49,6 +52,10 @@ public final class VolumeText {
         parts.add(role == CopyRole.COPY ? nodes : "%s (%s)".formatted(nodes, role.wire()));
       }
     }
+    volume.replaced().stream()
+        .map(copy -> copy.nodeName() + " (replaced)")
+        .distinct()
+        .forEach(parts::add);
     return String.join(", ", parts);
   }
 
@@ -137,6 +144,9 @@ public final class VolumeText {
     fields.put("State:", state(volume));
     fields.put("Problem:", volume.problem());
     fields.put("Warning:", leftovers(volume).orElse(""));
+    fields.put("Standby:", StandbyText.full(volume, now));
+    fields.put("Overdue:", StandbyText.trouble(volume, now).orElse(""));
+    fields.put("Move:", volume.move().map(move -> StandbyText.move(move, now)).orElse(""));
     fields.put("Used by:", String.join(", ", volume.services()));
     fields.put("Driver:", volume.driver());
     fields.put("Options:", pairs(volume.options()));
@@ -150,7 +160,7 @@ public final class VolumeText {
   }
 
   /// The commands that solve the volume's problem, safest first, each with its effect.
-  private static List<String> remedies(VolumeInfo volume) {
+  private static List<String> remedies(VolumeInfo volume, Instant now) {
     var lines = new ArrayList<String>();
     var command = "skep volume home " + volume.name() + " ";
     var homes = volume.copies(CopyRole.HOME);
@@ -178,6 +188,11 @@ public final class VolumeText {
         default -> lines.add("bring %s back; its tasks then continue".formatted(home.node()));
       }
     }
+    var offer = StandbyText.offer(volume, now);
+    offer.ifPresent(
+        text ->
+            lines.add(
+                "%s; continue from it: %s".formatted(text, StandbyText.promoteCommand(volume))));
     for (var copy : volume.copies()) {
       if (copy.role() != CopyRole.HOME && copy.exists()) {
         lines.add(
@@ -185,7 +200,9 @@ public final class VolumeText {
                 .formatted(copy.node(), command + copy.node() + service));
       }
     }
-    lines.add("start without the data: " + command + "NODE --empty" + service);
+    if (offer.isEmpty()) {
+      lines.add("start without the data: " + command + "NODE --empty" + service);
+    }
     return lines;
   }
 
@@ -193,7 +210,8 @@ public final class VolumeText {
   public static List<String> details(VolumeInfo volume, Instant now) {
     var lines = new ArrayList<String>();
     volume.copies().forEach(copy -> lines.add("    " + copy(copy, now)));
-    var remedies = remedies(volume);
+    volume.replaced().forEach(copy -> lines.add("    " + StandbyText.replaced(copy, now)));
+    var remedies = remedies(volume, now);
     if (!remedies.isEmpty()) {
       lines.add("What you can do:");
       remedies.forEach(remedy -> lines.add("    " + remedy));

@@ -27,6 +27,7 @@ import skep.view.Problem.Subject;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
+import skep.view.StandbyText;
 import skep.view.Tone;
 import skep.view.UpdateBlame;
 import skep.view.VolumeText;
@@ -116,12 +117,22 @@ public final class ProblemList {
             .toList();
     var state = node.status().state();
     var detail = NodeHealth.cause(node.status().message());
+    var promotable =
+        reports.data().volumes().stream()
+            .filter(
+                volume -> StandbyText.isFirstOfGroup(volume) && StandbyText.isPromotable(volume))
+            .filter(
+                volume ->
+                    volume.copies(CopyRole.HOME).stream()
+                        .anyMatch(home -> home.nodeId().equals(node.id())))
+            .toList();
     var rest =
         (detail.isEmpty() ? "" : ": " + detail)
             + (waiting.isEmpty()
                 ? ""
                 : "; %s %s for it"
-                    .formatted(String.join(", ", waiting), waiting.size() == 1 ? "waits" : "wait"));
+                    .formatted(String.join(", ", waiting), waiting.size() == 1 ? "waits" : "wait"))
+            + promotable.stream().map(volume -> "; " + promotion(volume)).collect(joining());
     problems.add(
         new Problem(
             Subject.NODE,
@@ -132,6 +143,11 @@ public final class ProblemList {
             node.name() + " is " + state.wire() + rest,
             "check that %s is on and reachable, then run skep doctor there".formatted(node.name()),
             waiting));
+  }
+
+  private String promotion(VolumeInfo volume) {
+    return "%s: `%s`"
+        .formatted(StandbyText.offer(volume, now).orElse(""), StandbyText.promoteCommand(volume));
   }
 
   private void disk(Node node) {
@@ -303,11 +319,19 @@ public final class ProblemList {
   private void data() {
     for (var volume : reports.data().volumes()) {
       var obstacle = Optional.of(volume.problem()).filter(text -> !text.isEmpty());
-      if (obstacle.isPresent() && !isExplained(volume)) {
+      boolean isHomeAbsent =
+          volume.copies(CopyRole.HOME).stream().anyMatch(home -> isAbsent(home.nodeId()));
+      var late =
+          StandbyText.trouble(volume, now)
+              .filter(_ -> StandbyText.isFirstOfGroup(volume) && !isHomeAbsent);
+      if (obstacle.isPresent() && StandbyText.isPromotable(volume) && !isHomeAbsent) {
+        volume(volume, Tone.BAD, obstacle.get() + "; " + promotion(volume));
+      } else if (obstacle.isPresent() && !isExplained(volume)) {
         boolean isNeeded = volume.type() == VolumeType.LOCAL && !volume.services().isEmpty();
         volume(volume, isNeeded ? Tone.BAD : Tone.WARNING, obstacle.get());
       } else {
-        VolumeText.leftovers(volume).ifPresent(text -> volume(volume, Tone.WARNING, text));
+        late.or(() -> VolumeText.leftovers(volume))
+            .ifPresent(text -> volume(volume, Tone.WARNING, text));
       }
     }
     for (var warning : reports.data().warnings()) {

@@ -144,7 +144,8 @@ public sealed interface ControlRequest {
   ///
   /// @param node the new home; empty: the leader chooses
   /// @param from node of the old home, if the volume has several
-  record MoveVolume(String name, Optional<String> node, Optional<String> from)
+  /// @param avoid ids of nodes that the leader must not choose
+  record MoveVolume(String name, Optional<String> node, Optional<String> from, List<String> avoid)
       implements ControlRequest {}
 
   /// Begins to make the standby copy of a volume its data.

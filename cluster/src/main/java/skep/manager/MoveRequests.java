@@ -86,7 +86,9 @@ final class MoveRequests {
                   .formatted(name));
     }
     return begin(
-        wanted.map(node -> moveTo(group, home, node)).orElseGet(() -> bestMove(name, group, home)));
+        wanted
+            .map(node -> moveTo(group, home, node))
+            .orElseGet(() -> bestMove(name, group, home, request.avoid())));
   }
 
   /// A standby copy on the target is the base of the move, so that only the changes are sent.
@@ -108,10 +110,12 @@ final class MoveRequests {
   }
 
   /// To the node of the standby copy, or else to the one with the fewest tasks.
-  private VolumeMove bestMove(String name, SortedMap<String, Home> group, Home home) {
+  private VolumeMove bestMove(
+      String name, SortedMap<String, Home> group, Home home, List<String> avoid) {
     var moves =
         state.nodes().values().stream()
             .filter(node -> VolumeFacts.isReady(node) && !node.id().equals(home.nodeId()))
+            .filter(node -> !avoid.contains(node.id()))
             .sorted(
                 Comparator.comparing((Node node) -> node.description().fullDisk().isPresent())
                     .thenComparingLong(this::liveTasks)

@@ -146,10 +146,17 @@ public final class LostContact implements Reconciler {
   }
 
   private static String reason(ClusterState state, Task task, Node node) {
-    return new VolumeFacts(state)
-        .needs(task).stream()
-            .findFirst()
-            .map(user -> VolumeTexts.unavailable(user.volume(), node))
-            .orElse("node %s is down, and no other node can take this task".formatted(node.name()));
+    var facts = new VolumeFacts(state);
+    return facts.needs(task).stream()
+        .findFirst()
+        .map(
+            user -> {
+              var text = VolumeTexts.unavailable(user.volume(), node);
+              return facts
+                  .homeOf(user)
+                  .map(home -> VolumeTexts.orPromotion(facts, user.volume(), home, text))
+                  .orElse(text);
+            })
+        .orElse("node %s is down, and no other node can take this task".formatted(node.name()));
   }
 }

@@ -120,6 +120,10 @@ public record VolumeGroup(
 
   /// Why no task may start at this home now, with the ways out.
   public static Optional<String> obstacle(VolumeFacts facts, String name, Home home) {
+    return reason(facts, name, home).map(text -> VolumeTexts.orPromotion(facts, name, home, text));
+  }
+
+  private static Optional<String> reason(VolumeFacts facts, String name, Home home) {
     var found = facts.state().node(home.nodeId());
     if (found.isEmpty()) {
       return Optional.of(VolumeTexts.removed(name, home.nodeName()));

@@ -5,6 +5,8 @@ import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.Standby;
+import skep.model.Volume.Home;
 import skep.model.VolumeMove;
 
 /// Why a task waits for its data, and the ways out. Clients rely on the first words: `volume` when
@@ -27,6 +29,22 @@ public final class VolumeTexts {
                 node.name(),
                 availability == Availability.DRAIN ? "drained" : "paused",
                 node.name());
+  }
+
+  /// `reason` with another way out, if the data of `home` is lost and has a standby copy.
+  public static String orPromotion(VolumeFacts volumes, String name, Home home, String reason) {
+    var facts = new CopyFacts(volumes);
+    return facts
+        .standby(name, home)
+        .flatMap(Standby::copy)
+        .filter(copy -> copy.volumes().contains(name) && reason.startsWith("volume "))
+        .filter(
+            _ -> facts.isLost(home.nodeId()) || (!home.isInDoubt() && !facts.isIntact(name, home)))
+        .map(
+            copy ->
+                "%s; to continue from the standby copy on %s: `skep volume promote %s`"
+                    .formatted(reason.split("; ", 2)[0], copy.location().nodeName(), name))
+        .orElse(reason);
   }
 
   /// A move holds the volume's tasks.

@@ -73,6 +73,8 @@ final class DryRunAndFormatTest {
       swarm update | --task-history-limit 3
       volume home | --empty data node5
       volume inspect, volume rm | data
+      volume mv | data node5 | 4 | has no data yet
+      volume promote | data | 4 | has no standby copy
       volume update | --label-add a=b data
       """;
 

@@ -1,21 +1,30 @@
 package skep.api.volumes;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ClusterWrites;
 import skep.api.Route;
+import skep.api.Route.Answerer;
+import skep.client.DryRun;
 import skep.client.VolumeChanges.InstallOrder;
 import skep.client.VolumeChanges.MoveOrder;
 import skep.manager.ControlException;
 import skep.manager.ControlRequest;
+import skep.manager.LeaderLoop.Preview;
+import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.VolumeMove;
+import skep.model.VolumeMove.MovePhase;
 import skep.store.StoreAction;
+import skep.volumes.CopyFacts;
 
 /// Moves, promotions and restores of volumes. A request that begins one responds with the
-/// [VolumeMove], which the client may then follow; a dry run with the one that it would begin.
+/// [VolumeMove], which the client may then follow.
 public final class MoveEndpoints {
   private MoveEndpoints() {}
 
@@ -24,8 +33,10 @@ public final class MoveEndpoints {
         Route.read("/skep/volume-moves", (reads, call) -> reads.list(VolumeMove.KIND, call)),
         Route.read("/skep/volume-moves/{id}", (reads, call) -> reads.one(VolumeMove.KIND, call)),
         Route.write("POST", "/skep/volume-moves/install", MoveEndpoints::install),
-        Route.write("POST", "/skep/volumes/{id}/move", MoveEndpoints::move),
-        Route.write("POST", "/skep/volumes/{id}/promote", MoveEndpoints::promote),
+        order("/skep/volumes/{id}/move", MoveEndpoints::move),
+        plan("/skep/volumes/{id}/move-plan", MoveEndpoints::move),
+        order("/skep/volumes/{id}/promote", MoveEndpoints::promote),
+        plan("/skep/volumes/{id}/promote-plan", MoveEndpoints::promote),
         Route.write(
             "POST",
             "/skep/volumes/{id}/cancel-move",
@@ -38,17 +49,39 @@ public final class MoveEndpoints {
                     call, new ControlRequest.PruneCopy(call.id()), _ -> ApiResponse.empty(200))));
   }
 
-  private static CompletableFuture<ApiResponse> move(ClusterWrites writes, Call call) {
-    var given = call.body(MoveOrder.class);
-    return submit(
-        writes,
-        call,
-        new ControlRequest.MoveVolume(call.id(), ifGiven(given.node()), ifGiven(given.from())));
+  private static ControlRequest move(String name, MoveOrder order) {
+    return new ControlRequest.MoveVolume(
+        name, ifGiven(order.node()), ifGiven(order.from()), order.avoid());
   }
 
-  private static CompletableFuture<ApiResponse> promote(ClusterWrites writes, Call call) {
-    var given = call.body(MoveOrder.class);
-    return submit(writes, call, new ControlRequest.PromoteVolume(call.id(), ifGiven(given.from())));
+  private static ControlRequest promote(String name, MoveOrder order) {
+    return new ControlRequest.PromoteVolume(name, ifGiven(order.from()));
+  }
+
+  private static Route order(String path, BiFunction<String, MoveOrder, ControlRequest> request) {
+    return Route.write(
+        "POST",
+        path,
+        (writes, call) ->
+            submit(writes, call, request.apply(call.id(), call.body(MoveOrder.class))));
+  }
+
+  /// Responds with the move that the request would begin.
+  private static Route plan(String path, BiFunction<String, MoveOrder, ControlRequest> request) {
+    return Route.of(
+        "GET",
+        path,
+        WorkerAccess.FULL,
+        new Answerer.Leader(
+            (manager, call) -> {
+              var order =
+                  new MoveOrder(
+                      call.request().query("node").orElse(""),
+                      call.request().query("from").orElse(""),
+                      Stream.of(call.request().query("avoid").orElse("").split(",")).toList());
+              return ClusterWrites.limited(manager.preview(request.apply(call.id(), order)))
+                  .thenApply(preview -> ApiResponse.json(200, planned(preview)));
+            }));
   }
 
   private static CompletableFuture<ApiResponse> install(ClusterWrites writes, Call call) {
@@ -61,25 +94,68 @@ public final class MoveEndpoints {
 
   private static CompletableFuture<ApiResponse> submit(
       ClusterWrites writes, Call call, ControlRequest request) {
-    if (!call.flag("dryRun")) {
-      return writes.submit(
-          call, request, id -> respond(writes.manager().state().object(VolumeMove.KIND, id)));
+    if (call.flag("dryRun")) {
+      return ClusterWrites.limited(writes.manager().preview(request))
+          .thenApply(preview -> ApiResponse.json(200, dryRun(preview)));
     }
-    return ClusterWrites.limited(writes.manager().preview(request))
-        .thenApply(
-            preview -> {
-              for (var action : preview.batch().actions()) {
-                if (action instanceof StoreAction.Put(VolumeMove move)
-                    && move.id().equals(preview.result())) {
-                  return ApiResponse.json(200, move);
-                }
-              }
-              return respond(preview.before().object(VolumeMove.KIND, preview.result()));
-            });
+    return writes.submit(
+        call,
+        request,
+        id ->
+            ApiResponse.json(
+                200,
+                writes
+                    .manager()
+                    .state()
+                    .object(VolumeMove.KIND, id)
+                    .orElseThrow(ControlException::noLeader)));
   }
 
-  private static ApiResponse respond(Optional<VolumeMove> move) {
-    return ApiResponse.json(200, move.orElseThrow(ControlException::noLeader));
+  private static VolumeMove planned(Preview preview) {
+    for (var action : preview.batch().actions()) {
+      if (action instanceof StoreAction.Put(VolumeMove move)
+          && move.id().equals(preview.result())) {
+        return move;
+      }
+    }
+    return preview.before().object(VolumeMove.KIND, preview.result()).orElseThrow();
+  }
+
+  /// The whole move, of which the previewed batch is only the first step.
+  private static DryRun dryRun(Preview preview) {
+    var move = planned(preview);
+    var facts = new CopyFacts(preview.before());
+    var homes = facts.homes(move.volumes());
+    var target = move.target().nodeName();
+    boolean isCancelled = move.phase() == MovePhase.FAILED;
+    var verb =
+        switch (move.cause()) {
+          case MOVE -> "move";
+          case PROMOTION -> "promote";
+          case RESTORE -> "restore";
+        };
+    var changes = new ArrayList<DryRun.Change>();
+    for (var name : move.volumes().keySet()) {
+      var old = Optional.ofNullable(homes.get(name)).filter(_ -> !isCancelled);
+      var detail =
+          (isCancelled ? "the %s to %s".formatted(move.cause().wire(), target) : "to " + target)
+              + old.map(home -> "; the data on %s is set aside".formatted(home.nodeName()))
+                  .orElse("");
+      changes.add(new DryRun.Change(isCancelled ? "cancel" : verb, "volume", name, name, detail));
+    }
+    facts.services(homes).stream()
+        .filter(
+            service ->
+                !isCancelled
+                    && service.spec().mode().isReplicated()
+                    && !service.spec().mode().isJob())
+        .filter(service -> service.spec().mode().replicas() > 0)
+        .forEach(
+            service ->
+                changes.add(
+                    new DryRun.Change(
+                        "restart", "service", service.id(), service.name(), "on " + target)));
+    return new DryRun(changes, List.of());
   }
 
   private static Optional<String> ifGiven(String text) {

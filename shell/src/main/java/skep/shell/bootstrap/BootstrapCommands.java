@@ -33,6 +33,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.volume.Evacuation;
 import skep.text.JsonText;
 
 /// `skep bootstrap ...`: from hosts with nothing but ssh to a swarm.
@@ -105,6 +106,7 @@ public final class BootstrapCommands {
                 without(
                         HostsOptions.FILE,
                         HostsOptions.FORMAT,
+                        Evacuation.FLAG,
                         flag("--dry-run", "", "Print the plan and stop"))
                     .stream()
                     // The number of managers does not change.
@@ -139,6 +141,7 @@ public final class BootstrapCommands {
                 HostsOptions.FORMAT,
                 Option.value("--node", "string", "The node of a dead host, if skep cannot tell"),
                 flag("--force", "", "Remove a ready node even if SSH to it fails"),
+                Evacuation.FLAG,
                 flag("--dry-run", "", "Print the plan and stop"))
             .examples("skep bootstrap rm n4", "skep bootstrap rm --dry-run m2")
             .runs(RemoveCommand::run),
@@ -390,7 +393,8 @@ public final class BootstrapCommands {
               .findFirst()
               .orElseThrow();
       try (var bootstrap = Bootstrap.of(session, arguments, wanted, Set.of(newcomer.name()))) {
-        return new Replacement(session, bootstrap, old, newcomer).run(arguments.isOn("--dry-run"));
+        return new Replacement(session, bootstrap, old, newcomer, arguments.isOn("--move-volumes"))
+            .run(arguments.isOn("--dry-run"));
       }
     }
   }

@@ -10,8 +10,10 @@ import skep.model.ModelJson;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
+import skep.shell.context.DaemonApi;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.shell.kit.CommandContext;
+import skep.shell.volume.Evacuation;
 import skep.shell.volume.VolumeClient;
 import skep.view.NodeData;
 
@@ -32,6 +34,23 @@ final class HostData {
     var lines = lines(path -> api.get(path.toString()).body(), nodeId, host, effects);
     session.console().out().flush();
     new VolumeClient(session).warn(lines);
+  }
+
+  /// Moves volumes through a manager's own socket.
+  ///
+  /// @param target id of the new home; empty: the leader chooses
+  static Evacuation evacuation(
+      CommandContext session, RemoteHost manager, String nodeId, String target) {
+    var api = new DaemonApi(ApiOverSsh.client("its socket", manager), session::warn);
+    var remote =
+        new CommandContext(
+            session.console(),
+            api,
+            session.pacer(),
+            session.daemonStarter(),
+            session.nodeEntry(),
+            session.release());
+    return new Evacuation(remote, nodeId, target, List.of());
   }
 
   static List<String> lines(

@@ -19,9 +19,9 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.volume.Evacuation;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.NodeData;
 import skep.view.Quorum;
 
 /// `skep bootstrap rm`: drains a host, removes its node, uninstalls skep and forgets the host. The
@@ -218,11 +218,28 @@ final class RemoveCommand {
             .map(why -> "  changes nothing on the host: " + why)
             .orElse("  undoes what bootstrap did on the host; its volumes stay there"));
     say("  deletes it from the saved inventory and the context");
-    node.ifPresent(
-        row -> HostData.warn(session, manager, row.id(), host.name(), NodeData::removalEffects));
+    if (node.isPresent()) {
+      var evacuation = evacuation(manager, node.get());
+      evacuation.ifPresent(
+          moves ->
+              moves.plan().forEach(move -> say("  but first moves " + Evacuation.describe(move))));
+      HostData.warn(
+          session,
+          manager,
+          node.get().id(),
+          host.name(),
+          data -> evacuation.map(moves -> moves.remaining(data)).orElse(data).removalEffects());
+    }
+  }
+
+  private Optional<Evacuation> evacuation(RemoteHost manager, NodeRow node) {
+    return arguments.isOn("--move-volumes")
+        ? Optional.of(HostData.evacuation(session, manager, node.id(), ""))
+        : Optional.empty();
   }
 
   private void removeNode(RemoteHost manager, NodeRow node, RunLines lines) throws HostException {
+    evacuation(manager, node).ifPresent(Evacuation::run);
     if (node.isReady()) {
       lines.step(host.name(), "node.drain", "", "begin", "");
       swarm.drain(manager, node.id());

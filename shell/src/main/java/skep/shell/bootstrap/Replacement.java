@@ -26,10 +26,17 @@ final class Replacement {
   private final Bootstrap bootstrap;
   private final HostEntry old;
   private final HostEntry newcomer;
+  private final boolean movesVolumes;
   private final SwarmOverSsh swarm = new SwarmOverSsh();
 
   /// @param newcomer the same host as `old` when that was reinstalled
-  Replacement(CommandContext session, Bootstrap bootstrap, HostEntry old, HostEntry newcomer) {
+  Replacement(
+      CommandContext session,
+      Bootstrap bootstrap,
+      HostEntry old,
+      HostEntry newcomer,
+      boolean movesVolumes) {
+    this.movesVolumes = movesVolumes;
     this.session = session;
     this.bootstrap = bootstrap;
     this.old = old;
@@ -47,6 +54,13 @@ final class Replacement {
           Exit.CONFLICT,
           old.name() + " is a node of the swarm and was not reinstalled; nothing was changed",
           "if its daemon is off: skep bootstrap apply");
+    }
+    if (movesVolumes && !isMember) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "the volumes of %s cannot be moved, because its daemon does not answer; nothing was changed"
+              .formatted(old.name()),
+          "leave out --move-volumes; `skep volume promote` continues from standby copies");
     }
     say(
         isMember
@@ -77,7 +91,7 @@ final class Replacement {
     return exit;
   }
 
-  /// The new host gets none of the old one's data.
+  /// Unless volumes are moved, the new host gets none of the old one's data.
   private void warnOfData() {
     try {
       var member = membership(sight(old)).map(SwarmMembership::node);
@@ -87,10 +101,21 @@ final class Replacement {
               ? bootstrap.looking().host(old.name())
               : manager();
       nodeId.ifPresent(
-          id -> HostData.warn(session, manager, id, old.name(), NodeData::removalEffects));
+          id -> HostData.warn(session, manager, id, old.name(), data -> effects(manager, data)));
     } catch (HostException | UserError _) {
       // The removal meets the same obstacle, and reports it before it changes anything.
     }
+  }
+
+  private List<String> effects(RemoteHost manager, NodeData data) {
+    if (!movesVolumes) {
+      return data.removalEffects();
+    }
+    var rest = HostData.evacuation(session, manager, data.nodeId(), "").remaining(data);
+    data.volumes().stream()
+        .filter(volume -> !rest.volumes().contains(volume))
+        .forEach(volume -> say("volume %s moves to %s".formatted(volume.name(), newcomer.name())));
+    return rest.removalEffects();
   }
 
   /// To people.
@@ -210,6 +235,10 @@ final class Replacement {
     try {
       var host = bootstrap.looking().host(old.name());
       var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
+      if (movesVolumes) {
+        var target = swarm.membership(bootstrap.looking().host(newcomer.name())).node();
+        HostData.evacuation(session, manager(), swarm.membership(host).node(), target).run();
+      }
       if (isMember) {
         lines.say("draining " + old.name());
         swarm.drain(manager(), swarm.membership(host).node());

@@ -23,6 +23,7 @@ import skep.shell.kit.Failure;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
+import skep.shell.volume.Evacuation;
 import skep.shell.volume.VolumeClient;
 import skep.text.GoDuration;
 import skep.text.JsonText;
@@ -47,11 +48,12 @@ public final class NodeTools {
                     "--deadline",
                     "duration",
                     "Longest wait; then exit code 5, the work goes on (default 5m0s)"),
+                Evacuation.FLAG,
                 flag(
                     "--wait",
                     "",
                     "Wait until the tasks run elsewhere; refuses if a volume holds one there"))
-            .examples("skep node drain n1 --wait", "skep node drain n1 n2 --wait --deadline 10m")
+            .examples("skep node drain n1 --wait", "skep node drain n1 n2 --move-volumes --wait")
             .dryRunEach()
             .runs(NodeTools::runDrain),
         Command.of("node label", "Show, set or remove the labels of a node")
@@ -97,6 +99,9 @@ public final class NodeTools {
             session.console(),
             arguments.positionals(),
             name -> {
+              if (arguments.isOn("--move-volumes") && !moveVolumes(session, arguments, name)) {
+                return;
+              }
               var data = NodeCommands.dataOn(session, NodeCommands.fetch(session, name));
               if (arguments.isOn("--wait")) {
                 refuseHeldTasks(data);
@@ -121,6 +126,26 @@ public final class NodeTools {
     return waited == Exit.OK ? exit : waited;
   }
 
+  /// @return false after a dry run with moves, since a preview of the drain would not include them
+  private static boolean moveVolumes(CommandContext session, Arguments arguments, String name) {
+    var leaving =
+        arguments.positionals().stream()
+            .map(each -> NodeCommands.fetch(session, each).get("ID").text())
+            .toList();
+    var evacuation =
+        new Evacuation(session, NodeCommands.fetch(session, name).get("ID").text(), "", leaving);
+    if (!arguments.isOn("--dry-run")) {
+      evacuation.run();
+      return true;
+    }
+    var moves = evacuation.plan();
+    moves.forEach(move -> session.line("would move " + Evacuation.describe(move)));
+    if (!moves.isEmpty()) {
+      session.line("would then drain " + name);
+    }
+    return moves.isEmpty();
+  }
+
   /// A drain that cannot finish is refused before it stops a database.
   private static void refuseHeldTasks(NodeData data) {
     if (!data.heldTasks().isEmpty()) {
@@ -131,7 +156,7 @@ public final class NodeTools {
                   String.join(", ", data.heldTasks()),
                   data.node(),
                   String.join(", ", data.holdingVolumes())),
-          ("to stop these tasks until the node is active again: `skep node drain %1$s`, then"
+          ("add --move-volumes; or to stop these tasks until the node is active again: `skep node drain %1$s`, then"
                   + " `skep node wait %1$s --for empty`")
               .formatted(data.node()));
     }

@@ -39,6 +39,7 @@ import skep.view.SafeText;
 import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
+import skep.view.StandbyText;
 import skep.view.TaskHealth;
 import skep.view.VolumeText;
 import skep.watch.ProblemList;
@@ -154,6 +155,11 @@ public final class ServiceWhy {
       var warning = VolumeText.warning(volume);
       if (warning.isEmpty()) {
         line("volume %s is %s".formatted(volume.name(), VolumeText.location(volume)));
+        volume
+            .standby()
+            .ifPresent(_ -> line("    standby copy: " + StandbyText.brief(volume, now)));
+        StandbyText.runningMove(volume)
+            .ifPresent(move -> line("    " + StandbyText.move(move, now)));
       } else {
         warnings.remove(warning.get());
         line(

@@ -14,6 +14,7 @@ import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopySize;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.view.NodeData;
 import skep.view.SafeText;
@@ -36,6 +37,21 @@ public record VolumeClient(CommandContext session) {
 
   VolumeInfo get(String name) {
     return session.get(VolumeInfo.class, path(name));
+  }
+
+  /// An older daemon answers 404, which must not read as "no such volume".
+  void requireMoves() {
+    try {
+      session.api().get(ApiPath.of("skep", "volume-moves"));
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      throw new UserError(
+          Exit.FAILED,
+          "the swarm's version of skep cannot copy volumes",
+          "upgrade it with `skep bootstrap apply`");
+    }
   }
 
   VolumeInfo getWithSizes(String name) {

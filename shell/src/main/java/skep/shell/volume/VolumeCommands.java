@@ -31,6 +31,7 @@ import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
 import skep.view.SafeText;
+import skep.view.StandbyText;
 import skep.view.VolumeText;
 
 /// `skep volume ...`: the named volumes of all nodes.
@@ -83,6 +84,8 @@ public final class VolumeCommands {
             .examples("skep volume ls", "skep volume ls --filter node=n2")
             .reads()
             .runs(supported(VolumeCommands::runLs)),
+        MoveCommands.mv(),
+        MoveCommands.promote(),
         Command.of("volume prune", "Delete the copies that were set aside; asks first")
             .takes(Positionals.any("[VOLUME...]"))
             .flags(flag("--force", "-f", "The same as --yes"), Confirmation.YES)
@@ -102,17 +105,28 @@ public final class VolumeCommands {
             .examples("skep volume rm pgdata", "skep volume rm --node n3 --confirm pgdata pgdata")
             .dryRunEach()
             .runs(supported(VolumeDeletion::remove)),
-        Command.of("volume update", "Change the labels of a volume, or mark it as scratch")
+        Command.of(
+                "volume update",
+                "Keep a standby copy of a volume, change its labels, or mark it as scratch")
             .takes(Positionals.one("VOLUME"))
             .flags(
                 many("--label-add", "Add or update a label (key=value)"),
                 many("--label-rm", "Remove a label"),
+                value(
+                    "--max-pause",
+                    "duration",
+                    "Longest freeze of its containers for a copy (default 5s)"),
                 flag(
                     "--scratch",
                     "",
-                    "The data may be lost: tasks run on any node; undo with =false"))
+                    "The data may be lost: tasks run on any node; undo with =false"),
+                value(
+                    "--standby",
+                    "duration",
+                    "Keep a copy on another node, renewed this often; or off"))
             .lacks("--availability")
             .examples(
+                "skep volume update --standby 5m pgdata",
                 "skep volume update --scratch cache",
                 "skep volume update --label-add backup=daily pgdata")
             .dryRun()
@@ -152,12 +166,18 @@ public final class VolumeCommands {
             .column("UsedBy", volume -> String.join(", ", volume.services()))
             .column("State", VolumeText::state)
             .column("OtherCopies", VolumeText::otherCopies)
+            .column("Standby", volume -> StandbyText.brief(volume, session.pacer().now()))
             .wide("Driver", VolumeInfo::driver)
             .wide("Labels", volume -> VolumeText.pairs(volume.labels()))
             .wide("Problem", VolumeInfo::problem);
     OutputFlags.list(session, arguments, listing);
     if (!isQuiet && !arguments.has("--format")) {
       client.warn(volumes.stream().flatMap(volume -> VolumeText.warning(volume).stream()).toList());
+      client.warn(
+          volumes.stream()
+              .filter(StandbyText::isFirstOfGroup)
+              .flatMap(volume -> StandbyText.trouble(volume, session.pacer().now()).stream())
+              .toList());
     }
     return Exit.OK;
   }
@@ -199,9 +219,12 @@ public final class VolumeCommands {
   }
 
   private static Exit runUpdate(CommandContext session, Arguments arguments) {
-    var update = new VolumeUpdate(labels(arguments, "--label-add"), arguments.texts("--label-rm"));
+    var labels = labels(arguments, "--label-add");
+    labels.putAll(StandbyFlags.labels(session, arguments));
+    var update = new VolumeUpdate(labels, arguments.texts("--label-rm"));
     if (update.addLabels().isEmpty() && update.removeLabels().isEmpty()) {
-      throw UserError.usage("nothing to update", "use --scratch, --label-add or --label-rm");
+      throw UserError.usage(
+          "nothing to update", "use --standby, --scratch, --label-add or --label-rm");
     }
     var client = new VolumeClient(session);
     var volume = client.get(arguments.positional(0));
@@ -221,6 +244,7 @@ public final class VolumeCommands {
               "volume %s has no home now: a task that moves starts without its data"
                   .formatted(name)));
     }
+    StandbyFlags.report(session, arguments, name);
     session.line(name);
     return Exit.OK;
   }

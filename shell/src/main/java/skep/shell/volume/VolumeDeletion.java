@@ -18,6 +18,7 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
+import skep.view.StandbyText;
 import skep.view.VolumeText;
 
 /// `skep volume rm` and `skep volume prune`, the only commands that delete data. Both list the
@@ -57,6 +58,16 @@ final class VolumeDeletion {
         "This deletes volume %s for good%s"
             .formatted(name, copies.isEmpty() ? "; no node has data of it." : " on:"));
     copies.forEach(copy -> session.warn("    " + VolumeText.copy(copy, session.pacer().now())));
+    if (!arguments.has("--node")) {
+      volume
+          .standby()
+          .filter(standby -> standby.asOf().isPresent())
+          .ifPresent(standby -> session.warn("    %s: standby copy".formatted(standby.node())));
+      volume
+          .replaced()
+          .forEach(
+              copy -> session.warn("    " + StandbyText.replaced(copy, session.pacer().now())));
+    }
     if (copies.stream().anyMatch(copy -> copy.nodeState().equals(CopyInfo.REMOVED))) {
       session.warn("A removed node is only forgotten: its host keeps the data.");
     }
@@ -76,6 +87,7 @@ final class VolumeDeletion {
             : arguments.positionals().stream().map(client::get).toList();
     var volumes =
         named.stream().filter(volume -> !volume.copies(CopyRole.SET_ASIDE).isEmpty()).toList();
+    var now = session.pacer().now();
     var deletions = new LinkedHashMap<String, ApiPath>();
     for (var volume : client.withSizes(volumes)) {
       for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
@@ -87,6 +99,16 @@ final class VolumeDeletion {
         } else {
           session.warn(
               "kept until its node and the home's data are available and no task uses it: " + text);
+        }
+      }
+    }
+    for (var volume : named) {
+      for (var copy : volume.replaced()) {
+        var text = String.join(", ", copy.volumes()) + " on " + StandbyText.replaced(copy, now);
+        if (volume.problem().isEmpty()) {
+          deletions.put(text, ApiPath.of("skep", "replaced-data", copy.id()));
+        } else {
+          session.warn("kept until the home's data is available: " + text);
         }
       }
     }

@@ -1,0 +1,168 @@
+package skep.view;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.model.RetiredCopy;
+import skep.model.StandbyInfo;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeInfo.VolumeState;
+import skep.model.VolumeMove;
+import skep.text.GoDuration;
+
+/// Descriptions of standby copies and moves, the same in every interface.
+public final class StandbyText {
+  private StandbyText() {}
+
+  /// For a column: `n5, 2m old`; in capitals if it needs attention; empty without a standby.
+  public static String brief(VolumeInfo volume, Instant now) {
+    return volume
+        .standby()
+        .map(
+            standby -> {
+              var parts = new ArrayList<>(List.of(standby.node()));
+              parts.add(standby.asOf().map(at -> age(at, now) + " old").orElse("no copy yet"));
+              if (!standby.error().isEmpty()) {
+                parts.add("FAILING");
+              } else if (standby.isLate(now)) {
+                parts.add("LATE");
+              }
+              parts.removeIf(String::isEmpty);
+              return String.join(", ", parts);
+            })
+        .orElse("");
+  }
+
+  /// `n5, 2m old; every 5m0s, pause at most 5s; together with wal`
+  public static String full(VolumeInfo volume, Instant now) {
+    return volume
+        .standby()
+        .map(
+            standby -> {
+              var others =
+                  standby.volumes().stream().filter(name -> !name.equals(volume.name())).toList();
+              return "%s; every %s, pause at most %s%s"
+                  .formatted(
+                      brief(volume, now),
+                      GoDuration.format(standby.interval()),
+                      GoDuration.format(standby.maxPause()),
+                      others.isEmpty() ? "" : "; together with " + String.join(", ", others));
+            })
+        .orElse("");
+  }
+
+  /// Whether the volume stands for those that are copied with it, so that they are named once.
+  public static boolean isFirstOfGroup(VolumeInfo volume) {
+    return volume
+        .standby()
+        .filter(standby -> standby.volumes().indexOf(volume.name()) <= 0)
+        .isPresent();
+  }
+
+  /// Why the copy is not as new as it should be.
+  public static Optional<String> trouble(VolumeInfo volume, Instant now) {
+    return volume
+        .standby()
+        .filter(standby -> !standby.error().isEmpty() || standby.isLate(now))
+        .map(
+            standby -> {
+              var names = String.join(", ", standby.volumes());
+              var state =
+                  standby
+                      .asOf()
+                      .map(
+                          at ->
+                              "the standby copy of volume %s on %s is %s old"
+                                  .formatted(names, standby.node(), age(at, now)))
+                      .orElse("volume %s has no standby copy yet".formatted(names));
+              return state + cause(standby);
+            });
+  }
+
+  private static String cause(StandbyInfo standby) {
+    if (!standby.error().isEmpty()) {
+      return ": " + standby.error();
+    }
+    return standby.node().isEmpty() || standby.nodeState().equals(CopyInfo.READY)
+        ? ", and is due every " + GoDuration.format(standby.interval())
+        : ": %s is %s".formatted(standby.node(), standby.nodeState());
+  }
+
+  /// Whether the data at the home is lost or out of reach, and a standby copy can take its place.
+  public static boolean isPromotable(VolumeInfo volume) {
+    boolean isLost =
+        volume.state() == VolumeState.MISSING
+            || volume.copies(CopyRole.HOME).stream()
+                .anyMatch(home -> List.of("down", CopyInfo.REMOVED).contains(home.nodeState()));
+    return isLost
+        && volume.standby().flatMap(StandbyInfo::asOf).isPresent()
+        && runningMove(volume).isEmpty();
+  }
+
+  /// `the standby copy on n5 is 2m old`, if it can be promoted.
+  public static Optional<String> offer(VolumeInfo volume, Instant now) {
+    return volume
+        .standby()
+        .filter(_ -> isPromotable(volume))
+        .map(
+            standby ->
+                "the standby copy on %s%s is %s old"
+                    .formatted(
+                        standby.node(),
+                        standby.nodeState().equals(CopyInfo.READY)
+                            ? ""
+                            : " (" + standby.nodeState() + ")",
+                        age(standby.asOf().orElseThrow(), now)));
+  }
+
+  public static String promoteCommand(VolumeInfo volume) {
+    return "skep volume promote " + volume.name();
+  }
+
+  public static Optional<VolumeMove> runningMove(VolumeInfo volume) {
+    return volume.move().filter(move -> !move.phase().isOver());
+  }
+
+  /// What a move is doing, or how it has ended.
+  public static String phase(VolumeMove move) {
+    var target = move.target().nodeName();
+    return switch (move.phase()) {
+      case COPYING ->
+          "copying to %s while the services run (round %d)".formatted(target, move.round());
+      case WAITING -> "waiting for running jobs and for the nodes";
+      case STOPPING -> "stopping the services";
+      case FINISHING -> "copying the rest to " + target;
+      case INSTALLING, SWITCHING -> "installing the data on " + target;
+      case REVERTING -> "going back: " + move.error();
+      case DONE -> "done";
+      case FAILED -> "failed: " + move.error();
+    };
+  }
+
+  /// `move from n1 to n2, 3m ago: done`
+  public static String move(VolumeMove move, Instant now) {
+    return "%s%s to %s, %s%s ago: %s"
+        .formatted(
+            move.cause().wire(),
+            move.sourceName().isEmpty() ? "" : " from " + move.sourceName(),
+            move.target().nodeName(),
+            move.phase().isOver() ? "" : "begun ",
+            age(move.phase().isOver() ? move.since() : move.createdAt(), now),
+            phase(move));
+  }
+
+  /// `n2: replaced 3m ago, kept as aside-1234`
+  public static String replaced(RetiredCopy copy, Instant now) {
+    return "%s: replaced %s ago, kept as %s"
+        .formatted(copy.nodeName(), age(copy.updatedAt(), now), copy.id());
+  }
+
+  public static String age(Instant at, Instant now) {
+    var age = Duration.between(at, now);
+    return age.toSeconds() < 1 ? "0s" : QuorumText.age(age);
+  }
+}

@@ -1,0 +1,232 @@
+package skep.shell.volume;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.value;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import skep.client.ApiPath;
+import skep.client.VolumeChanges.InstallOrder;
+import skep.client.VolumeChanges.MoveOrder;
+import skep.model.ModelJson;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeMove;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.view.StandbyText;
+import skep.view.VolumeText;
+
+/// `skep volume mv` and `skep volume promote`. Both only begin a move and watch it.
+final class MoveCommands {
+  private static final Option DETACH = flag("--detach", "-d", "Exit at once; the work goes on");
+  private static final Option FORMAT = value("--format", "string", "Print the result as json");
+  private static final Option FROM =
+      value("--from", "string", "Node of the old home, if the volume has several");
+  private static final Option TIMEOUT =
+      value(
+          "--timeout",
+          "duration",
+          "Longest wait; then exit code 5, the work goes on (default 24h)");
+
+  private MoveCommands() {}
+
+  static Command mv() {
+    return Command.of("volume mv", "Move a volume and its services to another node")
+        .takes(new Positionals("VOLUME [NODE]", 1, 2, false))
+        .flags(flag("--cancel", "", "Give up the running move"), DETACH, FORMAT, FROM, TIMEOUT)
+        .examples("skep volume mv pgdata n3", "skep volume mv --cancel pgdata")
+        .dryRun()
+        .runs(MoveCommands::runMove);
+  }
+
+  static Command promote() {
+    return Command.of("volume promote", "Continue from a volume's standby copy; asks first")
+        .takes(Positionals.one("VOLUME"))
+        .flags(
+            Confirmation.confirm("volume"),
+            value("--copy", "string", "Go back to replaced data that `volume inspect` lists"),
+            DETACH,
+            FORMAT,
+            FROM,
+            TIMEOUT,
+            Confirmation.YES)
+        .examples("skep volume promote pgdata")
+        .dryRun()
+        .runs(MoveCommands::runPromote);
+  }
+
+  private static Exit runMove(CommandContext session, Arguments arguments) {
+    check(session, arguments);
+    var client = new VolumeClient(session);
+    var volume = client.get(arguments.positional(0));
+    var name = volume.name();
+    boolean hasNode = arguments.positionals().size() > 1;
+    if (arguments.isOn("--cancel")) {
+      if (hasNode) {
+        throw UserError.usage(
+            "--cancel takes no node", "run `skep volume mv --cancel " + name + "`");
+      }
+      var move = post(session, action(name, "cancel-move"), new MoveOrder("", "", List.of()));
+      return print(
+          session,
+          arguments,
+          move,
+          "the %s of %s is cancelled".formatted(move.cause().wire(), move.name()));
+    }
+    var node = hasNode ? client.node(arguments.positional(1)).id() : "";
+    // The first command may have lost its terminal, and its move has ended since.
+    var done =
+        volume
+            .move()
+            .filter(
+                move ->
+                    move.phase() == VolumeMove.MovePhase.DONE
+                        && move.target().nodeId().equals(node))
+            .filter(
+                _ ->
+                    volume.copies(CopyRole.HOME).stream()
+                        .allMatch(home -> home.nodeId().equals(node)));
+    if (done.isPresent() && !arguments.isOn("--dry-run")) {
+      return finish(session, arguments, done.get());
+    }
+    var order = new MoveOrder(node, arguments.text("--from"), List.of());
+    return finish(session, arguments, post(session, action(name, "move"), order));
+  }
+
+  private static Exit runPromote(CommandContext session, Arguments arguments) {
+    check(session, arguments);
+    var volume = new VolumeClient(session).get(arguments.positional(0));
+    if (arguments.has("--copy")) {
+      return goBack(session, arguments, volume);
+    }
+    var order = new MoveOrder("", arguments.text("--from"), List.of());
+    if (StandbyText.runningMove(volume).isEmpty()) {
+      // A refusal comes before the question.
+      var plan = plan(session, volume.name(), "promote", order);
+      warnOfLoss(session, volume, plan);
+      Confirmation.severe(session, arguments, "volume", volume.name());
+    }
+    return finish(session, arguments, post(session, action(volume.name(), "promote"), order));
+  }
+
+  private static void warnOfLoss(CommandContext session, VolumeInfo volume, VolumeMove plan) {
+    var now = session.pacer().now();
+    var when =
+        volume
+            .standby()
+            .filter(standby -> standby.nodeId().equals(plan.target().nodeId()))
+            .flatMap(standby -> standby.asOf())
+            .map(at -> instant(at, now))
+            .orElse("its last round");
+    session.warn(
+        "Volume %s continues from the standby copy on %s."
+            .formatted(plan.name(), plan.target().nodeName()));
+    session.warn("LOST: everything that was written after %s.".formatted(when));
+    if (volume.state() != VolumeInfo.VolumeState.MISSING) {
+      session.warn(
+          ("If %1$s is only cut off, it may still be running the services and accepting writes."
+                  + " Turn it off first if you can.\nWhen %1$s returns, its containers are stopped"
+                  + " and its data is set aside, not deleted.")
+              .formatted(plan.sourceName()));
+    }
+  }
+
+  private static String instant(Instant at, Instant now) {
+    return "%s (%s ago)".formatted(at.truncatedTo(ChronoUnit.SECONDS), StandbyText.age(at, now));
+  }
+
+  private static Exit goBack(CommandContext session, Arguments arguments, VolumeInfo volume) {
+    var id = arguments.text("--copy");
+    var copy =
+        volume.replaced().stream()
+            .filter(each -> each.id().equals(id))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new UserError(
+                        Exit.NOT_FOUND,
+                        "volume %s has no replaced data \"%s\"".formatted(volume.name(), id),
+                        "see `skep volume inspect --pretty %s`".formatted(volume.name())));
+    var order = new InstallOrder(copy.volumes(), copy.nodeId(), copy.id());
+    session
+        .api()
+        .post(
+            ApiPath.of("skep", "volume-moves", "install").with("dryRun", "1"),
+            ModelJson.write(order));
+    session.warn(
+        "Volume %s goes back to the data that was replaced on %s at %s. The current data is set aside, not deleted."
+            .formatted(
+                String.join(", ", copy.volumes()),
+                copy.nodeName(),
+                instant(copy.updatedAt(), session.pacer().now())));
+    Confirmation.severe(session, arguments, "volume", volume.name());
+    return finish(
+        session, arguments, post(session, ApiPath.of("skep", "volume-moves", "install"), order));
+  }
+
+  private static void check(CommandContext session, Arguments arguments) {
+    if (arguments.has("--format") && !arguments.text("--format").equals("json")) {
+      throw UserError.usage(
+          "unknown format \"%s\"".formatted(arguments.text("--format")), "use --format json");
+    }
+    var _ = arguments.duration("--timeout");
+    new VolumeClient(session).requireMoves();
+  }
+
+  private static Exit finish(CommandContext session, Arguments arguments, VolumeMove begun) {
+    var target = begun.target().nodeName();
+    if (arguments.isOn("--detach")) {
+      return print(
+          session,
+          arguments,
+          begun,
+          "%s goes to %s in the background".formatted(begun.name(), target));
+    }
+    var timeout = arguments.duration("--timeout").orElse(MoveWait.DEFAULT_TIMEOUT);
+    var move = new MoveWait(session, timeout).follow(begun);
+    print(session, arguments, move, "%s is on %s".formatted(move.name(), target));
+    sayWhatIsLeft(session, move);
+    return Exit.OK;
+  }
+
+  static void sayWhatIsLeft(CommandContext session, VolumeMove move) {
+    var old = new VolumeClient(session).get(move.volumes().firstKey()).copies(CopyRole.SET_ASIDE);
+    if (!old.isEmpty()) {
+      session.warn(
+          "The data on %s is set aside; `skep volume prune %s` deletes it."
+              .formatted(VolumeText.nodes(old), String.join(" ", move.volumes().keySet())));
+    }
+  }
+
+  private static Exit print(
+      CommandContext session, Arguments arguments, VolumeMove move, String text) {
+    session.line(arguments.has("--format") ? ModelJson.write(move) : text);
+    return Exit.OK;
+  }
+
+  static ApiPath action(String name, String action) {
+    return ApiPath.of("skep", "volumes", name, action);
+  }
+
+  /// The move that the request would begin; throws the leader's refusal.
+  static VolumeMove plan(CommandContext session, String name, String action, MoveOrder order) {
+    return session.get(
+        VolumeMove.class,
+        action(name, action + "-plan")
+            .with("node", order.node())
+            .with("from", order.from())
+            .with("avoid", String.join(",", order.avoid())));
+  }
+
+  static VolumeMove post(CommandContext session, ApiPath path, Object order) {
+    return ModelJson.read(VolumeMove.class, session.api().post(path, ModelJson.write(order)));
+  }
+}

@@ -1,0 +1,62 @@
+package skep.shell.volume;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.model.StandbyPolicy;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.UserError;
+import skep.view.StandbyText;
+
+/// `--standby` and `--max-pause` of `skep volume update`.
+final class StandbyFlags {
+  private StandbyFlags() {}
+
+  /// The labels that the flags stand for.
+  static SortedMap<String, String> labels(CommandContext session, Arguments arguments) {
+    var labels = new TreeMap<String, String>();
+    for (var label : List.of(StandbyPolicy.INTERVAL_LABEL, StandbyPolicy.MAX_PAUSE_LABEL)) {
+      var flag = label.replace("skep.", "--");
+      if (arguments.has(flag)) {
+        var fault = StandbyPolicy.fault(label, arguments.text(flag));
+        if (fault.isPresent()) {
+          throw UserError.usage(fault.get().replace("for " + label, "for " + flag), "");
+        }
+        labels.put(label, arguments.text(flag));
+      }
+    }
+    if (labels.containsKey(StandbyPolicy.INTERVAL_LABEL)) {
+      // An older daemon would store the label and keep no copy.
+      new VolumeClient(session).requireMoves();
+    }
+    return labels;
+  }
+
+  /// Says what the leader has made of `--standby`.
+  static void report(CommandContext session, Arguments arguments, String name) {
+    if (!arguments.has("--standby")) {
+      return;
+    }
+    var client = new VolumeClient(session);
+    var volume = client.get(name);
+    var now = session.pacer().now();
+    var trouble = StandbyText.trouble(volume, now);
+    if (arguments.text("--standby").equals(StandbyPolicy.OFF)) {
+      volume
+          .standby()
+          .ifPresent(
+              standby ->
+                  client.warn(
+                      List.of(
+                          "the standby copy of %s stays while one of these volumes asks for it, or while their home is not available"
+                              .formatted(String.join(", ", standby.volumes())))));
+    } else if (trouble.isPresent()) {
+      client.warn(List.of(trouble.get()));
+    } else if (volume.standby().isEmpty()) {
+      session.warn("The first copy is made once the volume has data.");
+    } else {
+      session.warn("Standby: " + StandbyText.full(volume, now));
+    }
+  }
+}
