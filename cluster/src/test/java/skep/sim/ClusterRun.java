@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import skep.manager.ControlException;
@@ -59,6 +61,7 @@ final class ClusterRun {
   private final Random random;
   private final Workload workload;
   private final SimStack stack;
+  private final SimMoves moves;
   private final Map<String, Optional<Long>> acknowledged = new TreeMap<>();
   private final TreeSet<String> removed = new TreeSet<>();
 
@@ -77,7 +80,9 @@ final class ClusterRun {
     MIXED,
     /// The stack alone, in a shorter run.
     STACK,
-    /// The same with scratch volumes.
+    /// The same with {@link SimMoves}.
+    MOVES,
+    /// The stack alone, with scratch volumes.
     STACK_WITHOUT_HOMES
   }
 
@@ -94,6 +99,7 @@ final class ClusterRun {
             cluster,
             (id, request) -> ask(id, request, () -> {}, 0),
             workload != Workload.STACK_WITHOUT_HOMES);
+    moves = new SimMoves(world, cluster, stack, (id, request) -> ask(id, request, () -> {}, 0));
     cluster.onContainerStart(this::startsOnce);
   }
 
@@ -104,8 +110,13 @@ final class ClusterRun {
     if (workload != Workload.STATELESS) {
       stack.start();
     }
+    if (workload == Workload.MOVES) {
+      stack.keepVolumes();
+      moves.start();
+    }
     world.runFor(isStackAlone() ? FAULTS.dividedBy(2) : FAULTS);
     stack.stop();
+    moves.stop();
     nemesis.stop();
     heal();
     converge();
@@ -121,8 +132,13 @@ final class ClusterRun {
     return world.eventCount() + " events, revision " + cluster.committed().revision();
   }
 
+  /// See {@link SimMoves#seen}.
+  Set<String> movesSeen() {
+    return moves.seen();
+  }
+
   private boolean isStackAlone() {
-    return workload == Workload.STACK || workload == Workload.STACK_WITHOUT_HOMES;
+    return workload != Workload.STATELESS && workload != Workload.MIXED;
   }
 
   private void checkNewCommits() {
@@ -136,6 +152,9 @@ final class ClusterRun {
       }
       if (stack != null) {
         stack.committed(log.get(checked));
+      }
+      if (moves != null) {
+        moves.committed(before, log.get(checked));
       }
       checked++;
     }
@@ -375,9 +394,9 @@ final class ClusterRun {
   private void stackRunsAgain() {
     stack.deploy();
     world.runFor(Duration.ofSeconds(15));
-    if (!world.runUntil(
-        () -> world.eventCount() % 64 == 0 && stack.whatIsMissing().isEmpty(), CONVERGE)) {
-      throw new AssertionError("no convergence: " + stack.whatIsMissing().orElse(""));
+    Supplier<Optional<String>> missing = () -> moves.whatIsMissing().or(stack::whatIsMissing);
+    if (!world.runUntil(() -> world.eventCount() % 64 == 0 && missing.get().isEmpty(), CONVERGE)) {
+      throw new AssertionError("no convergence: " + missing.get().orElse(""));
     }
     stack.remove();
   }

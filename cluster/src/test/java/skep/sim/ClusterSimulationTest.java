@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,23 @@ class ClusterSimulationTest {
   @Tag("slow")
   void no_task_starts_on_empty_or_older_data() {
     runSeeds(1_000, _ -> Workload.STACK);
+  }
+
+  @Test
+  void moves_and_promotions_keep_the_data() {
+    var seen = new TreeSet<String>();
+    for (long seed = 1; seed <= 4; seed++) {
+      var run = new ClusterRun(seed, Workload.MOVES);
+      run.run();
+      seen.addAll(run.movesSeen());
+    }
+    assertThat(seen).contains("MOVE DONE", "MOVE FAILED");
+  }
+
+  @Test
+  @Tag("slow")
+  void more_seeds_of_moves_and_promotions_keep_the_data() {
+    runSeeds(500, _ -> Workload.MOVES);
   }
 
   @Test

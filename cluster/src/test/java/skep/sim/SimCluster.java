@@ -17,6 +17,7 @@ import skep.agent.Agent;
 import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentListener;
 import skep.agent.AgentSession.SessionState;
+import skep.agent.MountPreparer;
 import skep.dispatcher.Dispatcher;
 import skep.manager.ControlRequest;
 import skep.manager.LeaderLoop;
@@ -170,6 +171,13 @@ final class SimCluster {
     final String name;
     final boolean isManager;
     final SimEngine engine;
+
+    /// The last write in each volume on its disk.
+    final Map<String, Long> content = new TreeMap<>();
+
+    /// The whole copies on its disk, by id.
+    final Map<String, Map<String, Long>> copyStore = new TreeMap<>();
+
     private Duration clockSkew = Duration.ZERO;
     private @Nullable SimLoop managerLoop;
     private @Nullable SimLoop agentLoop;
@@ -241,7 +249,9 @@ final class SimCluster {
                   network.connector(name, agentLoop),
                   ingress,
                   Overlay.SIMULATED,
-                  (_, _) -> {}),
+                  (_, _) -> {},
+                  MountPreparer.NONE,
+                  new SimCopier(SimCluster.this, this, agentLoop, world.random("copier " + name))),
               new AgentConfig(nodeId(name), name, addresses, Epoch.FIRST, Optional.empty()),
               world.random("agent " + name),
               new AgentListener() {

@@ -51,13 +51,18 @@ final class SimStack {
   /// The last value written, by volume.
   private final SortedMap<String, Long> written = new TreeMap<>();
 
-  /// By `host/volume`.
-  private final Map<String, Long> content = new TreeMap<>();
+  /// Ids of all tasks that ever had a node.
+  private final Set<String> assigned = new TreeSet<>();
+
+  /// By volume: the tasks from before its last promotion, whose writes are lost.
+  private final Map<String, Set<String>> cutOff = new TreeMap<>();
 
   /// Name of the service, by the id of each task that ever existed.
   private final Map<String, String> services = new TreeMap<>();
 
   private final Set<String> vanished = new TreeSet<>();
+  private boolean losesVolumes = true;
+  private long writes;
   private int requests;
   private int secret;
   private boolean isOver;
@@ -83,6 +88,7 @@ final class SimStack {
     for (var action : batch.actions()) {
       if (action instanceof StoreAction.Put(Task task)) {
         services.put(task.id(), task.serviceName());
+        task.nodeId().ifPresent(_ -> assigned.add(task.id()));
       }
     }
   }
@@ -94,13 +100,7 @@ final class SimStack {
         running.stream().filter(each -> each.taskId().equals(taskId)).findFirst().orElseThrow();
     var service = services.getOrDefault(taskId, "");
     for (var volume : own.written()) {
-      long found = content.getOrDefault(host.name + "/" + volume, 0L);
-      long expected = written.getOrDefault(volume, 0L);
-      if (found != expected) {
-        throw new AssertionError(
-            "%s starts on empty or older data: %s on %s has write %d of %d"
-                .formatted(service, volume, host.name, found, expected));
-      }
+      write(host, taskId, volume, "starts");
       long writers =
           running.stream()
               .filter(
@@ -112,9 +112,44 @@ final class SimStack {
         throw new AssertionError(
             "two tasks of %s write %s on %s".formatted(service, volume, host.name));
       }
-      written.put(volume, expected + 1);
-      content.put(host.name + "/" + volume, expected + 1);
     }
+  }
+
+  private void write(SimCluster.Host host, String taskId, String volume, String verb) {
+    long found = host.content.getOrDefault(volume, 0L);
+    host.content.put(volume, ++writes);
+    if (cutOff.getOrDefault(volume, Set.of()).contains(taskId)) {
+      return;
+    }
+    if (found != written(volume)) {
+      throw new AssertionError(
+          "%s %s on empty or older data: %s on %s has write %d, not %d"
+              .formatted(services.get(taskId), verb, volume, host.name, found, written(volume)));
+    }
+    written.put(volume, writes);
+  }
+
+  /// Each running container writes once more.
+  void writeAll() {
+    for (var host : cluster.hosts().values()) {
+      host.engine.forEachRunning(
+          (_, each) -> each.written().forEach(name -> write(host, each.taskId(), name, "runs")));
+    }
+  }
+
+  long written(String volume) {
+    return written.getOrDefault(volume, 0L);
+  }
+
+  /// A promotion gives up the later writes, and those of the tasks that may still run.
+  void goBackTo(String volume, long write) {
+    written.put(volume, write);
+    cutOff.put(volume, new TreeSet<>(assigned));
+  }
+
+  /// Nobody deletes volumes behind skep's back.
+  void keepVolumes() {
+    losesVolumes = false;
   }
 
   private void operate() {
@@ -128,7 +163,7 @@ final class SimStack {
         world.schedule(Duration.ofMillis(random.nextInt(500)), this::deploy);
       }
       case 3 -> markedVolume().ifPresent(this::leaveOlderCopy);
-      case 4, 5 -> markedVolume().ifPresent(this::vanish);
+      case 4, 5 -> markedVolume().filter(_ -> losesVolumes).ifPresent(this::vanish);
       default -> deploy();
     }
     world.schedule(Duration.ofSeconds(3 + random.nextInt(40)), this::operate);
@@ -206,7 +241,7 @@ final class SimStack {
     var host = anyHost();
     if (!host.engine.disk.containsKey(volume.name())) {
       host.engine.volumes.create(volume.name(), Storage.LOCAL);
-      content.put(host.name + "/" + volume.name(), written.getOrDefault(volume.name(), 0L) - 1);
+      host.content.put(volume.name(), written.getOrDefault(volume.name(), 0L) - 1);
     }
   }
 
@@ -227,7 +262,7 @@ final class SimStack {
     }
     vanished.add(name);
     host.engine.disk.remove(name);
-    content.remove(host.name + "/" + name);
+    host.content.remove(name);
     if (random.nextBoolean()) {
       host.engine.volumes.create(name, Storage.LOCAL);
     }
@@ -240,7 +275,7 @@ final class SimStack {
 
   private void restore(String name, SimCluster.Host host, long generation) {
     host.engine.volumes.create(name, Storage.LOCAL);
-    content.put(host.name + "/" + name, written.getOrDefault(name, 0L));
+    host.content.put(name, written.getOrDefault(name, 0L));
     setHome(name, host, generation);
   }
 

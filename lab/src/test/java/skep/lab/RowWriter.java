@@ -55,9 +55,19 @@ final class RowWriter implements AutoCloseable {
 
   /// Waits until the database takes new rows, then looks for every row that it ever acknowledged.
   void assertNothingLost(String after) {
+    assertHas(acknowledged, after);
+  }
+
+  /// The rows that were acknowledged so far.
+  List<String> acknowledged() {
+    return List.copyOf(acknowledged);
+  }
+
+  /// Waits until the database takes new rows, then looks for these.
+  void assertHas(List<String> rows, String after) {
     int before = acknowledged.size();
     Await.within(TIMEOUT, "writes succeed after " + after, () -> acknowledged.size() >= before + 3);
-    var lost = new TreeSet<>(acknowledged);
+    var lost = new TreeSet<>(rows);
     Await.within(
         TIMEOUT,
         "reads succeed after " + after,
@@ -70,7 +80,7 @@ final class RowWriter implements AutoCloseable {
                       return stored.exit() == 0;
                     }));
     assertThat(lost).as("rows lost after " + after).isEmpty();
-    System.out.printf("%d rows are there after %s%n", acknowledged.size(), after);
+    System.out.printf("%d rows are there after %s%n", rows.size(), after);
   }
 
   @Override

@@ -111,7 +111,9 @@ class TranscriptsTest {
           "swarm restore",
           "swarm unlock",
           "uninstall",
-          "up");
+          "up",
+          "volume mv",
+          "volume promote");
 
   private static final List<String> ELSEWHERE =
       List.of(
@@ -142,6 +144,8 @@ class TranscriptsTest {
           "stack ps",
           "stack services",
           "version",
+          "volume mv",
+          "volume promote",
           "why");
 
   @Test
