@@ -1,6 +1,5 @@
 package skep.agent;
 
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,8 +21,6 @@ import skep.session.AgentMessage;
 /// Runs the copy jobs that the leader lists for this node, and reports their outcomes for as long
 /// as they are listed. Jobs go on without a session. Owned by the loop.
 final class CopyRunner {
-  private static final System.Logger LOG = System.getLogger(Agent.class.getName());
-
   /// With the delay, enough to outlast an election or the start of the engine.
   private static final int ATTEMPTS_MAX = 4;
 
@@ -119,7 +116,7 @@ final class CopyRunner {
   private void ended(CopyJob job, CopyOutcome outcome) {
     running.remove(job.id());
     if (listed.containsKey(job.id())) {
-      if (outcome.error().isEmpty() || !retries(job, outcome)) {
+      if (outcome.error().isEmpty() || !retries(job)) {
         outcomes.put(job.id(), outcome);
         sender.accept(new AgentMessage.CopyEnded(outcome));
       }
@@ -128,12 +125,8 @@ final class CopyRunner {
   }
 
   /// The leader repeats a standby round itself, and has no use for a drop that failed.
-  private boolean retries(CopyJob job, CopyOutcome outcome) {
+  private boolean retries(CopyJob job) {
     int count = failures.merge(job.id(), 1, Integer::sum);
-    LOG.log(
-        count == 1 ? Level.WARNING : Level.DEBUG,
-        "%s of copy %s failed: %s"
-            .formatted(job.action().wire(), job.copy().id(), outcome.error()));
     Optional<Duration> delay =
         switch (job.action()) {
           case FROZEN_ROUND -> Optional.empty();

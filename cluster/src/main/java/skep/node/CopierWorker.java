@@ -30,6 +30,11 @@ record CopierWorker(VolumeCopier copier) implements CopyWorker {
                     outcome.complete(run(job));
                   } catch (IOException | RuntimeException e) {
                     var message = Objects.requireNonNullElse(e.getMessage(), "");
+                    LOG.log(
+                        Level.WARNING,
+                        "%s of copy %s: %s"
+                            .formatted(job.action().wire(), job.copy().id(), message),
+                        e instanceof IOException ? null : e);
                     outcome.complete(
                         CopyOutcome.failed(job, message.isBlank() ? e.toString() : message));
                   }

@@ -197,7 +197,7 @@ public final class MoveReconciler implements Reconciler {
       if (move.ownsCopy()) {
         if (isDone || facts.areAvailable(facts.homes(move.volumes()))) {
           drop();
-          plan.put(describe("releases its copy"), move.withOwnsCopy(false));
+          plan.put(describe("releases its copy"), move.withOwnsCopy(false).withUpdatedAt(now));
         }
       } else if (isDone && isReplacedData(target.id())) {
         drop();

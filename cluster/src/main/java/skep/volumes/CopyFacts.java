@@ -2,6 +2,7 @@ package skep.volumes;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -131,13 +132,20 @@ public record CopyFacts(VolumeFacts volumes) {
   }
 
   /// The volumes that have to stay on one node with this one: those that a task mounts with it, and
-  /// so on. Stopped services count. Homes that cannot have data yet do not.
+  /// so on. Stopped and removed services count. Homes that cannot have data yet do not.
   public SortedMap<String, Home> group(String name, Home home) {
     var group = new TreeMap<String, Home>();
     group.put(name, home);
     var queue = new ArrayDeque<>(List.of(name));
     while (!queue.isEmpty()) {
       var next = queue.remove();
+      usedWithByRemoved(group.getOrDefault(next, home))
+          .forEach(
+              (peer, other) -> {
+                if (group.putIfAbsent(peer, other) == null) {
+                  queue.add(peer);
+                }
+              });
       for (var service : services(next, group.getOrDefault(next, home))) {
         for (var user : volumes.mountedWith(service, next)) {
           volumes
@@ -150,6 +158,26 @@ public record CopyFacts(VolumeFacts volumes) {
       }
     }
     return group;
+  }
+
+  /// The other homes on the node that a removed service has used with this one. It is likely to
+  /// come back, as after `stack rm`, and would be refused if they were apart.
+  private SortedMap<String, Home> usedWithByRemoved(Home home) {
+    var removed =
+        home.services().stream().filter(name -> !state().serviceIds().containsKey(name)).toList();
+    var others = new TreeMap<String, Home>();
+    if (!removed.isEmpty()) {
+      for (var volume : volumes.homedOn(home.nodeId())) {
+        volume
+            .homeOn(home.nodeId())
+            .filter(
+                other ->
+                    hasData(volume.name(), other)
+                        && !Collections.disjoint(other.services(), removed))
+            .ifPresent(other -> others.put(volume.name(), other));
+      }
+    }
+    return others;
   }
 
   /// The services that mount the data of this home, stopped ones included.

@@ -121,10 +121,17 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
   }
 
   private Optional<String> lackOfRoom(SortedMap<String, Home> homes, Node node) {
-    return VolumeFacts.isReady(node)
-        ? fit.refusal(
-            facts.state(), facts.tasks(homes).stream().filter(Task::isLive).toList(), node)
-        : Optional.empty();
+    var tasks = facts.tasks(homes).stream().filter(Task::isLive).map(this::successor).toList();
+    return VolumeFacts.isReady(node) ? fit.refusal(facts.state(), tasks, node) : Optional.empty();
+  }
+
+  /// A task keeps its old placement if a new one allows its node too.
+  private Task successor(Task task) {
+    return facts
+        .state()
+        .service(task.serviceId())
+        .map(service -> task.withSpec(task.spec().withPlacement(service.taskSpec().placement())))
+        .orElse(task);
   }
 
   private static String older(String node) {

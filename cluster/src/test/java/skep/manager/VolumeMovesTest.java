@@ -89,6 +89,17 @@ class VolumeMovesTest {
   }
 
   @Test
+  void the_volumes_of_a_removed_service_stay_together() {
+    runOnN2(DB);
+    swarm.deploy();
+    move("n3");
+    nodes.finishAll();
+    swarm.deploy(DB);
+
+    assertThat(swarm.places("db")).isEqualTo("n3");
+  }
+
+  @Test
   void nothing_is_copied_for_the_last_time_before_the_task_has_stopped() {
     runOnN2(DB);
     move("n3");
@@ -236,7 +247,7 @@ class VolumeMovesTest {
           vanished   | n2 has not reported the data of volume wal
           """)
   void an_unfit_move_is_refused_before_anything_stops(String why, String message) {
-    var big = new ResourceRequirements(ResourceLimits.NONE, new ResourceLimits(0, 1 << 20, 0));
+    var big = new ResourceRequirements(ResourceLimits.NONE, new ResourceLimits(0, 8 << 20, 0));
     runOnN2(DB.withTaskTemplate(DB.taskTemplate().withResources(big)));
     switch (why) {
       case "constraint" -> swarm.deploy(on("n2", DB));

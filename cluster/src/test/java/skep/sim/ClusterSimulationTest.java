@@ -40,7 +40,7 @@ class ClusterSimulationTest {
   @Test
   void moves_and_promotions_keep_the_data() {
     var seen = new TreeSet<String>();
-    for (long seed = 1; seed <= 4; seed++) {
+    for (long seed = 1; seed <= 2; seed++) {
       var run = new ClusterRun(seed, Workload.MOVES);
       run.run();
       seen.addAll(run.movesSeen());

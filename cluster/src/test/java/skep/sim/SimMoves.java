@@ -65,11 +65,19 @@ final class SimMoves {
   }
 
   private void operate() {
+    var facts = new CopyFacts(cluster.committed());
     if (isOver) {
+      // The stack's job never ends.
+      facts
+          .runningMoves()
+          .filter(move -> move.phase() == MovePhase.WAITING && move.volumes().containsKey("rows"))
+          .forEach(_ -> ask(new ControlRequest.CancelMove("rows")));
+      if (facts.runningMoves().findAny().isPresent()) {
+        world.schedule(Duration.ofSeconds(5), this::operate);
+      }
       return;
     }
     stack.writeAll();
-    var facts = new CopyFacts(cluster.committed());
     for (var name : VOLUMES) {
       var volume = facts.volumes().volume(name).filter(known -> !known.homes().isEmpty());
       volume.flatMap(known -> request(facts, known)).ifPresent(this::ask);

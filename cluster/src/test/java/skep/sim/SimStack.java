@@ -299,7 +299,7 @@ final class SimStack {
   Optional<String> whatIsMissing() {
     var state = cluster.committed();
     if (!state.serviceIds().containsKey("db")) {
-      return Optional.of("the stack is not deployed");
+      return Optional.of("the stack is not deployed: " + state.all(Volume.KIND).values());
     }
     for (var service : state.services().values()) {
       var tasks = state.tasksOfService(service.id()).values();

@@ -122,7 +122,7 @@ public final class VolumeCommands {
                     "The data may be lost: tasks run on any node; undo with =false"),
                 value(
                     "--standby",
-                    "duration",
+                    "interval",
                     "Keep a copy on another node, renewed this often; or off"))
             .lacks("--availability")
             .examples(
