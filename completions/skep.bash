@@ -127,7 +127,7 @@ _skep() {
     choices='init join join-token leave readdress status ca unlock unlock-key update recover transfer-leader backup restore'
     ;;
   volume)
-    choices='create home inspect ls prune rm update'
+    choices='create home inspect ls mv promote prune rm update'
     ;;
   'bootstrap add')
     flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --dry-run --help'
@@ -154,7 +154,7 @@ _skep() {
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap replace')
-    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap reset')
@@ -166,7 +166,7 @@ _skep() {
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap rm')
-    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --node --force --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --node --force --move-volumes --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --format --node '
     ;;
   'bootstrap schema')
@@ -318,7 +318,7 @@ _skep() {
     takes=' --format '
     ;;
   'node drain')
-    flags='--deadline --dry-run --wait --help'
+    flags='--deadline --dry-run --move-volumes --wait --help'
     takes=' --deadline '
     ;;
   'node inspect')
@@ -568,6 +568,14 @@ _skep() {
     flags='--filter -f --format --quiet -q --help'
     takes=' --filter -f --format '
     ;;
+  'volume mv')
+    flags='--cancel --detach -d --dry-run --format --from --timeout --help'
+    takes=' --format --from --timeout '
+    ;;
+  'volume promote')
+    flags='--confirm --copy --detach -d --dry-run --format --from --timeout --yes --help'
+    takes=' --confirm --copy --format --from --timeout '
+    ;;
   'volume prune')
     flags='--dry-run --force -f --yes --help'
     takes=' --filter '
@@ -577,8 +585,8 @@ _skep() {
     takes=' --confirm --node '
     ;;
   'volume update')
-    flags='--dry-run --label-add --label-rm --scratch --help'
-    takes=' --label-add --label-rm --availability '
+    flags='--dry-run --label-add --label-rm --max-pause --scratch --standby --help'
+    takes=' --label-add --label-rm --max-pause --standby --availability '
     ;;
   'changes')
     flags='--format --since --tail -n --help'

@@ -54,11 +54,10 @@ final class VolumeMoveFaultsTest {
         CompletableFuture.supplyAsync(() -> swarm.typed(asked, line), Thread::startVirtualThread);
     awaitPhase(swarm, asked, phase);
     if (fault.equals("disk")) {
-      var shrink = "mount -o remount,size=$(($(df --output=used %1$s | tail -n 1) + 4))k %1$s";
-      Await.within(
-          TIMEOUT,
-          "the disk is full",
-          () -> skep.shell(target, shrink.formatted(STORE)).exit() == 0);
+      var shrink =
+          "mount -o remount,size=$(($(df --output=used %1$s | tail -n 1) + 4))k %1$s"
+              .formatted(STORE);
+      Await.within(TIMEOUT, "the disk is full", () -> skep.shell(target, shrink).exit() == 0);
     } else {
       skep.host(victim).kill();
     }
@@ -100,8 +99,9 @@ final class VolumeMoveFaultsTest {
 
   private static void awaitPhase(MovingSwarm swarm, int host, String phase) {
     var script =
-        "until curl -s --unix-socket /run/skep/skep.sock http://skep/skep/volume-moves | grep -q '\"Phase\":\"%s\"'; do sleep 0.01; done";
-    swarm.skep.host(host).exec(TIMEOUT, "sh", "-c", script.formatted(phase)).ok();
+        "until curl -s --unix-socket /run/skep/skep.sock http://skep/skep/volume-moves | grep -q '\"Phase\":\"%s\"'; do sleep 0.01; done"
+            .formatted(phase);
+    swarm.skep.host(host).exec(TIMEOUT, "sh", "-c", script).ok();
   }
 
   @Test
