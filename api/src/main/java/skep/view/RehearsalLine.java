@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import skep.client.RehearsalReport;
-import skep.client.RehearsalReport.FailureVerdict;
-import skep.client.RehearsalReport.LostImage;
-import skep.client.RehearsalReport.LostVolume;
-import skep.client.RehearsalReport.ShortService;
-import skep.client.RehearsalReport.SurvivingCopy;
+import skep.model.RehearsalReport;
+import skep.model.RehearsalReport.FailureVerdict;
+import skep.model.RehearsalReport.LostImage;
+import skep.model.RehearsalReport.LostVolume;
+import skep.model.RehearsalReport.ShortService;
+import skep.model.RehearsalReport.SurvivingCopy;
 
 /// One consequence of a rehearsed failure, in the words of every interface.
 ///
@@ -71,9 +71,14 @@ public record RehearsalLine(Effect effect, String subject, String reason) {
   }
 
   private static RehearsalLine of(ShortService service) {
+    var reason =
+        service.atBest() > service.running()
+            ? "%s; up to %d may run, by which host is noticed first"
+                .formatted(service.reason(), service.atBest())
+            : service.reason();
     return service.running() == 0
-        ? new RehearsalLine(Effect.DOWN, service.name(), service.reason())
-        : new RehearsalLine(Effect.SHORT, replicas(service), service.reason());
+        ? new RehearsalLine(Effect.DOWN, service.name(), reason)
+        : new RehearsalLine(Effect.SHORT, replicas(service), reason);
   }
 
   private static RehearsalLine of(LostVolume volume) {

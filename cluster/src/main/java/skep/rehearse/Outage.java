@@ -74,6 +74,11 @@ public record Outage(List<Node> nodes, String label, boolean isDrain) {
         .toList();
   }
 
+  /// Of the nodes whose votes, data and images are gone.
+  List<String> lostIds() {
+    return isDrain ? List.of() : ids();
+  }
+
   List<String> ids() {
     return nodes.stream().map(Node::id).toList();
   }

@@ -10,17 +10,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.client.RehearsalReport;
-import skep.client.RehearsalReport.FailureVerdict;
-import skep.client.RehearsalReport.LostVolume;
-import skep.client.RehearsalReport.MovedTask;
-import skep.client.RehearsalReport.ShortService;
-import skep.client.RehearsalReport.SurvivingCopy;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.RehearsalReport;
+import skep.model.RehearsalReport.FailureVerdict;
+import skep.model.RehearsalReport.LostVolume;
+import skep.model.RehearsalReport.MovedTask;
+import skep.model.RehearsalReport.ShortService;
+import skep.model.RehearsalReport.SurvivingCopy;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -124,7 +124,9 @@ public final class Rehearser {
           long wanted = wanted(service, slots.size());
           if (slots.size() + completed.size() < wanted) {
             var reason = present.reason(service, lacking);
-            found.add(new ShortService(service.name(), slots.size(), slots.size(), wanted, reason));
+            found.add(
+                new ShortService(
+                    service.name(), slots.size(), slots.size(), slots.size(), wanted, reason));
           }
         });
     found.sort(BY_NAME);
@@ -151,23 +153,21 @@ public final class Rehearser {
   }
 
   private FailureVerdict verdict(Outage outage, boolean hasMoves) {
-    var lostIds = outage.isDrain() ? List.<String>of() : outage.ids();
+    var lostIds = outage.lostIds();
     var quorum = header.quorumWithout(lostIds);
-    var after = new Aftermath(present.state(), header.time(), failingSlots, images, lostIds);
-    var dirty = after.change(outage.ids().stream().map(id -> closed(id, outage)).toList());
-    if (quorum.isHeld()) {
-      after.settle(dirty);
+    var after = aftermath(outage, List.of(outage.ids()));
+    var affected = affected(outage);
+    var services = shortages(affected, List.of(after), quorum.isHeld());
+    if (outage.nodes().size() > 1 && services.stream().anyMatch(Rehearser::lacksResources)) {
+      // Hosts are noticed a moment apart, and the tasks of the first one take the room.
+      var inTurn = outage.ids().stream().map(List::of).toList();
+      var orders = List.of(after, aftermath(outage, inTurn), aftermath(outage, inTurn.reversed()));
+      services = shortages(affected, orders, quorum.isHeld());
     }
-    var services = new ArrayList<ShortService>();
     var moves = new ArrayList<MovedTask>();
-    for (var service : affected(outage)) {
-      var slots = after.served(service);
-      shortage(service, slots, after, quorum.isHeld()).ifPresent(services::add);
-      if (hasMoves) {
-        moves.addAll(moves(service, slots));
-      }
+    if (hasMoves) {
+      affected.forEach(service -> moves.addAll(moves(service, after.served(service))));
     }
-    services.sort(BY_NAME);
     var disks = lostIds.stream().flatMap(id -> Optional.ofNullable(data.get(id)).stream()).toList();
     return new FailureVerdict(
         outage.nodes().stream().map(Node::name).toList(),
@@ -181,6 +181,32 @@ public final class Rehearser {
         disks.stream().flatMap(disk -> disk.bindMounts().stream()).toList(),
         images.lostWith(lostIds),
         moves);
+  }
+
+  /// @param steps node ids in the order in which the leader learns of them
+  private Aftermath aftermath(Outage outage, List<List<String>> steps) {
+    var lostIds = outage.lostIds();
+    var after = new Aftermath(present.state(), header.time(), failingSlots, images, lostIds);
+    for (var ids : steps) {
+      var dirty = after.change(ids.stream().map(id -> closed(id, outage)).toList());
+      if (header.quorumWithout(lostIds).isHeld()) {
+        after.settle(dirty);
+      }
+    }
+    return after;
+  }
+
+  private static boolean lacksResources(ShortService service) {
+    return service.reason().contains("insufficient resources")
+        || service.reason().contains("port already in use");
+  }
+
+  private List<ShortService> shortages(
+      List<Service> services, List<Aftermath> outcomes, boolean hasQuorum) {
+    return services.stream()
+        .flatMap(service -> shortage(service, outcomes, hasQuorum).stream())
+        .sorted(BY_NAME)
+        .toList();
   }
 
   private Stream<LostVolume> volumes(LocalData disk, ClusterState after) {
@@ -221,7 +247,7 @@ public final class Rehearser {
   }
 
   /// The services with a task on one of the nodes, by name; no other loses a task.
-  private Iterable<Service> affected(Outage outage) {
+  private List<Service> affected(Outage outage) {
     var state = present.state();
     var services = new TreeMap<String, Service>();
     outage.ids().stream()
@@ -229,12 +255,24 @@ public final class Rehearser {
         .filter(task -> task.isLive() && served.containsKey(task.serviceId()))
         .flatMap(task -> state.service(task.serviceId()).stream())
         .forEach(service -> services.put(service.name(), service));
-    return services.values();
+    return List.copyOf(services.values());
   }
 
-  /// A global service wants no task on a node that is gone, so it is never short, only down.
+  /// By the worst outcome. A global service wants no task on a node that is gone, so it is never
+  /// short, only down.
   private Optional<ShortService> shortage(
-      Service service, SortedMap<String, Task> slots, Aftermath after, boolean hasQuorum) {
+      Service service, List<Aftermath> outcomes, boolean hasQuorum) {
+    var after = outcomes.getFirst();
+    var slots = after.served(service);
+    int atBest = slots.size();
+    for (var other : outcomes.subList(1, outcomes.size())) {
+      var own = other.served(service);
+      atBest = Math.max(atBest, own.size());
+      if (own.size() < slots.size()) {
+        after = other;
+        slots = own;
+      }
+    }
     var before = served.getOrDefault(service.id(), slots);
     boolean isReplicated = service.spec().mode().isReplicated();
     if (slots.size() >= before.size() || (!isReplicated && !slots.isEmpty())) {
@@ -248,7 +286,12 @@ public final class Rehearser {
             : hasQuorum ? after.reason(service, lost) : "no task is replaced without quorum";
     return Optional.of(
         new ShortService(
-            service.name(), slots.size(), before.size(), wanted(service, before.size()), reason));
+            service.name(),
+            slots.size(),
+            atBest,
+            before.size(),
+            wanted(service, before.size()),
+            reason));
   }
 
   private List<MovedTask> moves(Service service, SortedMap<String, Task> slots) {

@@ -102,6 +102,20 @@ class RehearserTest {
   }
 
   @Test
+  void the_order_of_two_failures_decides_who_gets_the_last_room() {
+    runOn("n4", spec("a", 1, reserving(5)));
+    runOn("n5", spec("b", 1, reserving(5)));
+    swarm.run(spec("rest", 2, reserving(8)));
+    assertThat(swarm.fails("n4", "n5"))
+        .isEqualTo(
+            """
+            DOWN       a, b: no suitable node (insufficient resources on 3 nodes); up to 1
+                       may run, by which host is noticed first
+            moves      a: 1 task to n3
+            """);
+  }
+
+  @Test
   void a_volume_holds_its_service_and_is_lost() {
     runOn("n4", spec("db", 1, "", "pgdata"));
     assertThat(swarm.fails("n4"))

@@ -17,10 +17,10 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import skep.client.RehearsalReport.FailureVerdict;
 import skep.manager.ControlRequest;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
+import skep.model.RehearsalReport.FailureVerdict;
 import skep.model.ServiceSpec;
 import skep.rehearse.Outage;
 import skep.rehearse.Rehearser;
@@ -50,6 +50,10 @@ class RehearsalAgreementTest {
             .collect(joining("\n"));
     assertThat(reasons)
         .contains("quorum", "volume", "constraints", "resources", "max replicas", "restart policy");
+    assertThat(verdicts)
+        .as("verdicts that give a range")
+        .filteredOn(verdict -> verdict.services().stream().anyMatch(s -> s.atBest() > s.running()))
+        .hasSizeBetween(1, 10);
     assertThat(verdicts).anyMatch(verdict -> verdict.services().isEmpty());
   }
 
@@ -105,9 +109,16 @@ class RehearsalAgreementTest {
       world.runFor(SETTLE);
 
       assertThat(cluster.group().leader().isPresent()).isEqualTo(verdict.quorumHolds());
+      var fact = shortages(before, containers());
       var forecast = new TreeMap<String, List<Long>>();
-      verdict.services().forEach(s -> forecast.put(s.name(), List.of(s.before(), s.running())));
-      assertThat(forecast).as("%s", verdict).isEqualTo(shortages(before, containers()));
+      for (var service : verdict.services()) {
+        long has = containers().getOrDefault(service.name(), 0L);
+        assertThat(has).as("%s", verdict).isBetween(service.running(), service.atBest());
+        if (has < service.before()) {
+          forecast.put(service.name(), List.of(service.before(), has));
+        }
+      }
+      assertThat(forecast).as("%s", verdict).isEqualTo(fact);
       var lost = new TreeSet<String>();
       verdict.volumes().forEach(volume -> lost.add(volume.name()));
       verdict.perNodeVolumes().forEach(data -> lost.add(data.source()));

@@ -55,6 +55,7 @@ public final class SampleShop {
 
   private static Fetched response(Fetched.Request request) {
     return switch (request) {
+      case Fetched.Request.Rehearse _ -> Fetched.NOTHING;
       case Fetched.Request.Changes changes -> Fetched.of(changes, history());
       case Fetched.Request.Images _ ->
           Fetched.of(List.of(pushed("shop/worker:3", "m1", "n4"), pushed("shop/worker:2", "n9")));

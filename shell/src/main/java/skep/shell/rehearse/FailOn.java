@@ -1,7 +1,7 @@
 package skep.shell.rehearse;
 
 import java.util.Locale;
-import skep.client.RehearsalReport.FailureVerdict;
+import skep.model.RehearsalReport.FailureVerdict;
 
 /// The values of `--fail-on`.
 enum FailOn {

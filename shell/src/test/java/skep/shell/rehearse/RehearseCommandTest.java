@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.RehearsalReport;
 import skep.model.ModelJson;
+import skep.model.RehearsalReport;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 

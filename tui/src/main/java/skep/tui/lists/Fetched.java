@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.ChangeHistory;
 import skep.client.PushedImages.ImageUse;
+import skep.model.RehearsalReport;
 
 /// The response to the last [Request]: data that the swarm's events do not carry, and that is read
 /// only while a view shows it.
@@ -14,9 +15,10 @@ public record Fetched(
     Optional<Request> request,
     List<ImageUse> images,
     Optional<ChangeHistory> history,
+    Optional<RehearsalReport> rehearsal,
     String error) {
   public static final Fetched NOTHING =
-      new Fetched(Optional.empty(), List.of(), Optional.empty(), "");
+      new Fetched(Optional.empty(), List.of(), Optional.empty(), Optional.empty(), "");
 
   /// What a view needs.
   public sealed interface Request {
@@ -24,6 +26,9 @@ public record Fetched(
 
     /// @param subject id of a service; empty: the whole swarm
     record Changes(String subject) implements Request {}
+
+    /// @param isDrain whether the nodes are drained, or fail
+    record Rehearse(List<String> nodeIds, boolean isDrain) implements Request {}
   }
 
   public Fetched {
@@ -31,26 +36,31 @@ public record Fetched(
   }
 
   public static Fetched of(List<ImageUse> images) {
-    return new Fetched(Optional.of(new Request.Images()), images, Optional.empty(), "");
+    return new Fetched(
+        Optional.of(new Request.Images()), images, Optional.empty(), Optional.empty(), "");
   }
 
   public static Fetched of(Request.Changes request, ChangeHistory history) {
-    return new Fetched(Optional.of(request), List.of(), Optional.of(history), "");
+    return new Fetched(Optional.of(request), List.of(), Optional.of(history), Optional.empty(), "");
+  }
+
+  public static Fetched of(Request.Rehearse request, RehearsalReport report) {
+    return new Fetched(Optional.of(request), List.of(), Optional.empty(), Optional.of(report), "");
   }
 
   public static Fetched failed(Request request, String error) {
-    return new Fetched(Optional.of(request), List.of(), Optional.empty(), error);
+    return new Fetched(Optional.of(request), List.of(), Optional.empty(), Optional.empty(), error);
   }
 
-  /// What to show after `next`. A failure keeps the rows of the same request.
+  /// What to show after `next`. A failure keeps the rows of the same request, but no rehearsal.
   public Fetched then(Fetched next) {
     return !next.error.isEmpty() && next.request.equals(request)
-        ? new Fetched(request, images, history, next.error)
+        ? new Fetched(request, images, history, Optional.empty(), next.error)
         : next;
   }
 
   /// This, unless it is the response to another request.
-  Fetched to(Request wanted) {
+  public Fetched to(Request wanted) {
     return request.equals(Optional.of(wanted)) ? this : NOTHING;
   }
 

@@ -104,7 +104,7 @@ public final class Dashboard {
     this.screen = screen;
     this.watch = SwarmWatch.of(setup.client(), true, swarm -> post(new DashEvent.Heard(swarm)));
     this.logs = new LogFeed(setup.client(), this::post);
-    this.poller = new DetailPoller(setup.client(), this::post);
+    this.poller = new DetailPoller(setup.client(), setup.desk(), this::post);
     var settings =
         new DashModel.Settings(setup.isReadOnly(), false, true, false, ZoneId.systemDefault())
             .of(setup.context(), setup.demo().map(DemoNodes::mode).orElse(DemoMode.NONE));

@@ -1,6 +1,8 @@
 package skep.tui.live;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import skep.client.ApiClient;
@@ -10,22 +12,29 @@ import skep.client.PushedImages;
 import skep.client.PushedImages.ImageUse;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
+import skep.model.RehearsalReport;
 import skep.tui.lists.Fetched;
 import skep.tui.model.DashEvent;
 
 /// Repeats the request of the view that is shown, on a thread of its own.
 final class DetailPoller implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /// A rehearsal reads the whole state.
+  private static final Duration REHEARSAL_INTERVAL = Duration.ofSeconds(15);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int ENTRIES = 500;
   private static final int ENTRIES_OF_SERVICE = 50;
   private static final int NOT_FOUND = 404;
 
   private final ApiClient client;
+  private final Dashboard.CommandRunner commands;
   private final Consumer<DashEvent> sink;
   private Optional<Thread> running = Optional.empty();
 
-  DetailPoller(ApiClient client, Consumer<DashEvent> sink) {
+  DetailPoller(ApiClient client, Dashboard.CommandRunner commands, Consumer<DashEvent> sink) {
+    this.commands = commands;
     this.client = client.withTimeout(TIMEOUT);
     this.sink = sink;
   }
@@ -50,11 +59,31 @@ final class DetailPoller implements AutoCloseable {
           return;
         }
         sink.accept(new DashEvent.Polled(fetched));
-        Thread.sleep(INTERVAL);
+        Thread.sleep(request instanceof Fetched.Request.Rehearse ? REHEARSAL_INTERVAL : INTERVAL);
       }
     } catch (InterruptedException _) {
       // another view is shown
     }
+  }
+
+  /// By the command, because the scheduler is no part of the dashboard.
+  private Fetched rehearse(Fetched.Request.Rehearse request) {
+    var words = new ArrayList<>(List.of("rehearse", "--format", "{{json .}}"));
+    if (request.isDrain()) {
+      words.add("--drain");
+    }
+    words.addAll(request.nodeIds());
+    var outcome = commands.ask(words);
+    return outcome.exit() == 0
+        ? Fetched.of(request, ModelJson.read(RehearsalReport.class, outcome.out()))
+        : Fetched.failed(
+            request,
+            outcome
+                .err()
+                .lines()
+                .findFirst()
+                .map(line -> line.replaceFirst("^(error|Error response from daemon): ", ""))
+                .orElse("exit " + outcome.exit()));
   }
 
   private Fetched read(Fetched.Request request) {
@@ -62,6 +91,7 @@ final class DetailPoller implements AutoCloseable {
       return switch (request) {
         case Fetched.Request.Images _ ->
             Fetched.of(ModelJson.readList(ImageUse.class, client.get(PushedImages.PATH).bytes()));
+        case Fetched.Request.Rehearse rehearse -> rehearse(rehearse);
         case Fetched.Request.Changes changes -> {
           int limit = changes.subject().isEmpty() ? ENTRIES : ENTRIES_OF_SERVICE;
           yield Fetched.of(

@@ -142,20 +142,30 @@ public final class DashUpdate {
   }
 
   private static DashStep withPoll(DashModel before, DashStep step) {
-    var request = step.model().here().request();
-    if (request.equals(before.here().request())) {
+    var request = request(step.model());
+    if (request.equals(request(before))) {
       return step;
     }
     var calls = new ArrayList<>(step.calls());
     calls.add(new DashCall.Poll(request));
-    return new DashStep(step.model(), calls);
+    // An earlier rehearsal must not pass for the present one.
+    boolean isOutdated = step.model().fetched().rehearsal().isPresent();
+    return new DashStep(isOutdated ? step.model().with(Fetched.NOTHING) : step.model(), calls);
+  }
+
+  /// That of the open dialog, or else of the view.
+  private static Optional<Fetched.Request> request(DashModel model) {
+    return model.popup() instanceof Popup.Confirm(var proposal, _)
+            && proposal.rehearsal().isPresent()
+        ? Optional.of(proposal.rehearsal().get())
+        : model.here().request();
   }
 
   /// Drops a late response to an earlier view, and news while the screen is paused.
   private static DashModel polled(DashModel model, Fetched fetched) {
     boolean isHeld =
         model.held().isPresent() && fetched.request().equals(model.fetched().request());
-    return isHeld || !fetched.request().equals(model.here().request())
+    return isHeld || !fetched.request().equals(request(model))
         ? model
         : model.with(model.fetched().then(fetched));
   }

@@ -12,6 +12,7 @@ import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.StoredFile;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched.Request.Rehearse;
 import skep.tui.lists.Ref;
 import skep.tui.lists.StoredFileTable;
 import skep.view.ManagerAdvice;
@@ -92,7 +93,9 @@ public final class ProposedActions {
     var names = names(targets);
     var list = String.join(" ", names);
     return switch (verb) {
-      case DRAIN -> plain("drain " + list, drain(targets), availability("drain", names));
+      case DRAIN ->
+          plain("drain " + list, drain(targets), availability("drain", names))
+              .rehearsing(new Rehearse(targets.stream().map(Ref::id).toList(), true));
       case PAUSE -> plain("pause " + list, pause(targets), availability("pause", names));
       case ACTIVATE ->
           plain(
@@ -520,11 +523,24 @@ public final class ProposedActions {
   /// @param effects what it does, computed from what is known, one sentence each
   /// @param commands the one-shot commands that do it, in order
   /// @param name what has to be typed for it; empty: a `y` is enough
+  /// @param rehearsal whose result is shown with the effects
   public record ProposedAction(
-      String title, List<String> effects, List<String> commands, String name) {
+      String title,
+      List<String> effects,
+      List<String> commands,
+      String name,
+      Optional<Rehearse> rehearsal) {
     public ProposedAction {
       effects = List.copyOf(effects);
       commands = List.copyOf(commands);
+    }
+
+    public ProposedAction(String title, List<String> effects, List<String> commands, String name) {
+      this(title, effects, commands, name, Optional.empty());
+    }
+
+    ProposedAction rehearsing(Rehearse request) {
+      return new ProposedAction(title, effects, commands, name, Optional.of(request));
     }
 
     public boolean isSevere() {

@@ -51,7 +51,11 @@ public enum View {
   VIEWS("views", "views", Pane.of("Views", _ -> ViewTable.of())),
 
   // Pages of one object, which have no words: they are opened from a list.
-  NODE("node", "", Pane.tasks(SwarmHealth::tasksOnNode)),
+  NODE(
+      "node",
+      "",
+      Pane.tasks(SwarmHealth::tasksOnNode)
+          .fetching(id -> new Request.Rehearse(List.of(id), false))),
   SERVICE(
       "service",
       "",

@@ -36,6 +36,9 @@ final class ListScreen {
       return;
     }
     var rest = plots(frame, area.below(1), sight, here);
+    if (here.view() == View.NODE && !here.isZoomed()) {
+      rest = RehearsalBand.draw(frame, rest, model);
+    }
     int count = here.view().panes().size();
     if (here.isZoomed() || count == 1 || here.view() == View.SERVICE) {
       single(frame, rest, model, sight);

@@ -28,7 +28,7 @@ final class Popups {
       case Popup.Menu menu -> menu(frame, area, menu);
       case Popup.Ask ask -> ask(frame, area, ask);
       case Popup.SortMenu menu -> sort(frame, area, menu);
-      case Popup.Confirm(var proposal, var typed) -> confirm(frame, area, proposal, typed);
+      case Popup.Confirm(var proposal, var typed) -> confirm(frame, area, model, proposal, typed);
       case Popup.Leave _ when model.settings().demo() == DemoMode.FIRST_SCREEN ->
           box(
               frame,
@@ -110,9 +110,18 @@ final class Popups {
     frame.choose(new Area(inner.x(), inner.y() + menu.index(), inner.width(), 1));
   }
 
-  private static void confirm(Frame frame, Area area, ProposedAction proposal, EditLine typed) {
+  private static void confirm(
+      Frame frame, Area area, DashModel model, ProposedAction proposal, EditLine typed) {
     var lines = new ArrayList<Line>();
     int width = Math.min(WIDE, area.width() - 6);
+    // First, since the end of a long dialog is cut.
+    proposal
+        .rehearsal()
+        .ifPresent(
+            request -> {
+              lines.addAll(RehearsalBand.wrapped(model.fetched().to(request), width));
+              lines.add(Line.EMPTY);
+            });
     for (var effect : proposal.effects()) {
       for (var text : TablePane.wrapped(effect, width)) {
         lines.add(Line.of(text));

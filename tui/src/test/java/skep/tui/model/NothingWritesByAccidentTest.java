@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,7 +85,9 @@ final class NothingWritesByAccidentTest {
     var step = DashUpdate.update(asked.model(), new DashEvent.Pressed(new Key("y")));
 
     assertThat(step.calls())
-        .containsExactly(new DashCall.Run("node update --availability drain m2"));
+        .containsExactly(
+            new DashCall.Run("node update --availability drain m2"),
+            new DashCall.Poll(Optional.empty()));
     assertThat(step.model().echo().command()).isEqualTo("skep node update --availability drain m2");
   }
 
@@ -99,7 +102,7 @@ final class NothingWritesByAccidentTest {
   void enter_alone_cancels_a_confirmation() {
     var step = pressed(SampleSwarm.dashboard(SIZE), "2", "j", "a", "d", "Enter");
 
-    assertThat(step.calls()).isEmpty();
+    assertThat(step.calls()).containsExactly(new DashCall.Poll(Optional.empty()));
     assertThat(step.model().popup()).isEqualTo(Popup.NONE);
     assertThat(step.model().echo().text()).isEqualTo("cancelled, nothing was changed");
   }

@@ -1,10 +1,9 @@
-package skep.client;
+package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.model.Fields;
 
 /// What failures would cost: the output of `skep rehearse --format json`.
 ///
@@ -80,12 +79,14 @@ public record RehearsalReport(
   /// A service that has fewer tasks than it should.
   ///
   /// @param running tasks that run or will; 0: the service is down
-  /// @param before the same without the failure
+  /// @param atBest more than `running` if the order in which the hosts are noticed matters
+  /// @param before running tasks without the failure
   /// @param wanted its replicas
   @Json
   public record ShortService(
       @Json.Property("Name") String name,
       @Json.Property("Running") long running,
+      @Json.Property("AtBest") long atBest,
       @Json.Property("Before") long before,
       @Json.Property("Wanted") long wanted,
       @Json.Property("Reason") String reason) {}
