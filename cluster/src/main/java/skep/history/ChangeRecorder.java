@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import skep.compose.SpecDifference;
+import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
 import skep.model.Feature;
@@ -54,8 +55,8 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
   private List<HistoryEntry> entries(ClusterState after, List<StoreAction> actions) {
     var entries = new ArrayList<HistoryEntry>();
     for (var action : actions) {
-      var old = before.object(action.kind(), action.id());
-      var current = after.object(action.kind(), action.id());
+      var old = existing(before, action);
+      var current = existing(after, action);
       if (old.isPresent() && current.isPresent()) {
         updated(after, old.get(), current.get()).ifPresent(entries::add);
       } else if (current.isPresent()) {
@@ -65,6 +66,14 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
       }
     }
     return entries;
+  }
+
+  /// A removed network stays in the state until its tasks have stopped.
+  private static Optional<ClusterObject> existing(ClusterState state, StoreAction action) {
+    return state
+        .object(action.kind(), action.id())
+        .<ClusterObject>map(object -> object)
+        .filter(object -> !(object instanceof Network network && network.isLeaving()));
   }
 
   private Optional<HistoryEntry> updated(
@@ -98,6 +107,9 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
                   id -> state.object(Network.KIND, id).map(Network::name).orElse(id))
               .with("TaskTemplate.ForceUpdate", Value.nothing());
       case Node node -> JsonText.read(ModelJson.write(node.spec()));
+      // Clients send back the defaults that they have read.
+      case Cluster cluster ->
+          JsonText.read(ModelJson.write(cluster.withSpec(cluster.spec().withDefaults())));
       default -> JsonText.read(ModelJson.write(object));
     };
   }

@@ -24,6 +24,7 @@ import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
 import skep.model.JobSchedule;
 import skep.model.ModelJson;
+import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
@@ -165,6 +166,25 @@ class ChangeHistoryTest {
   }
 
   @Test
+  void a_network_is_removed_when_that_is_asked_for() {
+    var network = ModelJson.read(Network.class, "{\"ID\":\"n1\",\"Spec\":{\"Name\":\"app\"}}");
+
+    change("", draft -> draft.put(network));
+    change("", draft -> draft.put(network.withIsLeaving(true)));
+
+    assertThat(lines()).containsExactly("create app x1 []", "remove app x1 []");
+  }
+
+  @Test
+  void defaults_of_the_swarm_that_are_written_out_are_no_change() {
+    var cluster = state.cluster().orElseThrow();
+
+    change("", draft -> draft.put(cluster.withSpec(cluster.spec().withDefaults())));
+
+    assertThat(lines()).isEmpty();
+  }
+
+  @Test
   void no_value_that_could_be_a_secret_is_stored() {
     create();
     for (var value : List.of("hush-1", "hush-2")) {
@@ -231,7 +251,7 @@ class ChangeHistoryTest {
     now = now.plus(Duration.ofHours(1));
     pass(draft -> draft.put(failed("task: non-zero exit (3)")));
     container("{\"Image\":\"nginx:2\"}");
-    pass(draft -> draft.put(failed("task: non-zero exit (4)")));
+    pass(draft -> draft.put(failed("task: non-zero exit (255)")));
 
     assertThat(written).isOne();
     assertThat(lines().subList(1, 5))
@@ -239,7 +259,7 @@ class ChangeHistoryTest {
             "task failed web x1001 [non-zero exit (1), non-zero exit (2)]",
             "task failed web x1 [non-zero exit (3)]",
             "update web x1 [Image: nginx:1.27 -> nginx:2]",
-            "task failed web x1 [non-zero exit (4)]");
+            "task failed web x1 [non-zero exit (255), probably from a power cut]");
     assertThat(entries().getLast().isAbout("host-w1")).isTrue();
   }
 
