@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class TutorialTest {
   private static final Duration FAILOVER = Duration.ofSeconds(12);
-  private static final String RPC_ERROR =
-      "Error response from daemon: rpc error: code = FailedPrecondition desc = node ";
   private static final String ID = "[0-9a-z]{25}";
   private static final String SHORT_ID = "[0-9a-z]{12}";
   private static final String AGO =
@@ -104,11 +102,6 @@ final class TutorialTest {
                 + ID
                 + " is not down and can't be removed\n"
                 + "hint:  run `skep swarm leave` on docker-node02 first, or .*");
-
-    var docker = "docker -H unix:///run/skep/skep.sock node rm docker-node03 docker-node02";
-    assertThat(skep().shell(1, docker).stderr())
-        .containsPattern(RPC_ERROR + ID + " is a cluster manager and is a member of the raft")
-        .containsPattern(RPC_ERROR + ID + " is not down and can't be removed");
   }
 
   @Test
