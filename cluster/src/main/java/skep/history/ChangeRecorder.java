@@ -17,6 +17,7 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.VolumeMove;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
@@ -49,7 +50,8 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
   }
 
   private static boolean isInternal(StoreAction action) {
-    return action.kind().access() == Access.HIDDEN || action.kind().equals(Task.KIND);
+    return (action.kind().access() == Access.HIDDEN && !action.kind().equals(VolumeMove.KIND))
+        || action.kind().equals(Task.KIND);
   }
 
   private List<HistoryEntry> entries(ClusterState after, List<StoreAction> actions) {
@@ -57,12 +59,16 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     for (var action : actions) {
       var old = existing(before, action);
       var current = existing(after, action);
-      if (old.isPresent() && current.isPresent()) {
+      if (action instanceof StoreAction.Put(VolumeMove move)) {
+        var what = operation.isEmpty() ? move.cause().wire() : operation;
+        entries.addAll(MoveEntries.of(after, move, EntryType.CHANGE, what, now));
+      } else if (old.isPresent() && current.isPresent()) {
         updated(after, old.get(), current.get()).ifPresent(entries::add);
       } else if (current.isPresent()) {
         entries.add(entry(current.get(), "create", summary(current.get())));
       } else {
-        old.ifPresent(gone -> entries.add(entry(gone, "remove", List.of())));
+        old.filter(gone -> !(gone instanceof VolumeMove))
+            .ifPresent(gone -> entries.add(entry(gone, "remove", List.of())));
       }
     }
     return entries;

@@ -18,6 +18,8 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.VolumeMove;
+import skep.model.VolumeMove.MovePhase;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
@@ -63,6 +65,7 @@ public final class FailureRecorder {
         case StoreAction.Put(Node node) -> before.node(node.id()).ifPresent(old -> node(old, node));
         case StoreAction.Put(Service service) ->
             before.service(service.id()).ifPresent(old -> service(old, service));
+        case StoreAction.Put(VolumeMove move) when move.phase().isOver() -> ended(move);
         default -> {}
       }
     }
@@ -119,6 +122,15 @@ public final class FailureRecorder {
               .filter(task -> task.specVersion().equals(run.get().run()))
               .filter(task -> task.state() != TaskState.COMPLETE);
       count(service, "run failed", tasks.toList(), 1);
+    }
+  }
+
+  private void ended(VolumeMove move) {
+    if (before.object(VolumeMove.KIND, move.id()).filter(old -> old.phase().isOver()).isEmpty()) {
+      boolean isDone = move.phase() == MovePhase.DONE;
+      var action = move.cause().wire() + (isDone ? " done" : " failed");
+      MoveEntries.of(after, move, isDone ? EntryType.INFO : EntryType.FAILURE, action, now)
+          .forEach(this::event);
     }
   }
 

@@ -16,7 +16,7 @@ import skep.store.Draft;
 enum HistorySeries {
   /// What people requested.
   CHANGES(2_000),
-  /// Nodes that went and came, and updates that failed.
+  /// Nodes that went and came, updates that failed, and the ends of moves.
   EVENTS(500),
   /// Failed tasks and runs.
   TASKS(500);

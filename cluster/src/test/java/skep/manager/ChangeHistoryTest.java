@@ -38,6 +38,7 @@ import skep.model.ServiceSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.VolumeMove;
 import skep.model.Webhook;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -182,6 +183,29 @@ class ChangeHistoryTest {
     change("", draft -> draft.put(cluster.withSpec(cluster.spec().withDefaults())));
 
     assertThat(lines()).isEmpty();
+  }
+
+  @Test
+  void a_move_and_its_end_are_entries_of_each_volume() {
+    var move =
+        ModelJson.read(
+            VolumeMove.class,
+            """
+            {"ID":"m","Cause":"move","Phase":"copying","SourceName":"n1",
+             "Volumes":{"a":{"ID":"x"},"b":{"ID":"y"}},
+             "Target":{"ID":"c","NodeID":"2","NodeName":"n2"}}
+            """);
+
+    change("move volume", draft -> draft.put(move));
+    pass(draft -> draft.put(move.abandon("disk full", now)));
+    pass(draft -> draft.put(move.abandon("disk full", now)));
+
+    assertThat(lines())
+        .containsExactly(
+            "move volume a x1 [n1 -> n2]",
+            "move volume b x1 [n1 -> n2]",
+            "move failed a x1 [n1 -> n2, disk full]",
+            "move failed b x1 [n1 -> n2, disk full]");
   }
 
   @Test

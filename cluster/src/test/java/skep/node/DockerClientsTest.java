@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.agent.Ingress;
 import skep.client.ApiClient;
+import skep.client.ChangeHistory;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.ComposeProject.Source;
 import skep.compose.StackSpecs;
@@ -143,6 +144,19 @@ final class DockerClientsTest {
     docker(manager, "node update --label-add disk=ssd --availability drain beta");
     assertThat(docker(manager, "node inspect --format {{.Spec}} beta"))
         .isEqualTo("{{ map[disk:ssd]} worker drain}\n");
+
+    assertThat(run(manager, "sh", "-c", "! docker node rm beta"))
+        .containsPattern("rpc error: code = FailedPrecondition desc = node \\w+ is not down");
+    var last =
+        ChangeHistory.read(ApiClient.unix(Path.of(manager.getPath())), "", Optional.empty(), 0)
+            .entries()
+            .reversed()
+            .stream()
+            .filter(entry -> entry.author().isPresent())
+            .findFirst()
+            .orElseThrow();
+    assertThat(last.details()).contains("Availability: active -> drain");
+    assertThat(last.author().orElseThrow().user()).isEqualTo(System.getProperty("user.name"));
   }
 
   /// The version of its config that a service has.
