@@ -278,12 +278,12 @@
             <configuration>
               <exportAntProperties>true</exportAntProperties>
               <target>
-                <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false"
-                      outputproperty="git.output" errorproperty="git.error" resultproperty="git.exit">
-                  <arg line="--git-dir=.git describe --always --dirty --abbrev=40 --exclude=*" />
+                <exec executable="sh" dir="${project.basedir}/.." outputproperty="git.output">
+                  <arg value="-c" />
+                  <arg value="git --git-dir=.git describe --always --dirty --abbrev=40 --exclude='*' 2>/dev/null || :" />
                 </exec>
                 <condition property="skep.commit" value="${git.output}">
-                  <equals arg1="${git.exit}" arg2="0" />
+                  <matches string="${git.output}" pattern="^[0-9a-f]+(-dirty)?$" />
                 </condition>
                 <property file="${project.basedir}/../.mvn/archive.properties" />
                 <condition property="skep.commit" value="${archived.commit}" else="unknown">

@@ -48,6 +48,7 @@ final class PackagesTest {
           .isEmpty();
 
       shell(operator, "dpkg -i dist/*.deb");
+      shell(operator, "skep demo -- service create --name web -p 18080:80 nginx");
       bootstraps(lab, "skep");
       assertThat(shell(operator, "dpkg-deb -c dist/*.deb"))
           .contains(

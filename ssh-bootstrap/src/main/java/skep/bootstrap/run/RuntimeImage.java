@@ -18,6 +18,9 @@ public final class RuntimeImage {
   /// Name of the runtime directory beside a packaged or installed jar. `launch.sh` looks for it.
   public static final String BUNDLED = "skep-java";
 
+  /// The simulated containers of `skep demo` serve HTTP.
+  private static final String OPERATOR_MODULES = Runtimes.MODULES + ",jdk.httpserver";
+
   private static final long USUAL_BYTES = 32L * 1024 * 1024;
   private static final int LIMIT_SECONDS = 180;
 
@@ -75,7 +78,7 @@ public final class RuntimeImage {
     var directory = Files.createTempDirectory(cache, "making-");
     try {
       var image = directory.resolve("java");
-      reduce(javaHome, image);
+      reduce(javaHome, Runtimes.MODULES, image);
       var packed = directory.resolve("java.tar.gz");
       var archive = directory.resolve("java.tar").toString();
       run(List.of("tar", "-C", image.toString(), "-cf", archive, "."));
@@ -118,7 +121,7 @@ public final class RuntimeImage {
   /// Some JDKs, such as conda-forge's, come without the module files that `jlink` needs.
   private static void reduceOrCopy(Path javaHome, Path image) throws IOException {
     try {
-      reduce(javaHome, image);
+      reduce(javaHome, OPERATOR_MODULES, image);
     } catch (IOException e) {
       if (Files.exists(image) || Files.exists(javaHome.resolve("jmods"))) {
         throw e;
@@ -128,14 +131,14 @@ public final class RuntimeImage {
     }
   }
 
-  private static void reduce(Path javaHome, Path image) throws IOException {
+  private static void reduce(Path javaHome, String modules, Path image) throws IOException {
     run(
         javaHome.endsWith(BUNDLED)
             ? List.of("cp", "-RP", javaHome.toString(), image.toString())
             : List.of(
                 javaHome.resolve("bin/jlink").toString(),
                 "--add-modules",
-                Runtimes.MODULES,
+                modules,
                 "--strip-java-debug-attributes",
                 "--no-header-files",
                 "--no-man-pages",
