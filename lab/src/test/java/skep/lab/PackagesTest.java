@@ -54,8 +54,8 @@ final class PackagesTest {
           .contains(
               "/usr/share/man/man1/skep-up.1.gz",
               "/usr/share/bash-completion/completions/skep",
-              "/usr/share/doc/skep/license/LGPL-3.0.txt",
-              "/usr/share/doc/skep/LICENSE.txt");
+              "/usr/share/doc/skep/third-party/license/LGPL-3.0.txt",
+              "/usr/share/doc/skep/third-party/LICENSE.txt");
       assertThat(shell(operator, "skep uninstall --yes")).contains("sudo apt remove skep");
       shell(operator, "dpkg -r skep; test ! -e /usr/lib/skep");
     } finally {
@@ -75,10 +75,16 @@ final class PackagesTest {
       operator.install(bundle, "/root/skep.bundle");
       shell(operator, "git clone -q skep.bundle origin; git clone -q file:///root/origin clone");
 
-      bootstraps(lab, "MAVEN_ARGS=--offline clone/skep");
+      apply(lab, "MAVEN_ARGS=--offline clone/skep");
 
       assertThat(shell(operator, "clone/skep version || true"))
           .containsPattern("Git commit: +" + shell(operator, "git -C clone rev-parse --short=8 @"));
+
+      var url = "ssh://root@" + lab.host(2).address();
+      shell(operator, "clone/skep context create kept --keep-connection --host " + url);
+      assertThat(shell(operator, "clone/skep uninstall --yes")).contains("kept SSH connections: 1");
+      Await.within(
+          Skep.SOON, "ssh has ended", () -> operator.exec("pgrep", "-x", "ssh").exit() == 1);
     } finally {
       Skep.scrap(lab);
     }
@@ -98,12 +104,14 @@ final class PackagesTest {
   }
 
   private static void bootstraps(Lab lab, String skep) {
-    var operator = lab.host(1);
-    var host = " root@" + lab.host(2).address();
-    assertThat(shell(operator, skep + " bootstrap apply --yes" + host))
+    apply(lab, skep);
+    shell(lab.host(1), skep + " bootstrap reset --confirm skep root@" + lab.host(2).address());
+  }
+
+  private static void apply(Lab lab, String skep) {
+    assertThat(shell(lab.host(1), skep + " bootstrap apply --yes root@" + lab.host(2).address()))
         .contains("1 of 1 nodes ready");
-    assertThat(shell(operator, skep + " node ls")).contains("Leader");
-    shell(operator, skep + " bootstrap reset --confirm skep" + host);
+    assertThat(shell(lab.host(1), skep + " node ls")).contains("Leader");
   }
 
   private static String shell(Host host, String script) {
