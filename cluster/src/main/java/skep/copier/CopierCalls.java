@@ -105,7 +105,8 @@ final class CopierCalls {
   }
 
   @Json
-  record ReceiveCall(String name, List<String> volumes, String source, int firstUserId) {}
+  record ReceiveCall(
+      String name, List<String> volumes, String source, int firstUserId, boolean isLocal) {}
 
   @Json
   record CreateCall(String name, String nodeId, long expectedBytes) {}

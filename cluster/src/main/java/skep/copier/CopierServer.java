@@ -180,7 +180,7 @@ public final class CopierServer {
 
   private static Attached receiveHere(CopyStore store, SendCall send) throws IOException {
     var names = send.volumes().stream().map(CopierCalls.LocalVolume::name).toList();
-    var call = new ReceiveCall(send.name(), names, send.nodeId(), send.firstUserId());
+    var call = new ReceiveCall(send.name(), names, send.nodeId(), send.firstUserId(), true);
     var pair = Connections.pair();
     var _ =
         ChildProcess.thread(

@@ -33,7 +33,7 @@ public record CopyRound(
 
   /// How a round ends.
   public enum Mode {
-    /// Passes while the containers run. Makes no whole copy, but shortens the next round.
+    /// One pass while the containers run. Makes no whole copy, but shortens the next round.
     LIVE,
     /// Live passes, then one while all containers that write the volumes are frozen, if any runs.
     FROZEN,

@@ -7,8 +7,11 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +40,8 @@ final class CopyStore {
   /// A call that was just cancelled needs a moment to end its programs.
   private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
 
+  private static final Duration DRAFT_LIFETIME = Duration.ofDays(1);
+
   private final Path root;
   private final StoreDisk disk;
   private final Set<String> locked = new HashSet<>();
@@ -58,6 +63,28 @@ final class CopyStore {
       Files.createDirectories(root.resolve(name));
     }
     removeAll(entries(root.resolve("tmp")));
+    removeAll(abandoned());
+  }
+
+  /// Names without a whole copy are not listed, so after a crash nobody may ask to delete them.
+  private List<Path> abandoned() throws IOException {
+    var limit = FileTime.from(Instant.now().minus(DRAFT_LIFETIME));
+    var found = new ArrayList<Path>();
+    for (var name : entries(root.resolve("copies"))) {
+      if (Files.notExists(name.resolve(MANIFEST)) && lastChange(name).compareTo(limit) < 0) {
+        found.add(name);
+      }
+    }
+    return found;
+  }
+
+  /// Each round changes the directory of its draft.
+  private static FileTime lastChange(Path name) throws IOException {
+    var times = new ArrayList<>(List.of(Files.getLastModifiedTime(name)));
+    for (var draft : entries(name)) {
+      times.add(Files.getLastModifiedTime(draft));
+    }
+    return Collections.max(times);
   }
 
   /// The store of an engine. It is on the file system of the volumes, so that a rename installs a

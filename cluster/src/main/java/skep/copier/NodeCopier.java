@@ -240,7 +240,7 @@ public final class NodeCopier implements VolumeCopier {
       WholeCopy.requireName(name);
     }
     var name = WholeCopy.requireWritableName(grant.param(COPY_PARAM));
-    var call = new ReceiveCall(name, names, grant.source(), root.firstUserId());
+    var call = new ReceiveCall(name, names, grant.source(), root.firstUserId(), false);
     try (var copier = call(root, CopierOperation.RECEIVE, call)) {
       var _ = ChildProcess.thread(() -> forward(sender, copier));
       copier.in().transferTo(sender.out());

@@ -57,8 +57,9 @@ final class RoundReceiver {
         long bytes = volumes.stream().mapToLong(CopiedVolume::bytes).sum();
         receive(store.draft(call.name(), bytes, guard), volumes);
       } catch (IOException e) {
-        // A draft shortens the next round, but the services need the space more.
-        if (store.disk().freeBytes(store.root()) < 2 * store.disk().reserveBytes(store.root())) {
+        // A draft shortens the next round over the network, but the services need the space more.
+        var disk = store.disk();
+        if (call.isLocal() || disk.freeBytes(store.root()) < 2 * disk.reserveBytes(store.root())) {
           store.removeAll(store.unused(call.name()));
         }
         throw e;

@@ -67,7 +67,7 @@ final class RoundSender {
   CopyRound.Result run() throws IOException {
     offer();
     if (call.mode() == CopyRound.Mode.LIVE) {
-      var _ = livePasses();
+      var _ = livePass();
       RoundMessages.write(receiver, new RoundStep(Optional.empty(), Optional.empty()));
       receiver.readText();
       return new CopyRound.Result(Optional.empty(), sentBytes, 0);
@@ -117,7 +117,7 @@ final class RoundSender {
       var time = livePass();
       boolean isConverging = time.multipliedBy(3).compareTo(shortest.multipliedBy(2)) < 0;
       shortest = time.compareTo(shortest) < 0 ? time : shortest;
-      if (!isConverging || call.mode() == CopyRound.Mode.LIVE) {
+      if (!isConverging) {
         break;
       }
     }
@@ -156,12 +156,28 @@ final class RoundSender {
   private LastPass frozenPass(WritableMaps maps, List<Path> cgroups) throws IOException {
     var instant = clock.instant();
     var freeze = new Freeze(freezer.directory(), cgroups, call.maxPause());
+    // A receiver that stalls must not delay the report, or the freezes of other rounds.
+    var timeout = ChildProcess.thread(() -> closeReceiverAfter(call.maxPause()));
     try (freeze) {
       freeze.await();
       pass(maps, false, connected.and(freeze::requireTime));
       freeze.requireUnbroken();
+    } catch (IOException e) {
+      freeze.requireTime();
+      throw e;
+    } finally {
+      timeout.interrupt();
     }
     return new LastPass(instant, freeze.elapsed());
+  }
+
+  private void closeReceiverAfter(Duration delay) {
+    try {
+      Thread.sleep(delay);
+      receiver.close();
+    } catch (InterruptedException inTime) {
+      // The pass has ended.
+    }
   }
 
   private String ask(SendEvent.Kind kind, long number) throws IOException {

@@ -153,6 +153,17 @@ class CopyCrashTest extends CopierFixture {
   }
 
   @Test
+  void old_drafts_without_a_whole_copy_are_deleted() throws IOException {
+    var copies = Files.createDirectories(target.store().resolve("copies"));
+    sh(copies, "mkdir -p old/1 used/1 whole/1; : >whole/whole.json; touch -d 2001-01-01 * */*");
+    sh(copies, "touch used/1");
+
+    var _ = new CopyStore(target.store(), new UnsyncedDisk());
+
+    assertThat(names(copies)).containsExactlyInAnyOrder("used", "whole");
+  }
+
+  @Test
   void a_full_disk_ends_the_round_and_keeps_the_whole_copy() throws IOException {
     var data = source.volume("db");
     write(data, "row", "old");

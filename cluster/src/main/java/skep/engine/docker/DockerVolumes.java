@@ -122,6 +122,8 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
         () -> {
           if (all().stream().noneMatch(volume -> volume.name().equals(name))) {
             var own = new TreeMap<>(labels);
+            // The labels come from another node, which must not mark this node's volumes.
+            own.keySet().removeIf(key -> key.startsWith(MarkerVolumes.MARKER));
             own.put(Labels.CREATED_BY, UUID.randomUUID().toString());
             client.createVolumeCmd().withName(name).withLabels(own).exec();
           }

@@ -16,7 +16,7 @@ import skep.model.Volume.Marker;
 /// also identify the marked volume, so that they do not apply to a later one with its name.
 final class MarkerVolumes {
   private static final String VOLUME = "skep.marker.volume";
-  private static final String MARKER = "skep.marker";
+  static final String MARKER = "skep.marker";
   private static final String CREATED_BY = "skep.marker.created-by";
   private static final String CREATED_AT = "skep.marker.created-at";
 

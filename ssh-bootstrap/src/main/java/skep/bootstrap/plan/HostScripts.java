@@ -44,6 +44,7 @@ final class HostScripts {
       """
       if [ -d /run/systemd/system ]; then systemctl stop 'skep-proxy-*'; fi
       rm -rf /run/skep-proxy /run/skep-resolver
+      [ -e /run/skep-copier/frozen ] || rm -rf /run/skep-copier
       for f in $(grep -l '_[_]proxy' /proc/[0-9]*/cmdline 2>/dev/null); do
         tr '\\0' ' ' <"$f" | grep -q 'skep[.]Main __proxy /run/skep-proxy ' || continue
         p=${f%/cmdline}; p=${p#/proc/}
