@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.client.TransferRequest;
 import skep.copier.CopyRound.Mode;
@@ -81,6 +82,52 @@ class CopyRoundTest extends CopierFixture {
 
     assertThat(describe(stored("c", "db"))).isEqualTo(describe(data));
     assertThat(state).hasContent("THAWED");
+  }
+
+  /// Few names, equal sizes and one time, so that changes collide. A step that cannot apply fails.
+  private static String randomChanges(Random random) {
+    var steps =
+        List.of(
+            "echo %3$d >%1$s; touch -d 2001-01-01 %1$s",
+            "echo %3$d >new; touch -d 2001-01-01 new; mv -T new %1$s",
+            "rm -rf %1$s; mkdir %1$s",
+            "mkdir -p $(dirname %1$s); ln -fT %2$s %1$s",
+            "rm -rf %1$s; ln -s missing %1$s",
+            "mv -T %1$s x; mv -T %2$s %1$s; mv -T x %2$s",
+            "chmod 7%3$d0 %1$s",
+            "truncate -s %3$d00K %1$s",
+            "yes | dd of=%1$s bs=4K count=3 seek=%3$d conv=notrunc",
+            "dd if=/dev/zero of=%1$s bs=4K count=3 seek=%3$d conv=notrunc");
+    var names = List.of("a", "b", "c", "a/a", "a/b", "b/a", "b/b");
+    var script = new StringBuilder();
+    for (int i = 0; i < 8; i++) {
+      var step =
+          steps
+              .get(random.nextInt(steps.size()))
+              .formatted(
+                  names.get(random.nextInt(names.size())),
+                  names.get(random.nextInt(names.size())),
+                  random.nextInt(8));
+      script.append("(").append(step).append(") || true\n");
+    }
+    return script.toString();
+  }
+
+  @Test
+  @Tag("slow")
+  void random_changes_between_and_in_rounds_are_all_copied() throws IOException {
+    source.clockAhead = Duration.ofMinutes(1);
+    var random = new Random(Long.getLong("skep.seed", 1));
+    var data = source.volume("db");
+    source.startWriter("app");
+    source.beforeFreeze = () -> unchecked(data, randomChanges(random));
+    for (int i = 0; i < 40; i++) {
+      sh(data, randomChanges(random));
+
+      copy("db");
+
+      assertThat(describe(stored("c", "db"))).as("round %d", i).isEqualTo(describe(data));
+    }
   }
 
   private static void unchecked(Path in, String script) {
