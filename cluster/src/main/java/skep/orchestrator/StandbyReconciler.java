@@ -3,6 +3,7 @@ package skep.orchestrator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +19,7 @@ import skep.model.RetiredCopy;
 import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
 import skep.model.StandbyPolicy;
+import skep.model.Task.TaskState;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.model.VolumeMove;
@@ -37,7 +39,11 @@ public final class StandbyReconciler implements Reconciler {
   private static final String NO_NODE =
       "no other node can keep the copy; add a node, or upgrade one with `skep bootstrap apply`";
 
-  private static final Duration RETRY_MIN = Duration.ofSeconds(10);
+  private static final int RETRY_SECONDS_MIN = 10;
+  private static final int RETRY_SECONDS_MAX = 300;
+
+  /// How long a round waits for a task that starts.
+  private static final Duration START_WAIT = Duration.ofMinutes(1);
 
   @Override
   public Plan reconcile(Inputs inputs) {
@@ -234,7 +240,9 @@ public final class StandbyReconciler implements Reconciler {
           || !standby.homeId().equals(before.homeId())) {
         standby = standby.withRoundId("").withTriedAt(Instant.EPOCH).withError("");
       }
-      return facts.areAvailable(group) ? scheduled(standby, node.get()) : standby.withRoundId("");
+      return facts.areAvailable(group)
+          ? scheduled(standby, group, node.get())
+          : standby.withRoundId("");
     }
 
     private CopyLocation location(Standby standby, Node node) {
@@ -244,7 +252,7 @@ public final class StandbyReconciler implements Reconciler {
           .orElseGet(() -> CopyLocation.on(node, "standby-" + inputs.ids().get()));
     }
 
-    private Standby scheduled(Standby standby, Node target) {
+    private Standby scheduled(Standby standby, SortedMap<String, Home> group, Node target) {
       if (facts.isLost(target.id())) {
         var end = target.updatedAt().plus(StandbyNodes.DOWN_TIMEOUT);
         if (end.isAfter(now)) {
@@ -261,15 +269,31 @@ public final class StandbyReconciler implements Reconciler {
         plan.wakeAt(standby.id(), due);
         return standby;
       }
+      var started = startingUntil(group);
+      if (started.isPresent()) {
+        plan.wakeAt(standby.id(), started.get());
+        return standby;
+      }
       return standby.withRoundId(inputs.ids().get()).withTriedAt(now);
+    }
+
+    /// A container that starts during a round voids it, as it would right after each move.
+    private Optional<Instant> startingUntil(SortedMap<String, Home> group) {
+      return facts.services(group).stream()
+          .flatMap(service -> inputs.state().tasksOfService(service.id()).values().stream())
+          .filter(task -> task.desiredState() == TaskState.RUNNING)
+          .filter(task -> task.state().compareTo(TaskState.RUNNING) < 0)
+          .filter(task -> !task.createdAt().isAfter(now))
+          .map(task -> task.createdAt().plus(START_WAIT))
+          .filter(now::isBefore)
+          .min(Comparator.naturalOrder());
     }
 
     /// A failed round may have frozen the services, so it is not repeated at once.
     private static Duration delay(Standby standby) {
       var interval = standby.policy().interval();
-      return standby.error().isEmpty()
-          ? interval
-          : Collections.max(List.of(RETRY_MIN, interval.dividedBy(4)));
+      var retry = Math.clamp(interval.toSeconds() / 4, RETRY_SECONDS_MIN, RETRY_SECONDS_MAX);
+      return standby.error().isEmpty() ? interval : Duration.ofSeconds(retry);
     }
 
     private static List<CopyLocation> locations(Standby standby) {

@@ -23,6 +23,7 @@ import skep.model.Node.NodeState;
 import skep.model.ServiceSpec;
 import skep.model.Standby;
 import skep.model.StandbyPolicy;
+import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.view.Problem;
 import skep.watch.ProblemList;
@@ -139,6 +140,20 @@ class StandbyCopiesTest {
 
     assertThat(copyNode()).isEqualTo("n3");
     assertThat(jobs()).containsExactly("drop n1");
+  }
+
+  @Test
+  void a_round_waits_for_a_starting_task_but_not_for_long() {
+    start();
+    swarm.world.pass(Duration.ofMinutes(5));
+    swarm.world.remove(Task.KIND, swarm.live("db").getFirst().id());
+    swarm.world.settle();
+    assertThat(jobs()).isEmpty();
+
+    swarm.world.pass(Duration.ofMinutes(1));
+    swarm.world.settle();
+
+    assertThat(jobs()).containsExactly("frozen-round n1");
   }
 
   @Test

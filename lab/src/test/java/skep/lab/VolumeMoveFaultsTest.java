@@ -7,14 +7,17 @@ import static skep.lab.MovingSwarm.node;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Power cuts and full disks in each phase of a move, of a standby round and of a promotion, among
 /// three managers. Host 1 leads and has no part in a move. `-Dskep.phases=copying,installing` and
 /// `-Dskep.faults=source,disk` select cells.
 @Tag("slow")
+@Timeout(value = 40, unit = TimeUnit.MINUTES)
 final class VolumeMoveFaultsTest {
   private static final String STORE = "/var/lib/docker/skep-copies";
 
@@ -109,7 +112,7 @@ final class VolumeMoveFaultsTest {
     try (var swarm = new MovingSwarm("manager", "true")) {
       var skep = swarm.skep;
       swarm.typed(1, "node drain " + node(1)).ok();
-      swarm.typed(1, "volume update --standby 10s pgdata").ok();
+      swarm.typed(1, "volume update --standby 10s --max-pause 30s pgdata").ok();
       for (int victim : List.of(3, 1)) {
         lead(swarm);
         assertThat(swarm.awaitCopyAfter(2, Instant.now())).isEqualTo(3);

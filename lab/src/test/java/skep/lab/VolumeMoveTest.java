@@ -22,7 +22,7 @@ final class VolumeMoveTest {
 
       swarm.startPgbench(3);
       var before = swarm.acknowledged(2, 3);
-      swarm.typed(1, "volume update --standby 1h pgdata").ok();
+      swarm.typed(1, "volume update --standby 40s --max-pause 1m pgdata").ok();
       int standby = swarm.awaitCopyAfter(1, before.time());
       skep.host(3).cut();
       try {
