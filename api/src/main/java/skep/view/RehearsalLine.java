@@ -117,7 +117,7 @@ public record RehearsalLine(Effect effect, String subject, String reason) {
   public static RehearsalLine harmless(boolean isDrain) {
     return new RehearsalLine(
         Effect.OK,
-        isDrain ? "other nodes take all its tasks" : "all tasks come back, no data is lost",
+        isDrain ? "no service stays down or short" : "all tasks come back, no data is lost",
         "");
   }
 

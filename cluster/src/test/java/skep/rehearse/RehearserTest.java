@@ -267,7 +267,7 @@ class RehearserTest {
     assertThat(swarm.drains("n3"))
         .isEqualTo(
             """
-            ok         other nodes take all its tasks
+            ok         no service stays down or short
             moves      cache: 1 task to n1
             """);
   }

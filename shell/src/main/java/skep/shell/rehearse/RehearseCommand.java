@@ -35,6 +35,7 @@ import skep.text.JsonText;
 /// passes.
 public final class RehearseCommand {
   private static final List<String> SCOPES = List.of("hosts", "pairs", "labels");
+  private static final int MANY_NODES = 40;
   private static final int WIDTH_MIN = 60;
   private static final int WIDTH_WITHOUT_TERMINAL = 80;
 
@@ -70,6 +71,10 @@ public final class RehearseCommand {
       throw UserError.usage("--drain needs the nodes to drain", "skep rehearse --drain NODE");
     }
     var copy = copy(context);
+    boolean hasPairs = !isNamed && (scopes.isEmpty() || scopes.contains("pairs"));
+    if (hasPairs && copy.state().nodes().size() > MANY_NODES && context.console().isTerminal()) {
+      context.warn("rehearsing all pairs, which takes a while; `--only hosts` is quicker");
+    }
     var rehearser = new Rehearser(copy);
     var report =
         isNamed
