@@ -25,6 +25,13 @@ record NodeGroups(List<String> all) {
         : shortened(names, " ");
   }
 
+  /// The same for the hosts that no row has named; of many, only their number.
+  String others(List<String> names) {
+    return names.size() > NAMES_MAX && all.size() - names.size() > NAMES_MAX
+        ? names.size() + " other hosts"
+        : hosts(names);
+  }
+
   /// The first few texts, and the number of the others.
   static String shortened(List<String> texts, String separator) {
     return texts.size() <= NAMES_MAX

@@ -165,7 +165,7 @@ public final class RehearsalText {
             .map(verdict -> verdict.nodes().getFirst())
             .toList();
     if (!harmless.isEmpty()) {
-      rows.add(new Row(groups.hosts(harmless), List.of(RehearsalLine.harmless(false))));
+      rows.add(new Row(groups.others(harmless), List.of(RehearsalLine.harmless(false))));
     }
     return rows;
   }

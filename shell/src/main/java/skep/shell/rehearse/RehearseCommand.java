@@ -37,7 +37,9 @@ public final class RehearseCommand {
   private static final List<String> SCOPES = List.of("hosts", "pairs", "labels");
   private static final int MANY_NODES = 40;
   private static final int WIDTH_MIN = 60;
-  private static final int WIDTH_WITHOUT_TERMINAL = 80;
+
+  /// Fits the dashboard's output view in 80 columns.
+  private static final int WIDTH_WITHOUT_TERMINAL = 76;
 
   private RehearseCommand() {}
 
