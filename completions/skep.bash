@@ -127,7 +127,7 @@ _skep() {
     choices='init join join-token leave readdress status ca unlock unlock-key update recover transfer-leader backup restore'
     ;;
   volume)
-    choices='create home inspect ls mv promote prune rm update'
+    choices='backup create home inspect ls mv promote prune restore rm snapshots update'
     ;;
   'bootstrap add')
     flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --dry-run --help'
@@ -552,6 +552,10 @@ _skep() {
     flags='--advertise-addr --dry-run --key-file --listen-addr --no-service --passphrase-file --help'
     takes=' --advertise-addr --key-file --listen-addr --passphrase-file '
     ;;
+  'volume backup')
+    flags='--cancel --command --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
+    takes=' --command --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
+    ;;
   'volume create')
     flags='--driver -d --dry-run --label --node --opt -o --scratch --help'
     takes=' --driver -d --label --node --opt -o --availability --group --limit-bytes --required-bytes --scope --secret --sharing --topology-preferred --topology-required --type '
@@ -580,9 +584,17 @@ _skep() {
     flags='--dry-run --force -f --yes --help'
     takes=' --filter '
     ;;
+  'volume restore')
+    flags='--confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret --yes --help'
+    takes=' --confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret '
+    ;;
   'volume rm')
     flags='--confirm --dry-run --force -f --node --yes --help'
     takes=' --confirm --node '
+    ;;
+  'volume snapshots')
+    flags='--all -a --format --known-hosts-secret --node --password-secret --quiet -q --repo --s3-key-id-secret --s3-key-secret --s3-region --ssh-key-secret --help'
+    takes=' --format --known-hosts-secret --node --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --ssh-key-secret '
     ;;
   'volume update')
     flags='--dry-run --label-add --label-rm --max-pause --scratch --standby --help'

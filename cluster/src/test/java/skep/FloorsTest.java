@@ -83,6 +83,8 @@ class FloorsTest {
     "skep.tree",
     "skep.transfer",
     "skep.delivery",
+    "skep.backups",
+    "skep.api.backups",
     "skep.oci",
     "skep.api.images",
     "skep.api.problems",

@@ -193,6 +193,7 @@ final class KnownKinds {
           VolumeMove.KIND,
           Standby.KIND,
           RetiredCopy.KIND,
+          VolumeBackup.KIND,
           PushedImage.KIND,
           RegistryLogin.KIND,
           ServiceRevision.KIND,

@@ -15,6 +15,7 @@ import java.util.SortedMap;
 /// @param copies one for each node that has the volume or is its home, homes first
 /// @param move the running move, promotion or restore, or else the last one of the past day
 /// @param replaced earlier data that a move or restore has found on its target, oldest first
+/// @param backup absent without a backup and without a plan
 @Json
 public record VolumeInfo(
     @Json.Property("Name") String name,
@@ -28,7 +29,8 @@ public record VolumeInfo(
     @Json.Property("Copies") List<CopyInfo> copies,
     @Json.Property("Standby") Optional<StandbyInfo> standby,
     @Json.Property("Move") Optional<VolumeMove> move,
-    @Json.Property("Replaced") List<RetiredCopy> replaced) {
+    @Json.Property("Replaced") List<RetiredCopy> replaced,
+    @Json.Property("Backup") Optional<BackupInfo> backup) {
   public VolumeInfo {
     driver = Fields.text(driver);
     options = Fields.map(options);
@@ -39,9 +41,10 @@ public record VolumeInfo(
     standby = Fields.option(standby);
     move = Fields.option(move);
     replaced = Fields.list(replaced);
+    backup = Fields.option(backup);
   }
 
-  /// Without a standby copy and without a move.
+  /// Without a standby copy, a move or backups.
   public VolumeInfo(
       String name,
       String driver,
@@ -64,7 +67,7 @@ public record VolumeInfo(
         copies,
         Optional.empty(),
         Optional.empty(),
-        List.of());
+        List.of(), Optional.empty());
   }
 
   public List<CopyInfo> copies(CopyRole role) {
@@ -92,7 +95,8 @@ public record VolumeInfo(
         measured,
         standby,
         move,
-        replaced);
+        replaced,
+        backup);
   }
 
   /// How a volume affects the placement of tasks.

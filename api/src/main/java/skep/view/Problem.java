@@ -39,6 +39,8 @@ public record Problem(
     /// The overlay networks of a node; the id is the node's.
     NETWORK,
     VOLUME,
+    /// The scheduled backups of a volume; the id is its name.
+    BACKUP,
     /// Data outside of volumes that a task has left behind; the id is the service's.
     DATA;
 

@@ -154,6 +154,7 @@ public final class VolumeText {
     fields.values().removeIf(String::isEmpty);
     var lines = new ArrayList<String>();
     fields.forEach((label, text) -> lines.add("%-10s%s".formatted(label, text)));
+    lines.addAll(BackupText.description(volume, now));
     lines.add(volume.copies().isEmpty() ? "Copies:   none yet" : "Copies:");
     lines.addAll(details(volume, now));
     return lines;

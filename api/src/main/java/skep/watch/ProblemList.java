@@ -19,6 +19,7 @@ import skep.model.Node.NodeState;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
+import skep.view.BackupText;
 import skep.view.CauseText;
 import skep.view.NaturalOrder;
 import skep.view.NodeHealth;
@@ -76,6 +77,7 @@ public final class ProblemList {
     services.stream().filter(row -> row.state() != ServiceState.FAILING).forEach(list::service);
     list.networks();
     list.data();
+    reports.data().volumes().forEach(list::backup);
     // The sort is stable.
     list.problems.sort(Comparator.comparing(problem -> !problem.isError()));
     return List.copyOf(list.problems);
@@ -346,6 +348,24 @@ public final class ProblemList {
               "skep service why " + warning.service(),
               List.of(warning.service())));
     }
+  }
+
+  /// Not covered by the problem of the volume's home: backups are missing, whatever the cause.
+  private void backup(VolumeInfo volume) {
+    var name = volume.name();
+    BackupText.trouble(volume, now)
+        .ifPresent(
+            trouble ->
+                problems.add(
+                    new Problem(
+                        Subject.BACKUP,
+                        name,
+                        name,
+                        Tone.BAD,
+                        "backup " + trouble,
+                        BackupText.warning(volume, now).orElseThrow(),
+                        "skep volume backup " + name,
+                        List.of())));
   }
 
   /// Whether the problem of its home, or of a service that it holds back, covers the volume.

@@ -35,7 +35,8 @@ public record CopierProgram(
   /// A missing one is an {@link java.io.IOException} that says how to install it.
   public enum Tool {
     TAR,
-    RESTIC
+    RESTIC,
+    SH
   }
 
   /// @param stderr its last 16 KiB

@@ -103,6 +103,7 @@ final class ControlHandler {
       case ControlRequest.CancelMove(var name) -> moves().cancel(name);
       case ControlRequest.PruneCopy(var id) -> moves().prune(id);
       case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
+      case ControlRequest.ChangeBackup(var name, var change) -> backups().handle(name, change);
       case ControlRequest.PushImage(var image) -> pushImage(image);
       case ControlRequest.UntagImage(var name, var force) ->
           new ImageRules(draft, now).untag(name, force);
@@ -346,6 +347,12 @@ final class ControlHandler {
     var changes = Rollbacks.run(request, own, new ControlHandler(own, now, ids, group, true));
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(changes);
+  }
+
+  private BackupRequests backups() {
+    cluster();
+    allManagersKnow(Feature.VOLUME_BACKUPS);
+    return new BackupRequests(draft, now, ids);
   }
 
   private LoginRequests logins() {

@@ -164,6 +164,19 @@ public sealed interface ControlRequest {
   /// Forgets an unused volume and its home. Deletes no data.
   record RemoveVolume(String name) implements ControlRequest {}
 
+  record ChangeBackup(String volume, BackupRequests.BackupChange change) implements ControlRequest {
+    @Override
+    public String operation() {
+      return switch (change) {
+        case BackupRequests.BackupChange.StorePlan _ -> "schedule backups";
+        case BackupRequests.BackupChange.EndSchedule _ -> "unschedule backups";
+        case BackupRequests.BackupChange.StartRun _ -> "start backup";
+        case BackupRequests.BackupChange.CancelRun _ -> "cancel backup";
+        case BackupRequests.BackupChange.NoteFile _ -> "back up to a file";
+      };
+    }
+  }
+
   /// Removes an object that only needs to be unused.
   record Remove(ObjectKind<?> kind, String name) implements ControlRequest {}
 

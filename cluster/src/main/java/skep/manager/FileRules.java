@@ -131,6 +131,9 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
                   users.size() == 1 ? "" : "s",
                   String.join(", ", users)));
     }
+    if (file instanceof Secret secret) {
+      BackupRequests.requireUnused(state, secret);
+    }
     var actions = new ArrayList<StoreAction>();
     earlierData(file, now).ifPresent(actions::add);
     actions.add(new StoreAction.Remove(file.kind(), file.id()));

@@ -105,7 +105,7 @@ public final class Lookup {
   /// Of several nodes with one name, the only one that is ready: its host has joined again.
   ///
   /// @throws ControlException NOT_FOUND, or INVALID when several match
-  static Node connectedNode(ClusterState state, String reference) {
+  public static Node connectedNode(ClusterState state, String reference) {
     var ready =
         named(state, Node.KIND, reference).stream()
             .filter(node -> node.status().state() == NodeState.READY)

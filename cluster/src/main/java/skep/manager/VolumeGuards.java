@@ -61,10 +61,12 @@ final class VolumeGuards {
         .containerSpec()
         .mounts()
         .forEach(mount -> checkLabels(DataMounts.spec(mount)));
+    spec.taskTemplate().containerSpec().mounts().forEach(BackupRequests::checkLabels);
   }
 
   static void checkLabels(VolumeSpec spec) {
     checkLabel(spec.labels(), Volume.SCRATCH_LABEL, List.of("true", "false"));
+    BackupRequests.checkLabels("", spec.labels());
     spec.labels()
         .forEach(
             (label, value) ->

@@ -24,6 +24,7 @@ import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
 import skep.model.Volume.VolumeSpec;
+import skep.model.VolumeBackup;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.text.ClosestWord;
@@ -328,6 +329,7 @@ final class VolumeRequests {
         draft.put(RetiredCopy.obsolete(copy.location(), now));
       }
     }
+    state.object(VolumeBackup.KIND, name).ifPresent(_ -> draft.remove(VolumeBackup.KIND, name));
     return name;
   }
 

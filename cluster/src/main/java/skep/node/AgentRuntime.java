@@ -20,8 +20,10 @@ import skep.api.ApiResponse;
 import skep.api.http.ReverseCallClient;
 import skep.api.nodes.ProbeStream;
 import skep.api.server.SwarmApi;
+import skep.backups.NodeBackups;
 import skep.ca.SwarmTls;
 import skep.client.DaemonDialer;
+import skep.client.BackupCalls;
 import skep.client.MountSources;
 import skep.client.NodeDisks;
 import skep.client.PushedImages;
@@ -66,6 +68,7 @@ final class AgentRuntime implements AutoCloseable {
   private final RegistryCalls registries;
   private final NodeFiles files;
   private final VolumeCopier copier;
+  private final NodeBackups backups;
   private final Optional<NodeImages> images;
 
   /// Tools of the agent on its node; closed with it, if it can be.
@@ -143,6 +146,9 @@ final class AgentRuntime implements AutoCloseable {
                         new LeaderCalls(api),
                         transfers,
                         InstantSource.system()));
+    this.backups =
+        new NodeBackups(
+            copier, means.engine().streams(), InstantSource.system(), transfers::register);
     this.desk =
         new ContainerCalls(
             means.engine().streams(),
@@ -195,6 +201,7 @@ final class AgentRuntime implements AutoCloseable {
     images.ifPresent(NodeImages::start);
     agent.start();
     files.start();
+    backups.start();
   }
 
   private void leave(Runnable onLeft) {
@@ -230,6 +237,8 @@ final class AgentRuntime implements AutoCloseable {
         images.ifPresent(NodeImages::requestReport);
         yield ApiResponse.empty(204);
       }
+      case BackupCalls.RUN_PATH, BackupCalls.CANCEL_PATH, BackupCalls.TICKET_PATH ->
+          BackupResponses.to(call, backups);
       default -> desk.answer(call);
     };
   }
@@ -279,6 +288,7 @@ final class AgentRuntime implements AutoCloseable {
   @Override
   public void close() {
     agent.stop();
+    backups.close();
     images.ifPresent(NodeImages::close);
     transfers.close();
     copier.close();

@@ -27,6 +27,7 @@ import skep.acme.AcmeWorker;
 import skep.api.EventLog;
 import skep.api.ManagerAccess;
 import skep.api.ManagerAccess.NodeCalls;
+import skep.api.backups.BackupScheduler;
 import skep.api.http.NodeServer;
 import skep.api.http.ReverseCalls;
 import skep.api.problems.LeaderReports;
@@ -196,6 +197,7 @@ final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               new RandomIds(RANDOM),
               () -> LeaderReports.read(this, managerLoop.now()))
           .start();
+      new BackupScheduler(managerLoop, this, leader::isReady, new RandomIds(RANDOM)).start();
       new QuorumNotifier(managerLoop, store, webhook).start();
       reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);
       opened.add(reports);

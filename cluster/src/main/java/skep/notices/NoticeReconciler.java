@@ -149,13 +149,13 @@ public final class NoticeReconciler {
                               || each.problem().isEmpty()
                               || each.failures() >= RENEWALS)
                   .map(each -> each.problem().isEmpty() ? byTone : FAILING);
-          case MANAGER, PROXY, PORT, ROUTE, NETWORK, VOLUME, DATA -> Optional.of(byTone);
+          case MANAGER, PROXY, PORT, ROUTE, NETWORK, VOLUME, BACKUP, DATA -> Optional.of(byTone);
         };
     var noun =
         switch (problem.subject()) {
           case SERVICE, NODE, MANAGER, PORT, ROUTE, CERTIFICATE, NETWORK -> about.kind() + " ";
           case DISK, PROXY -> "node ";
-          case VOLUME, DATA -> "";
+          case VOLUME, BACKUP, DATA -> "";
         };
     var text =
         noun

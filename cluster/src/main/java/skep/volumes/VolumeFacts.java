@@ -125,7 +125,7 @@ public final class VolumeFacts {
   }
 
   /// The slots that a name may contain: 1, 2 and 12 in `db12`.
-  private static SortedSet<Integer> numbersIn(String name) {
+  static SortedSet<Integer> numbersIn(String name) {
     var numbers = new TreeSet<Integer>();
     for (int start = 0; start < name.length(); start++) {
       int limit = Math.min(name.length(), start + SLOT_DIGITS_MAX);

@@ -31,6 +31,7 @@ import skep.shell.swarm.SwarmCommands;
 import skep.shell.system.ChangesCommand;
 import skep.shell.system.EventsCommand;
 import skep.shell.system.SystemCommands;
+import skep.shell.volume.VolumeBackupCommands;
 import skep.shell.volume.VolumeCommands;
 
 /// The whole command line of the program.
@@ -115,7 +116,7 @@ public final class Commands {
       case "service" -> ServiceCommands.all();
       case "stack" -> StackCommands.all();
       case "swarm" -> SwarmCommands.all();
-      case "volume" -> VolumeCommands.all();
+      case "volume" -> both(VolumeCommands.all(), VolumeBackupCommands.all());
       default -> throw new IllegalArgumentException(noun);
     };
   }

@@ -75,6 +75,7 @@ final class DryRunAndFormatTest {
       volume inspect, volume rm | data
       volume mv | data node5 | 4 | has no data yet
       volume promote | data | 4 | has no standby copy
+      volume snapshots | data | 1 | volume data has no backup plan
       volume update | --label-add a=b data
       """;
 

@@ -146,6 +146,7 @@ class TranscriptsTest {
           "version",
           "volume mv",
           "volume promote",
+          "volume snapshots",
           "why");
 
   @Test

@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import skep.api.NodeControl;
 import skep.api.PeerCalls;
 import skep.api.Route;
+import skep.api.backups.BackupEndpoints;
 import skep.api.images.PushedImageEndpoints;
 import skep.api.images.RegistryEndpoints;
 import skep.api.ingress.CertificateEndpoints;
@@ -48,6 +49,7 @@ final class RouteList {
       String version,
       StatusEndpoints status) {
     var routes = new ArrayList<Route>();
+    routes.addAll(BackupEndpoints.routes());
     routes.addAll(CertificateEndpoints.routes());
     routes.addAll(MiddlewareEndpoints.routes());
     routes.addAll(new EventEndpoints(clock).routes());

@@ -37,6 +37,7 @@ public final class VolumeView {
 
   private final ClusterState state;
   private final VolumeFacts facts;
+  private final BackupView backups;
 
   /// Live tasks by service id and volume name; filled on demand.
   private final Map<String, Map<String, List<Task>>> tasksByService = new TreeMap<>();
@@ -44,6 +45,7 @@ public final class VolumeView {
   public VolumeView(ClusterState state) {
     this.state = state;
     this.facts = new VolumeFacts(state);
+    this.backups = new BackupView(state);
   }
 
   public List<VolumeInfo> all() {
@@ -109,7 +111,8 @@ public final class VolumeView {
         copies(volume, tasks, problem.isEmpty()),
         new CopyView(copyFacts, this::nodeState).standby(volume),
         copyFacts.lastMove(name),
-        copyFacts.replaced(name));
+        copyFacts.replaced(name),
+        backups.of(name));
   }
 
   private Map<String, List<Task>> tasksByVolume(String serviceId) {

@@ -101,6 +101,7 @@ public final class SwarmFindings {
           case CERTIFICATE -> "certificates";
           case NETWORK -> "networks";
           case VOLUME, DATA -> "volumes";
+          case BACKUP -> "backups";
         };
     return problem.isError()
         ? Finding.fail(check, problem.text(), problem.fix())

@@ -30,6 +30,7 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
+import skep.view.BackupText;
 import skep.view.SafeText;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
@@ -167,6 +168,7 @@ public final class VolumeCommands {
             .column("State", VolumeText::state)
             .column("OtherCopies", VolumeText::otherCopies)
             .column("Standby", volume -> StandbyText.brief(volume, session.pacer().now()))
+            .column("LastBackup", volume -> BackupText.last(volume, session.pacer().now()))
             .wide("Driver", VolumeInfo::driver)
             .wide("Labels", volume -> VolumeText.pairs(volume.labels()))
             .wide("Problem", VolumeInfo::problem);
@@ -178,6 +180,8 @@ public final class VolumeCommands {
               .filter(StandbyText::isFirstOfGroup)
               .flatMap(volume -> StandbyText.trouble(volume, session.pacer().now()).stream())
               .toList());
+      var now = session.pacer().now();
+      client.warn(volumes.stream().flatMap(it -> BackupText.warning(it, now).stream()).toList());
     }
     return Exit.OK;
   }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import skep.api.CommandHandler;
 import skep.client.ApiClient;
@@ -69,6 +70,42 @@ final class VolumeCommandsTest {
         .contains("volume held stays on node4");
     skep("node activate node4").exits(0);
     skep("service wait held").exits(0);
+  }
+
+  /// The demo's volumes have no files, so each backup fails on its node.
+  @Test
+  @Timeout(300)
+  void a_failed_backup_leaves_no_file_and_is_a_problem_if_scheduled(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    database("saved", "node2");
+    var password = Files.writeString(directory.resolve("password"), "hush");
+    var plan = "volume backup saved --repo /backups --password-secret pw --schedule ";
+    assertThat(skep("volume backup saved").exits(1).err()).contains("no backup plan", "--repo");
+    assertThat(skep("volume backup saved x.tar --keep last=1").exits(2).err()).contains("FILE");
+    assertThat(skep("volume backup saved " + password).exits(4).err()).contains("exists");
+    assertThat(skep("volume restore saved " + password).exits(1).err()).contains("not a tar");
+    assertThat(skep("volume restore saved -").exits(9).err()).contains("--confirm saved");
+    assertThat(skep(plan + "@yearly").exits(4).err()).contains("secret pw not found");
+    skep("secret create pw " + password).exits(0);
+    assertThat(skep(plan + "soon").exits(1).err()).contains("invalid schedule");
+    assertThat(skep(plan + "@yearly --keep last=3").exits(0).err()).contains("lost with that host");
+    assertThat(field("saved", "LastBackup")).isEqualTo("none yet");
+    while (!skep("volume inspect saved").out().contains("\"Generation\"")) {
+      Thread.sleep(50);
+    }
+    assertThat(skep("volume backup saved").exits(1).err()).contains("have no files");
+
+    skep("volume backup saved " + directory.resolve("saved.tar")).exits(1);
+
+    try (var files = Files.list(directory)) {
+      assertThat(files).containsExactly(password);
+    }
+    assertThat(field("saved", "LastBackup")).isEqualTo("none yet, FAILED");
+    assertThat(skep("volume inspect --pretty saved").out()).contains("keeps last=3", "failed");
+    assertThat(skep("doctor").out()).contains("the backup of volume saved failed");
+    assertThat(skep("changes saved").out()).contains("schedule backups", "start backup");
+    skep("volume backup saved --schedule off").exits(0);
+    assertThat(field("saved", "LastBackup")).isEqualTo("none yet");
   }
 
   @Test

@@ -96,7 +96,7 @@ public final class TroubleTable {
 
   private static Hint hint(Subject subject) {
     return switch (subject) {
-      case SERVICE, ROUTE, CERTIFICATE, VOLUME, DATA -> new Hint(Action.Look.WHY, "why");
+      case SERVICE, ROUTE, CERTIFICATE, VOLUME, BACKUP, DATA -> new Hint(Action.Look.WHY, "why");
       case NODE -> new Hint(Action.Look.EVENTS_OF, "events");
       case MANAGER, DISK, PROXY, NETWORK -> new Hint(Action.Look.DESCRIBE, "describe");
       case PORT -> new Hint(Action.Go.OPEN, "open");
@@ -111,7 +111,7 @@ public final class TroubleTable {
       case PORT -> new Ref(Ref.Kind.PORT, problem.id());
       case ROUTE -> new Ref(Ref.Kind.ROUTE, problem.id());
       case CERTIFICATE -> new Ref(Ref.Kind.CERTIFICATE, problem.name());
-      case VOLUME -> Ref.volume(problem.id());
+      case VOLUME, BACKUP -> Ref.volume(problem.id());
     };
   }
 }

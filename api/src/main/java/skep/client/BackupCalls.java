@@ -1,0 +1,64 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.util.Optional;
+import java.util.SortedMap;
+import skep.model.BackupPlan.BackupRepository;
+import skep.model.BackupResult;
+import skep.model.Fields;
+import skep.model.VolumeBackup.BackupRun;
+
+/// The leader's calls about backups, in a node's session.
+public final class BackupCalls {
+  /// A {@link BackupOrder} starts a run, unless the node knows it. The response is its {@link
+  /// BackupProgress}.
+  public static final String RUN_PATH = "/local/backups/run";
+
+  /// Ends the run whose id is the body.
+  public static final String CANCEL_PATH = "/local/backups/cancel";
+
+  /// The node keeps a {@link RepositoryAccess} for one transfer, and responds with the ticket's id.
+  public static final String TICKET_PATH = "/local/backups/ticket";
+
+  private BackupCalls() {}
+
+  /// A repository with its credentials.
+  ///
+  /// @param secrets the data of each secret that the repository names
+  @Json
+  public record RepositoryAccess(
+      @Json.Property("Repository") BackupRepository repository,
+      @Json.Property("Secrets") SortedMap<String, String> secrets) {
+    public RepositoryAccess {
+      repository = Fields.need(repository, "Repository");
+      secrets = Fields.map(secrets);
+    }
+
+    /// Without the secrets.
+    @Override
+    public String toString() {
+      return repository.location();
+    }
+  }
+
+  /// @param volume whose plan or command the run is for
+  /// @param swarm the swarm's id; retention leaves the snapshots of other swarms alone
+  /// @param mayCreate whether a missing repository is to be created
+  @Json
+  public record BackupOrder(
+      @Json.Property("Volume") String volume,
+      @Json.Property("Run") BackupRun run,
+      @Json.Property("Access") RepositoryAccess access,
+      @Json.Property("Swarm") String swarm,
+      @Json.Property("MayCreate") boolean mayCreate) {}
+
+  /// @param result absent while it runs
+  @Json
+  public record BackupProgress(
+      @Json.Property("Step") String step, @Json.Property("Result") Optional<BackupResult> result) {
+    public BackupProgress {
+      step = Fields.text(step);
+      result = Fields.option(result);
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import skep.model.Fields;
+import skep.model.VolumeBackup.BackupSource;
+
+/// Transfers and API bodies of volume backups. docs/design/backups.md has the protocol.
+public final class VolumeBackups {
+  /// The client sends an {@link ExportSpec} as text. The node sends a {@link BackupManifest} as
+  /// text, and then a tar archive or the output of the command.
+  public static final String EXPORT = "backup.export";
+
+  /// The client sends a {@link RestoreSpec} as text, and then a tar archive. The node sends the
+  /// name of a verified copy as text.
+  public static final String IMPORT = "backup.import";
+
+  /// The node sends the repository's {@link BackupSnapshot}s as text, oldest first.
+  public static final String LIST = "backup.list";
+
+  /// The client sends a {@link RestoreSpec} as text. The node sends the name of a verified copy as
+  /// text.
+  public static final String RESTORE = "backup.restore";
+
+  /// The client sends a {@link RestoreSpec} as text. The node sends the dump in that snapshot.
+  public static final String DUMP = "backup.dump";
+
+  /// The node deletes the restored copy with the name {@link #COPY}, and sends an empty text.
+  public static final String DISCARD = "backup.discard";
+
+  public static final String COPY = "copy";
+
+  /// Parameter of the transfers that read a repository: {@link RepositoryTicket#id}.
+  public static final String TICKET = "ticket";
+
+  private VolumeBackups() {}
+
+  /// Body of `POST /skep/volume-backups/NAME/plan`, `.../run` and `.../ticket`.
+  ///
+  /// @param options as the flags of `skep volume backup`, without dashes; empty: the stored plan
+  /// @param node for a ticket: the node that is to read the repository
+  @Json
+  public record BackupRequest(
+      @Json.Property("Options") SortedMap<String, String> options,
+      @Json.Property("Node") String node) {
+    public BackupRequest {
+      options = Fields.map(options);
+      node = Fields.text(node);
+    }
+  }
+
+  /// The response to `POST /skep/volume-backups/NAME/run`.
+  @Json
+  public record BackupStarted(@Json.Property("RunID") String runId) {}
+
+  /// Names credentials that the leader has sent to a node. It works for one transfer.
+  @Json
+  public record RepositoryTicket(@Json.Property("ID") String id) {}
+
+  /// @param command empty: export the files
+  @Json
+  public record ExportSpec(
+      @Json.Property("Source") BackupSource source,
+      @Json.Property("MaxPauseMillis") long maxPauseMillis,
+      @Json.Property("Command") String command) {
+    public ExportSpec {
+      source = Fields.need(source, "Source");
+      command = Fields.text(command);
+    }
+  }
+
+  /// What a backup holds.
+  @Json
+  public record BackupManifest(
+      @Json.Property("Volumes") List<String> volumes, @Json.Property("TakenAt") Instant takenAt) {
+    public BackupManifest {
+      volumes = Fields.list(volumes);
+      takenAt = Fields.need(takenAt, "TakenAt");
+    }
+  }
+
+  /// @param snapshot restic's id; empty for an archive
+  /// @param sources by the name of each volume to restore: its name in the backup, or an empty text
+  ///   if the whole archive is its content
+  @Json
+  public record RestoreSpec(
+      @Json.Property("Snapshot") String snapshot,
+      @Json.Property("Sources") SortedMap<String, String> sources) {
+    public RestoreSpec {
+      snapshot = Fields.text(snapshot);
+      sources = Fields.map(sources);
+    }
+  }
+
+  /// A snapshot that skep made.
+  ///
+  /// @param swarm id of the swarm that made it
+  /// @param isPlanned whether retention applies to it
+  @Json
+  public record BackupSnapshot(
+      @Json.Property("ID") String id,
+      @Json.Property("TakenAt") Instant takenAt,
+      @Json.Property("Volumes") List<String> volumes,
+      @Json.Property("Dump") boolean isDump,
+      @Json.Property("Planned") boolean isPlanned,
+      @Json.Property("Swarm") String swarm) {
+    private static final int SHORT_ID_CHARS = 8;
+
+    public BackupSnapshot {
+      volumes = Fields.list(volumes);
+    }
+
+    public static String shortId(String id) {
+      return id.substring(0, Math.min(SHORT_ID_CHARS, id.length()));
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// The outcome of one backup.
+///
+/// @param runId empty for a backup to a file
+/// @param destination location of the repository, or name of the file
+/// @param node name of the node that had the data
+/// @param takenAt the instant of the data; absent: no backup was made
+/// @param snapshot restic's id; empty for a file
+/// @param sizeBytes of the data, before deduplication
+/// @param isDump whether it is a command's output
+/// @param error why it failed or, beside `takenAt`, why old snapshots were not removed
+@Json
+@RecordBuilder
+public record BackupResult(
+    @Json.Property("RunID") String runId,
+    @Json.Property("Destination") String destination,
+    @Json.Property("Node") String node,
+    @Json.Property("Volumes") List<String> volumes,
+    @Json.Property("TakenAt") Optional<Instant> takenAt,
+    @Json.Property("Snapshot") String snapshot,
+    @Json.Property("SizeBytes") long sizeBytes,
+    @Json.Property("Dump") boolean isDump,
+    @Json.Property("Error") String error)
+    implements BackupResultBuilder.With {
+
+  public BackupResult {
+    runId = Fields.text(runId);
+    destination = Fields.text(destination);
+    node = Fields.text(node);
+    volumes = Fields.list(volumes);
+    takenAt = Fields.option(takenAt);
+    snapshot = Fields.text(snapshot);
+    error = Fields.text(error);
+  }
+
+  /// Whether the backup is in a directory of {@link #node}, and may be lost with it.
+  public boolean isOnNode() {
+    return !snapshot.isEmpty() && destination.startsWith("/");
+  }
+}

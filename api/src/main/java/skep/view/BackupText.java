@@ -1,0 +1,120 @@
+package skep.view;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.model.BackupInfo;
+import skep.model.BackupPlan;
+import skep.model.BackupResult;
+import skep.model.VolumeInfo;
+import skep.text.ByteSize;
+
+/// The backups of a volume in words, the same in every interface.
+public final class BackupText {
+  /// How long a due backup may wait, as behind another one to the same repository.
+  public static final Duration LATE_AFTER = Duration.ofMinutes(30);
+
+  private BackupText() {}
+
+  /// `3h ago`, `3h ago, FAILED`, `none yet`; empty for a volume without plan and backups.
+  public static String last(VolumeInfo volume, Instant now) {
+    return volume.backup().map(backup -> last(backup, now)).orElse("");
+  }
+
+  private static String last(BackupInfo backup, Instant now) {
+    var age = backup.last().flatMap(BackupResult::takenAt).map(at -> ago(at, now));
+    var state = hasFailed(backup) ? ", FAILED" : isLate(backup, now) ? ", LATE" : "";
+    return age.orElse("none yet") + state;
+  }
+
+  /// What is wrong with the volume's own scheduled backups, as the rest of a sentence that begins
+  /// with "the backup of volume NAME".
+  public static Optional<String> trouble(VolumeInfo volume, Instant now) {
+    return volume
+        .backup()
+        .filter(backup -> backup.volume().equals(volume.name()))
+        .flatMap(backup -> trouble(backup, now));
+  }
+
+  private static Optional<String> trouble(BackupInfo backup, Instant now) {
+    if (hasFailed(backup)) {
+      return Optional.of("failed: " + backup.failure());
+    }
+    var why = backup.runningSince().isPresent() ? ", and the one before it is still running" : "";
+    return backup
+        .nextRun()
+        .filter(_ -> isLate(backup, now))
+        .map(due -> "is late: it was due " + ago(due, now) + why);
+  }
+
+  /// {@link #trouble} as a sentence.
+  public static Optional<String> warning(VolumeInfo volume, Instant now) {
+    return trouble(volume, now).map(text -> "the backup of volume " + volume.name() + " " + text);
+  }
+
+  private static boolean hasFailed(BackupInfo backup) {
+    return !backup.failure().isEmpty();
+  }
+
+  private static boolean isLate(BackupInfo backup, Instant now) {
+    return backup.nextRun().filter(due -> due.plus(LATE_AFTER).isBefore(now)).isPresent();
+  }
+
+  /// `s3:host/bucket`, `/mnt/backups on n2`, `file db.tar`
+  public static String destination(BackupResult result) {
+    if (result.snapshot().isEmpty()) {
+      return "file " + result.destination();
+    }
+    return result.destination() + (result.isOnNode() ? " on " + result.node() : "");
+  }
+
+  /// `snapshot 1a2b3c4d of pgdata, wal (41MiB) in s3:host/bucket`
+  public static String summary(BackupResult result) {
+    return "%s%s %s (%s) in %s"
+        .formatted(
+            result.snapshot().isEmpty() ? "" : "snapshot " + result.snapshot() + ": ",
+            result.isDump() ? "dump of" : "files of",
+            String.join(", ", result.volumes()),
+            ByteSize.format(result.sizeBytes()),
+            destination(result));
+  }
+
+  /// The lines about backups in a volume's description.
+  public static List<String> description(VolumeInfo volume, Instant now) {
+    var lines = new ArrayList<String>();
+    volume.backup().ifPresent(backup -> describe(volume.name(), backup, now, lines));
+    return lines;
+  }
+
+  private static void describe(String name, BackupInfo backup, Instant now, List<String> lines) {
+    lines.add("Backup:   " + last(backup, now));
+    backup.last().ifPresent(last -> lines.add("    " + summary(last)));
+    backup.runningSince().ifPresent(since -> lines.add("    one began " + ago(since, now)));
+    var owner = backup.volume().equals(name) ? "" : " (with volume " + backup.volume() + ")";
+    backup.plan().ifPresent(plan -> lines.add("    " + plan(plan, backup.nextRun()) + owner));
+    trouble(backup, now).ifPresent(text -> lines.add("    the scheduled backup " + text));
+  }
+
+  /// `to s3:host/bucket at '0 3 * * *', next 2026-01-03 03:00 UTC, keeps daily=7`
+  public static String plan(BackupPlan plan, Optional<Instant> nextRun) {
+    var text = "to " + plan.repository().location();
+    if (plan.schedule().isEmpty() || nextRun.isEmpty()) {
+      return text + " on request";
+    }
+    var zone = plan.schedule().get().timeZone();
+    return "%s at '%s', next %s %s, keeps %s"
+        .formatted(
+            text,
+            plan.schedule().get().cron(),
+            ScheduleText.time(zone, nextRun.get()),
+            zone,
+            plan.keep().isEmpty() ? "all" : VolumeText.pairs(plan.keep()));
+  }
+
+  public static String ago(Instant at, Instant now) {
+    var age = Duration.between(at, now);
+    return age.toSeconds() < 1 ? "just now" : QuorumText.age(age) + " ago";
+  }
+}

@@ -1,0 +1,286 @@
+package skep.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static skep.manager.DataWorld.on;
+import static skep.manager.DataWorld.spec;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import skep.api.view.VolumeView;
+import skep.manager.BackupRequests.BackupChange;
+import skep.model.Feature;
+import skep.model.Node.NodeState;
+import skep.model.StoredFile.FileSpec;
+import skep.model.StoredFile.Secret;
+import skep.model.VolumeBackup;
+import skep.model.VolumeBackup.BackupRun;
+import skep.reconcile.World;
+import skep.view.BackupText;
+import skep.view.Problem;
+import skep.volumes.BackupRuns;
+import skep.volumes.BackupSources;
+import skep.volumes.BackupSources.BackupObstacle;
+import skep.watch.ProblemList;
+import skep.watch.SwarmData;
+import skep.watch.SwarmReports;
+
+/// What the leader decides about backups. Every decision is made by a new object from the stored
+/// state alone, as by a new leader.
+class BackupPlansTest {
+  private static final Map<String, String> HOURLY =
+      Map.of("repo", "/backups", "password-secret", "pw", "schedule", "@hourly");
+
+  private final DataWorld swarm = new DataWorld();
+  private final World world = swarm.world;
+  private int ids;
+
+  @BeforeEach
+  void deploy() {
+    var secret = new FileSpec("pw", new TreeMap<>(), "eA==", Optional.empty(), Optional.empty());
+    swarm.ask(new ControlRequest.CreateFile(Secret.KIND, secret));
+    swarm.deploy(on("n2", spec("db", 1, "data", "wal")), on("n2", spec("kv", 1, "keys")));
+  }
+
+  private static String mount(String volume, String more) {
+    return "{\"Type\":\"volume\",\"Source\":\"%1$s\",\"Target\":\"/%1$s\",%2$s}"
+        .formatted(volume, more);
+  }
+
+  private static String labelled(String volume, String schedule) {
+    return mount(
+        volume,
+        """
+        "VolumeOptions":{"Labels":{"skep.backup.repo":"/backups",
+        "skep.backup.password-secret":"pw","skep.backup.schedule":"%s"}}"""
+            .formatted(schedule));
+  }
+
+  private BackupRuns runs() {
+    return new BackupRuns(swarm.facts(), world.now(), () -> "run" + ++ids);
+  }
+
+  private void ask(String volume, BackupChange change) {
+    swarm.send(new ControlRequest.ChangeBackup(volume, change));
+  }
+
+  private void schedule(String volume) {
+    ask(volume, new BackupChange.StorePlan(new TreeMap<>(HOURLY)));
+  }
+
+  private void tick() {
+    runs().changes().forEach(world::put);
+    assertThat(runs().changes()).as("a second look").isEmpty();
+  }
+
+  private VolumeBackup stored(String volume) {
+    return world.state().object(VolumeBackup.KIND, volume).orElseThrow();
+  }
+
+  private Instant next(String volume) {
+    return stored(volume).nextRun().orElseThrow();
+  }
+
+  private void passUntil(Instant time) {
+    world.pass(Duration.between(world.now(), time));
+    tick();
+  }
+
+  private BackupRun run(String volume) {
+    return stored(volume).run().orElseThrow();
+  }
+
+  private void succeed(String volume) {
+    var result = run(volume).failed("").withTakenAt(Optional.of(world.now())).withSnapshot("ab");
+    world.put(runs().ended(stored(volume), result));
+  }
+
+  private void fail(String volume) {
+    world.put(runs().ended(stored(volume), run(volume).failed("no space")));
+  }
+
+  private String shown(String volume) {
+    return BackupText.last(new VolumeView(world.state()).find(volume), world.now());
+  }
+
+  private List<String> problems() {
+    var data = new SwarmData(new VolumeView(world.state()).all(), List.of());
+    var reports = new SwarmReports(List.of(), List.of(), List.of(), List.of(), data);
+    return ProblemList.of(List.of(), List.of(), List.of(), reports, world.now()).stream()
+        .filter(problem -> problem.subject() == Problem.Subject.BACKUP)
+        .map(Problem::text)
+        .toList();
+  }
+
+  @Test
+  void a_backup_begins_once_at_its_time_and_covers_the_volumes_of_the_task() {
+    schedule("data");
+    var first = next("data");
+    passUntil(first.minusSeconds(1));
+    assertThat(stored("data").run()).isEmpty();
+    assertThat(shown("data")).isEqualTo("none yet");
+
+    passUntil(first);
+    assertThat(run("data").source().volumes()).containsExactly("data", "wal");
+    assertThat(run("data").source().markers()).containsOnlyKeys("data", "wal");
+    assertThat(run("data").source().nodeId()).isEqualTo("n2");
+    assertThat(BackupRuns.mayCreateRepository(stored("data"), run("data"))).isTrue();
+    succeed("data");
+    tick();
+
+    assertThat(stored("data").run()).isEmpty();
+    assertThat(next("data")).isEqualTo(first.plus(Duration.ofHours(1)));
+    assertThat(List.of(shown("data"), shown("wal"), shown("keys")))
+        .containsExactly("just now", "just now", "");
+    passUntil(next("data"));
+    assertThat(BackupRuns.mayCreateRepository(stored("data"), run("data"))).isFalse();
+  }
+
+  @Test
+  void a_failure_is_a_problem_until_the_plan_succeeds_and_is_retried_twice() {
+    schedule("data");
+    var first = next("data");
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertThat(next("data")).isEqualTo(first.plus(BackupRuns.RETRY_AFTER.multipliedBy(attempt)));
+      passUntil(next("data"));
+      fail("data");
+    }
+    assertThat(next("data")).isEqualTo(first.plus(Duration.ofHours(1)));
+
+    ask(
+        "data",
+        new BackupChange.StartRun(new TreeMap<>(Map.of("repo", "/b", "password-secret", "pw"))));
+    succeed("data");
+    assertThat(problems()).containsExactly("the backup of volume data failed: no space");
+    assertThat(shown("data")).isEqualTo("just now, FAILED");
+
+    ask("data", new BackupChange.StartRun(new TreeMap<>()));
+    succeed("data");
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void a_backup_fails_with_its_node_and_missed_times_give_one_run_when_it_is_back() {
+    schedule("data");
+    passUntil(next("data"));
+    swarm.set("n2", NodeState.DOWN);
+    tick();
+    assertThat(problems()).containsExactly("the backup of volume data failed: node n2 went down");
+    passUntil(world.now().plus(Duration.ofHours(5)));
+    assertThat(problems()).containsExactly("the backup of volume data failed: node n2 is down");
+
+    swarm.set("n2", NodeState.READY);
+    tick();
+    succeed("data");
+    tick();
+
+    assertThat(stored("data").run()).isEmpty();
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void backups_to_one_repository_take_turns_and_a_long_wait_is_late() {
+    schedule("data");
+    schedule("keys");
+    var due = next("keys");
+    passUntil(due);
+    assertThat(stored("keys").run()).isEmpty();
+    assertThatThrownBy(() -> ask("keys", new BackupChange.StartRun(new TreeMap<>())))
+        .hasMessage("a backup of volume data is running");
+    passUntil(due.plus(BackupText.LATE_AFTER));
+    assertThat(problems()).isEmpty();
+    passUntil(due.plus(Duration.ofMinutes(100)));
+    assertThat(problems())
+        .hasSize(2)
+        .allMatch(text -> text.contains("is late"))
+        .anyMatch(text -> text.contains("still running"));
+
+    ask("data", new BackupChange.CancelRun());
+    tick();
+
+    assertThat(stored("keys").run()).as("it has waited longest").isPresent();
+  }
+
+  @Test
+  void data_that_is_not_current_is_never_backed_up() {
+    schedule("data");
+    swarm.deploy();
+    swarm.disk("n2").put("data", DataWorld.UNMARKED);
+    swarm.run();
+    passUntil(next("data"));
+
+    assertThat(stored("data").run()).isEmpty();
+    assertThat(stored("data").failure()).contains("n2 may not have the current data");
+  }
+
+  @Test
+  void the_source_follows_the_writers() throws BackupObstacle {
+    swarm.deploy(
+        on("n2", spec("db", 1, "data", "wal", mount("keys", "\"ReadOnly\":true"))),
+        spec("export", 1, mount("data", "\"ReadOnly\":true"), "out"),
+        spec("shard", 2, "a{{.Task.Slot}}", "b{{.Task.Slot}}"),
+        spec("web", 3, "cache"));
+    var sources = new BackupSources(swarm.facts());
+
+    assertThat(sources.find("data", "", false).volumes()).containsExactly("data", "wal");
+    assertThat(sources.find("a2", "", false).volumes()).containsExactly("a2", "b2");
+    assertThat(sources.find("data", "db", true).taskId())
+        .isEqualTo(swarm.live("db").getFirst().id());
+    assertThatThrownBy(() -> sources.find("data", "", true))
+        .hasMessageContaining("db, export mount");
+    assertThatThrownBy(() -> sources.find("data", "web", true))
+        .hasMessageContaining("does not mount");
+    assertThatThrownBy(() -> sources.find("cache", "", false)).hasMessageContaining("has no home");
+    swarm.level(Feature.VOLUME_BACKUPS.level() - 1, "n2");
+    assertThatThrownBy(() -> new BackupSources(swarm.facts()).find("data", "", false))
+        .hasMessage("node n2 needs a newer version of skep");
+  }
+
+  @Test
+  void labels_define_the_plan_while_they_are_there() {
+    assertThatThrownBy(() -> swarm.deploy(spec("db", 1, labelled("data", "soon"))))
+        .hasMessageContaining("invalid schedule 'soon'");
+    swarm.deploy(spec("db", 1, labelled("data", "@daily")));
+    tick();
+    assertThat(stored("data").schedule().orElseThrow().cron()).isEqualTo("@daily");
+    assertThatThrownBy(() -> schedule("data")).hasMessageContaining("the labels skep.backup.*");
+
+    swarm.deploy();
+    tick();
+
+    assertThat(stored("data").nextRun()).isEmpty();
+    assertThat(stored("data").plan().orElseThrow().repository().location()).isEqualTo("/backups");
+  }
+
+  @Test
+  void a_schedule_keeps_its_secrets_and_ends_with_its_volume() {
+    schedule("data");
+    var removal = new ControlRequest.Remove(Secret.KIND, "pw");
+    assertThatThrownBy(() -> swarm.send(removal)).hasMessageContaining("backups of volume data");
+
+    swarm.deploy();
+    swarm.ask(new ControlRequest.RemoveVolume("data"));
+    swarm.send(removal);
+
+    assertThat(world.state().all(VolumeBackup.KIND)).isEmpty();
+    assertThatThrownBy(() -> schedule("keys")).hasMessageContaining("secret pw not found");
+  }
+
+  @Test
+  void a_time_that_a_wrong_clock_planned_is_planned_again() {
+    schedule("data");
+    var right = next("data");
+    var future = right.plus(Duration.ofDays(400));
+    world.put(stored("data").withNextRun(Optional.of(future)).withUpdatedAt(future));
+
+    tick();
+
+    assertThat(next("data")).isEqualTo(right);
+  }
+}

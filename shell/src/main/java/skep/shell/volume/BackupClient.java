@@ -1,0 +1,134 @@
+package skep.shell.volume;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.client.VolumeBackups;
+import skep.client.VolumeBackups.BackupRequest;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.RepositoryTicket;
+import skep.model.BackupResult;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.VolumeBackup;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.view.SafeText;
+
+/// The API calls and transfers about the backups of one volume, which need not exist.
+record BackupClient(CommandContext session, String volume) {
+  private static final int NOT_FOUND = 404;
+
+  BackupClient {
+    if (!volume.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}")) {
+      throw UserError.usage(
+          "invalid volume name \"%s\"".formatted(volume), "the volume comes first, then the file");
+    }
+  }
+
+  ApiPath path(String part) {
+    return ApiPath.of("skep", "volume-backups", volume, part);
+  }
+
+  VolumeBackup stored() {
+    try {
+      return session.get(VolumeBackup.class, ApiPath.of("skep", "volume-backups", volume));
+    } catch (ApiException e) {
+      if (e.status() == NOT_FOUND) {
+        throw new UserError(
+            Exit.FAILED,
+            "the swarm's version of skep does not back up volumes",
+            "upgrade it with `skep bootstrap apply`");
+      }
+      throw e;
+    }
+  }
+
+  Optional<VolumeInfo> info() {
+    return new VolumeClient(session)
+        .all().stream().filter(each -> each.name().equals(volume)).findFirst();
+  }
+
+  /// The client for the volume whose plan covers this one.
+  BackupClient planOwner() {
+    return info()
+        .flatMap(VolumeInfo::backup)
+        .map(backup -> new BackupClient(session, backup.volume()))
+        .orElse(this);
+  }
+
+  String request(SortedMap<String, String> options) {
+    return ModelJson.write(new BackupRequest(options, ""));
+  }
+
+  /// The ready node that has the plan's directory repository, or else the volume's only home.
+  ///
+  /// @param options of the repository; empty: the plan's
+  Optional<Node> usualNode(SortedMap<String, String> options, boolean usesRepository) {
+    var info = info();
+    var homes =
+        info.map(each -> each.copies(CopyRole.HOME)).orElse(List.of()).stream()
+            .map(CopyInfo::nodeId)
+            .toList();
+    var holder =
+        planOwner()
+            .stored()
+            .lastPlanned()
+            .filter(last -> usesRepository && options.isEmpty() && last.isOnNode())
+            .map(BackupResult::node);
+    return readyNodes().stream()
+        .filter(node -> holder.map(node.name()::equals).orElse(homes.equals(List.of(node.id()))))
+        .findFirst();
+  }
+
+  /// Those that can read backups, managers first.
+  List<Node> readyNodes() {
+    return session.list(Node.class, ApiPath.of("nodes")).stream()
+        .filter(node -> node.status().state() == NodeState.READY)
+        .filter(node -> node.description().level() >= Feature.VOLUME_BACKUPS.level())
+        .sorted(
+            Comparator.comparing((Node node) -> !node.isWantedManager()).thenComparing(Node::name))
+        .toList();
+  }
+
+  /// Opens a transfer for which the leader has given the node the repository's credentials.
+  TransferStream open(String kind, Node node, SortedMap<String, String> options) {
+    var owner = options.isEmpty() ? planOwner() : this;
+    var request = ModelJson.write(new BackupRequest(options, node.id()));
+    var ticket =
+        ModelJson.read(RepositoryTicket.class, session.api().post(owner.path("ticket"), request));
+    return session
+        .api()
+        .transfer(new TransferRequest(node.id(), kind, Map.of(VolumeBackups.TICKET, ticket.id())));
+  }
+
+  /// All of the repository, oldest first.
+  List<BackupSnapshot> snapshots(Node node, SortedMap<String, String> options) {
+    try (var stream = open(VolumeBackups.LIST, node, options)) {
+      return ModelJson.readList(BackupSnapshot.class, stream.readText());
+    } catch (IOException e) {
+      throw failed("cannot list the snapshots on " + node.name(), e, "");
+    }
+  }
+
+  static UserError failed(String what, IOException cause, String hint) {
+    var message = what + ": " + SafeText.line(UserError.FileTrouble.reason(cause));
+    return cause instanceof InterruptedIOException
+        ? UserError.interrupted(message, hint)
+        : new UserError(Exit.FAILED, message, hint);
+  }
+}

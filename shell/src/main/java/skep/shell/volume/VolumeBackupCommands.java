@@ -1,0 +1,316 @@
+package skep.shell.volume;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.value;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import skep.client.ApiException;
+import skep.client.TransferRequest;
+import skep.client.UnreachableException;
+import skep.client.VolumeBackups;
+import skep.client.VolumeBackups.BackupManifest;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.BackupStarted;
+import skep.client.VolumeBackups.ExportSpec;
+import skep.model.BackupResult;
+import skep.model.ModelJson;
+import skep.model.VolumeBackup;
+import skep.model.VolumeBackup.BackupRun;
+import skep.model.VolumeBackup.BackupSource;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
+import skep.shell.kit.Exit;
+import skep.shell.kit.OutputFlags;
+import skep.shell.kit.UserError;
+import skep.spec.BackupOptions;
+import skep.view.BackupText;
+import skep.view.SafeText;
+import skep.view.ScheduleText;
+
+/// `skep volume backup`, `restore` and `snapshots`.
+public final class VolumeBackupCommands {
+  private static final Duration POLL = Duration.ofMillis(300);
+
+  /// An election takes seconds, and the backup continues meanwhile.
+  private static final Duration LEADER_WAIT = Duration.ofMinutes(1);
+
+  private static final List<String> FILE_OPTIONS = List.of("command", "max-pause", "service");
+
+  private VolumeBackupCommands() {}
+
+  public static List<Command> all() {
+    return List.of(
+        Command.of("volume backup", "Back up a volume to a tar file or a restic repository")
+            .takes(new Positionals("VOLUME [FILE|-]", 1, 2, false))
+            .flags(
+                BackupFlags.with(
+                    flag("--cancel", "", "End the running backup to a repository"),
+                    value(
+                        "--command",
+                        "string",
+                        "Back up the output of this shell command in the task, not the files"),
+                    value(
+                        "--keep",
+                        "RULES",
+                        "Scheduled backups to keep, such as daily=7,weekly=4 (default: all)"),
+                    value(
+                        "--max-pause",
+                        "duration",
+                        "Give up rather than freeze the tasks for longer (default 5s)"),
+                    value(
+                        "--schedule",
+                        "CRON",
+                        "Back up at these times, such as '0 3 * * *', and not now; off ends that"),
+                    value("--service", "string", "Whose data or task, if there are several"),
+                    value(
+                        "--timeout",
+                        "duration",
+                        "Give up a backup to a repository after this time (default 12h)"),
+                    value("--timezone", "string", "Time zone of the schedule (default UTC)")))
+            .examples(
+                "skep volume backup pgdata pgdata.tar",
+                "skep volume backup --command 'pg_dumpall -U postgres' pgdata all.sql",
+                "skep volume backup --repo /mnt/backups --password-secret restic --schedule @daily --keep daily=7 pgdata",
+                "skep volume backup pgdata")
+            .runs(VolumeBackupCommands::runBackup),
+        Command.of("volume restore", "Replace a volume's data with a backup; asks first")
+            .takes(new Positionals("VOLUME [FILE|-]", 1, 2, false))
+            .flags(
+                BackupFlags.with(
+                    Confirmation.confirm("volume"),
+                    value(
+                        "--from",
+                        "VOLUME",
+                        "Restore only this volume of the backup (default: all, under their names)"),
+                    value("--node", "string", "Node that gets the data (default: the home)"),
+                    value("--output", "-o", "FILE|-", "Write a dump here, and change nothing"),
+                    value("--snapshot", "ID", "Snapshot of the repository (default: the newest)"),
+                    Confirmation.YES))
+            .examples(
+                "skep volume restore pgdata pgdata.tar",
+                "skep volume restore --snapshot 1a2b3c4d pgdata",
+                "skep volume restore --from pgdata --node n3 pgdata-test pgdata.tar")
+            .runs((session, arguments) -> new VolumeRestore(session, arguments).run()),
+        Command.of("volume snapshots", "List the backups in a restic repository")
+            .takes(Positionals.one("VOLUME"))
+            .flags(
+                BackupFlags.with(
+                    flag("--all", "-a", "Also those of other volumes"),
+                    OutputFlags.FORMAT,
+                    value("--node", "string", "Node that reads the repository (default: the home)"),
+                    flag("--quiet", "-q", "Only display IDs")))
+            .examples("skep volume snapshots pgdata")
+            .runs(VolumeBackupCommands::runSnapshots));
+  }
+
+  private static Exit runBackup(CommandContext session, Arguments arguments) {
+    var client = new BackupClient(session, arguments.positional(0));
+    var options = BackupFlags.given(arguments, BackupOptions.NAMES);
+    if (arguments.positionals().size() > 1) {
+      var others = new ArrayList<>(BackupOptions.NAMES);
+      others.removeAll(FILE_OPTIONS);
+      others.add("cancel");
+      BackupFlags.refuse(arguments, others, "with a FILE");
+      return toFile(client, new BackupDownload(session, arguments.positional(1)), options);
+    }
+    boolean isOff = arguments.text("--schedule").equals("off");
+    if (arguments.isOn("--cancel") || isOff) {
+      var others = new ArrayList<>(BackupOptions.NAMES);
+      others.remove(arguments.isOn("--cancel") ? "" : "schedule");
+      BackupFlags.refuse(arguments, others, isOff ? "with --schedule off" : "with --cancel");
+      client.stored();
+      session.api().delete(client.path(isOff ? "plan" : "run"));
+      session.line(
+          (isOff
+                  ? "%s has no backup schedule now; its snapshots stay"
+                  : "cancelled the backup of %s")
+              .formatted(client.volume()));
+      return Exit.OK;
+    }
+    if (!options.isEmpty()) {
+      if (!options.containsKey("repo")) {
+        throw UserError.usage(
+            "--%s needs a FILE or --repo".formatted(options.firstKey()),
+            "without any flag, the stored plan runs; a new plan needs all of its flags");
+      }
+      BackupFlags.read(options, BackupOptions::plan);
+    }
+    client.stored();
+    if (options.containsKey("schedule")) {
+      return schedule(client, options);
+    }
+    return toRepository(options.isEmpty() ? client.planOwner() : client, options);
+  }
+
+  private static Exit schedule(BackupClient client, SortedMap<String, String> options) {
+    var session = client.session();
+    session.api().post(client.path("plan"), client.request(options));
+    var stored = client.stored();
+    var plan = stored.plan().orElseThrow();
+    session.line(client.volume() + " is backed up " + BackupText.plan(plan, stored.nextRun()));
+    warnOfDirectory(session, plan.repository().isDirectory());
+    session.warn("Try it now with `skep volume backup %s`.".formatted(client.volume()));
+    return Exit.OK;
+  }
+
+  private static void warnOfDirectory(CommandContext session, boolean isDirectory) {
+    if (isDirectory) {
+      session.warn(
+          "warning: the directory is on the volume's own node; unless it is a network mount, the"
+              + " backups are lost with that host");
+    }
+  }
+
+  private static Exit toRepository(BackupClient client, SortedMap<String, String> options) {
+    var session = client.session();
+    var started = session.api().post(client.path("run"), client.request(options));
+    var goesOn =
+        "the backup continues; see `skep volume inspect --pretty %s`".formatted(client.volume());
+    BackupResult result;
+    try (var _ = session.pacer().onInterrupt(() -> session.warn(goesOn))) {
+      result = await(client, ModelJson.read(BackupStarted.class, started).runId());
+    } catch (InterruptedException e) {
+      throw UserError.interrupted("interrupted", goesOn);
+    }
+    if (result.takenAt().isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "the backup of volume %s failed: %s"
+              .formatted(client.volume(), SafeText.line(result.error())),
+          "");
+    }
+    session.line(BackupText.summary(result));
+    warnOfDirectory(session, result.isOnNode() && !options.isEmpty());
+    if (!result.error().isEmpty()) {
+      throw new UserError(Exit.PARTLY_FAILED, SafeText.line(result.error()), "");
+    }
+    return Exit.OK;
+  }
+
+  private static BackupResult await(BackupClient client, String runId) throws InterruptedException {
+    var session = client.session();
+    var step = "";
+    var answered = session.pacer().now();
+    while (true) {
+      try {
+        VolumeBackup stored = client.stored();
+        var result = stored.lastResult().filter(last -> last.runId().equals(runId));
+        if (result.isPresent()) {
+          return result.get();
+        }
+        var run = stored.run().filter(each -> each.id().equals(runId));
+        var current = run.map(BackupRun::step).orElse(step);
+        if (!current.equals(step)) {
+          step = current;
+          session.warn(step);
+        }
+        if (run.isPresent()) {
+          answered = session.pacer().now();
+        }
+      } catch (ApiException | UnreachableException _) {
+        // Until LEADER_WAIT has passed.
+      }
+      if (answered.plus(LEADER_WAIT).isBefore(session.pacer().now())) {
+        throw new UserError(
+            Exit.TIMED_OUT,
+            "lost sight of the backup of volume " + client.volume(),
+            "see `skep volume snapshots %s`".formatted(client.volume()));
+      }
+      session.pacer().pause(POLL);
+    }
+  }
+
+  private static Exit toFile(
+      BackupClient client, BackupDownload download, SortedMap<String, String> options) {
+    var session = client.session();
+    var command = BackupFlags.read(options, BackupOptions::command);
+    var maxPause = BackupFlags.read(options, BackupOptions::maxPause);
+    client.stored();
+    var query =
+        client
+            .path("source")
+            .with("service", options.getOrDefault("service", ""))
+            .with("dump", command.isEmpty() ? "0" : "1");
+    var source = session.get(BackupSource.class, query);
+    var request = new TransferRequest(source.nodeId(), VolumeBackups.EXPORT, Map.of());
+    var manifests = new ArrayList<BackupManifest>();
+    long size;
+    try (var stream = session.api().transfer(request)) {
+      size =
+          download.write(
+              () -> {
+                stream.writeText(
+                    ModelJson.write(new ExportSpec(source, maxPause.toMillis(), command)));
+                manifests.add(ModelJson.read(BackupManifest.class, stream.readText()));
+                return stream.in();
+              },
+              command.isEmpty());
+    } catch (IOException e) {
+      throw BackupClient.failed(
+          "the backup of volume %s failed".formatted(client.volume()),
+          e,
+          download.isPipe() ? "discard the output: it is incomplete" : "no file was written");
+    }
+    if (!download.isPipe()) {
+      var result =
+          new BackupResult(
+              "",
+              String.valueOf(Path.of(download.target()).getFileName()),
+              source.node(),
+              source.volumes(),
+              Optional.of(manifests.getFirst().takenAt()),
+              "",
+              size,
+              !command.isEmpty(),
+              "");
+      session.line(BackupText.summary(result.withDestination(download.target())));
+      note(client, result);
+    }
+    return Exit.OK;
+  }
+
+  private static void note(BackupClient client, BackupResult result) {
+    try {
+      client.session().api().post(client.path("file"), ModelJson.write(result));
+    } catch (ApiException | UnreachableException e) {
+      client
+          .session()
+          .warn("warning: the file is complete, but the swarm did not note it: " + e.getMessage());
+    }
+  }
+
+  private static Exit runSnapshots(CommandContext session, Arguments arguments) {
+    var client = new BackupClient(session, arguments.positional(0));
+    var options = VolumeRestore.repository(arguments);
+    var node = VolumeRestore.reader(client, arguments, options);
+    var snapshots =
+        client.snapshots(node, options).stream()
+            .filter(each -> arguments.isOn("--all") || each.volumes().contains(client.volume()))
+            .toList();
+    var now = session.pacer().now();
+    var zone = session.pacer().zone().getId();
+    OutputFlags.list(
+        session,
+        arguments,
+        Listing.of(snapshots)
+            .column("ID", each -> BackupSnapshot.shortId(each.id()))
+            .column("Time", each -> ScheduleText.time(zone, each.takenAt()))
+            .column("Age", each -> BackupText.ago(each.takenAt(), now))
+            .column("Content", each -> each.isDump() ? "dump" : "files")
+            .column("Volumes", each -> String.join(", ", each.volumes()))
+            .column("Retention", each -> each.isPlanned() ? "plan" : "none")
+            .column("Swarm", each -> BackupSnapshot.shortId(each.swarm())));
+    return Exit.OK;
+  }
+}

@@ -1,0 +1,328 @@
+package skep.shell.volume;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+import org.apache.commons.io.input.CloseShieldInputStream;
+import skep.backup.VolumeArchive;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.VolumeChanges.InstallOrder;
+import skep.model.VolumeMove;
+import skep.shell.kit.Failure;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.client.VolumeBackups;
+import skep.client.VolumeBackups.BackupManifest;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.RestoreSpec;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.VolumeInfo.CopyRole;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.spec.BackupOptions;
+import skep.view.BackupText;
+import skep.view.ScheduleText;
+import skep.view.VolumeText;
+
+/// `skep volume restore`. A node unpacks and verifies the backup while the services run; only then
+/// does the leader stop them and switch.
+final class VolumeRestore {
+  private static final int BUFFER_BYTES = 256 << 10;
+  private static final String UNCHANGED = "nothing was changed";
+
+  private final CommandContext session;
+  private final Arguments arguments;
+  private final BackupClient client;
+  private final String volume;
+
+  VolumeRestore(CommandContext session, Arguments arguments) {
+    this.session = session;
+    this.arguments = arguments;
+    this.volume = arguments.positional(0);
+    this.client = new BackupClient(session, volume);
+  }
+
+  /// The checked flags of the repository; empty: that of the plan.
+  static SortedMap<String, String> repository(Arguments arguments) {
+    var options = BackupFlags.given(arguments, BackupOptions.REPOSITORY_NAMES);
+    if (!options.isEmpty()) {
+      BackupFlags.read(options, BackupOptions::repository);
+    }
+    return options;
+  }
+
+  /// The node that reads a repository for the client. Any can, unless it is a directory.
+  static Node reader(BackupClient client, Arguments arguments, SortedMap<String, String> options) {
+    if (arguments.has("--node")) {
+      return new VolumeClient(client.session()).node(arguments.text("--node"));
+    }
+    boolean isDirectory =
+        options.isEmpty()
+            ? client
+                .planOwner()
+                .stored()
+                .plan()
+                .filter(it -> it.repository().isDirectory())
+                .isPresent()
+            : options.getOrDefault("repo", "").startsWith("/");
+    var ready = client.readyNodes();
+    return client
+        .usualNode(options, true)
+        .or(() -> ready.stream().filter(_ -> !isDirectory || ready.size() == 1).findFirst())
+        .orElseThrow(
+            () -> UserError.usage("which node has the repository?", "name it with --node"));
+  }
+
+  Exit run() {
+    if (arguments.positionals().size() > 1) {
+      var others = new ArrayList<>(BackupOptions.REPOSITORY_NAMES);
+      others.addAll(List.of("output", "snapshot"));
+      BackupFlags.refuse(arguments, others, "with a FILE");
+      return fromArchive(arguments.positional(1));
+    }
+    var options = repository(arguments);
+    client.stored();
+    return arguments.has("--output") ? dump(options) : fromRepository(options);
+  }
+
+  private Exit fromArchive(String file) {
+    if (file.equals("-") && !arguments.has("--confirm") && !arguments.isOn("--yes")) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION,
+          "stdin carries the backup, so there is no way to ask; " + UNCHANGED,
+          "use --confirm " + volume);
+    }
+    Node node;
+    SortedMap<String, String> sources;
+    String copy;
+    try (var raw = open(file)) {
+      var in = decompressed(raw);
+      var manifest = VolumeArchive.peek(in);
+      if (manifest.isEmpty()) {
+        BackupFlags.refuse(arguments, List.of("from"), "with an archive that skep did not make");
+      }
+      sources = manifest.map(it -> sources(it.volumes())).orElse(new TreeMap<>(Map.of(volume, "")));
+      client.stored();
+      node = target(new TreeMap<>(), false);
+      confirm(node, sources, manifest.map(BackupManifest::takenAt));
+      var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
+      try (var stream = session.api().transfer(request)) {
+        stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
+        upload(in, stream);
+        copy = stream.readText();
+      }
+    } catch (IOException e) {
+      throw BackupClient.failed(
+          "cannot restore " + (file.equals("-") ? "stdin" : file), e, UNCHANGED);
+    }
+    return install(node, sources, copy);
+  }
+
+  private static InputStream open(String file) throws IOException {
+    return file.equals("-")
+        ? CloseShieldInputStream.wrap(System.in)
+        : Files.newInputStream(Path.of(file));
+  }
+
+  private static BufferedInputStream decompressed(InputStream raw) throws IOException {
+    var in = new BufferedInputStream(raw, BUFFER_BYTES);
+    in.mark(2);
+    boolean isGzip = (in.read() | (in.read() << 8)) == GZIPInputStream.GZIP_MAGIC;
+    in.reset();
+    return isGzip
+        ? new BufferedInputStream(new GZIPInputStream(in, BUFFER_BYTES), BUFFER_BYTES)
+        : in;
+  }
+
+  private static void upload(InputStream in, TransferStream stream) throws IOException {
+    var buffer = new byte[BUFFER_BYTES];
+    for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+      stream.out().write(buffer, 0, count);
+    }
+    stream.out().close();
+  }
+
+  private Exit fromRepository(SortedMap<String, String> options) {
+    var node = target(options, true);
+    var snapshot = snapshot(node, options);
+    var id = BackupSnapshot.shortId(snapshot.id());
+    if (snapshot.isDump()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "snapshot %s is a dump, which only the application can load; %s".formatted(id, UNCHANGED),
+          "write it to a file or a pipe with --output FILE|-");
+    }
+    var sources = sources(snapshot.volumes());
+    confirm(node, sources, Optional.of(snapshot.takenAt()));
+    String copy;
+    try (var stream = client.open(VolumeBackups.RESTORE, node, options)) {
+      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources)));
+      copy = stream.readText();
+    } catch (IOException e) {
+      throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
+    }
+    return install(node, sources, copy);
+  }
+
+  private Exit dump(SortedMap<String, String> options) {
+    var download = new BackupDownload(session, arguments.text("--output"));
+    var node = reader(client, arguments, options);
+    var snapshot = snapshot(node, options);
+    var id = BackupSnapshot.shortId(snapshot.id());
+    if (!snapshot.isDump()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "snapshot %s holds files, and --output is for dumps".formatted(id),
+          "restore it into a new volume: skep volume restore --from %s NEW --repo ..."
+              .formatted(source()));
+    }
+    try (var stream = client.open(VolumeBackups.DUMP, node, options)) {
+      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), new TreeMap<>())));
+      download.write(stream::in, false);
+    } catch (IOException e) {
+      throw BackupClient.failed("cannot read snapshot " + id, e, "");
+    }
+    session.warn("wrote the dump of " + time(snapshot.takenAt()));
+    return Exit.OK;
+  }
+
+  /// The volume's name in the backup.
+  private String source() {
+    return arguments.has("--from") ? arguments.text("--from") : volume;
+  }
+
+  private BackupSnapshot snapshot(Node node, SortedMap<String, String> options) {
+    var id = arguments.text("--snapshot");
+    boolean isNewest = !arguments.has("--snapshot") || id.equals("latest");
+    var found =
+        client.snapshots(node, options).stream()
+            .filter(each -> each.volumes().contains(source()))
+            .filter(each -> isNewest || (!id.isEmpty() && each.id().startsWith(id)))
+            .toList();
+    if (found.isEmpty() || (!isNewest && found.size() > 1)) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the repository has %s of volume %s%s"
+              .formatted(
+                  found.isEmpty() ? "no snapshot" : "several snapshots",
+                  source(),
+                  isNewest ? "" : " whose ID begins with \"" + id + "\""),
+          "see `skep volume snapshots --all %s`".formatted(source()));
+    }
+    return found.getLast();
+  }
+
+  /// By the name of each volume to restore: its name in the backup.
+  private SortedMap<String, String> sources(List<String> contained) {
+    if (!contained.contains(source())) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the backup has no volume %s, but %s; %s"
+              .formatted(source(), String.join(", ", contained), UNCHANGED),
+          "restore one of them under this name with --from");
+    }
+    var sources = new TreeMap<String, String>();
+    if (arguments.has("--from")) {
+      sources.put(volume, source());
+    } else {
+      contained.forEach(name -> sources.put(name, name));
+    }
+    return sources;
+  }
+
+  private Node target(SortedMap<String, String> options, boolean usesRepository) {
+    if (arguments.has("--node")) {
+      return new VolumeClient(session).node(arguments.text("--node"));
+    }
+    var ready = client.readyNodes();
+    boolean hasHome = client.info().filter(it -> !it.copies(CopyRole.HOME).isEmpty()).isPresent();
+    return client
+        .usualNode(options, usesRepository)
+        .or(() -> ready.stream().filter(_ -> !hasHome && ready.size() == 1).findFirst())
+        .orElseThrow(
+            () ->
+                UserError.usage(
+                    "volume %s has %s"
+                        .formatted(volume, hasHome ? "no single home that is ready" : "no home"),
+                    "name the node that is to get the data with --node"));
+  }
+
+  /// A restore that replaces nothing does not ask.
+  private void confirm(Node node, SortedMap<String, String> sources, Optional<Instant> takenAt) {
+    session.warn(
+        "Restoring %s on %s from %s."
+            .formatted(
+                String.join(", ", sources.keySet()),
+                node.name(),
+                takenAt
+                    .map(at -> "the backup of " + time(at))
+                    .orElse("an archive without a checksum")));
+    var replaced =
+        new VolumeClient(session)
+            .all().stream()
+                .filter(each -> sources.containsKey(each.name()) && !each.copies().isEmpty())
+                .toList();
+    for (var each : replaced) {
+      session.warn(
+          "The current data of %s (%s) is set aside%s."
+              .formatted(
+                  each.name(),
+                  VolumeText.location(each),
+                  each.services().isEmpty()
+                      ? ""
+                      : ", and " + String.join(", ", each.services()) + " restarted"));
+    }
+    if (!replaced.isEmpty()) {
+      Confirmation.severe(session, arguments, "volume", volume);
+    }
+  }
+
+  private String time(Instant at) {
+    return "%s (%s)"
+        .formatted(
+            ScheduleText.time(session.pacer().zone().getId(), at),
+            BackupText.ago(at, session.pacer().now()));
+  }
+
+  private Exit install(Node node, SortedMap<String, String> sources, String copy) {
+    var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
+    String begun;
+    try {
+      begun = session.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
+    } catch (ApiException e) {
+      if (Failure.of(e).exit() != Exit.TIMED_OUT) {
+        discard(node, copy);
+      }
+      throw e;
+    }
+    var move = new MoveWait(session).follow(ModelJson.read(VolumeMove.class, begun));
+    session.line("restored %s on %s".formatted(move.name(), node.name()));
+    return Exit.OK;
+  }
+
+  /// The node deletes it after a day anyway.
+  private void discard(Node node, String copy) {
+    var request =
+        new TransferRequest(node.id(), VolumeBackups.DISCARD, Map.of(VolumeBackups.COPY, copy));
+    try (var stream = session.api().transfer(request)) {
+      stream.readText();
+    } catch (IOException | ApiException e) {
+      session.warn("warning: the unpacked backup stays on %s for a day".formatted(node.name()));
+    }
+  }
+}
