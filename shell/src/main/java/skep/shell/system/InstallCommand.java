@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.bootstrap.run.RuntimeImage;
 import skep.shell.bootstrap.ProgramJar;
+import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.docs.GeneratedDocs;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -72,10 +73,11 @@ final class InstallCommand {
       throw UserError.usage(
           "--with-java needs jlink, and " + javaHome() + " has none", "set JAVA_HOME to a JDK 25");
     }
+    withJava |= needsRuntime(prefix, javaHome(), session.console().environment());
     if (arguments.isOn("--dry-run")) {
       texts.keySet().forEach(file -> session.line(prefix.resolve(file).toString()));
       session.line(prefix.resolve(JAR).toString());
-      if (withJava || needsRuntime(prefix, javaHome())) {
+      if (withJava) {
         session.line(prefix.resolve(RUNTIME).toString());
       }
       return Exit.OK;
@@ -98,7 +100,7 @@ final class InstallCommand {
   ///
   /// @param given path of the jar; empty: of this program
   static void installProgram(Path prefix, String given) {
-    installProgram(prefix, given, false);
+    installProgram(prefix, given, needsRuntime(prefix, javaHome(), System.getenv()));
   }
 
   private static void installProgram(Path prefix, String given, boolean withJava) {
@@ -107,7 +109,7 @@ final class InstallCommand {
     } catch (IOException e) {
       throw unwritable(e);
     }
-    if (withJava || needsRuntime(prefix, javaHome())) {
+    if (withJava) {
       try {
         RuntimeImage.install(javaHome(), prefix.resolve(RUNTIME));
       } catch (IOException e) {
@@ -122,11 +124,19 @@ final class InstallCommand {
 
   /// Other users and systemd would not find a Java that came with a package or was fetched into a
   /// user's cache. The runtime of an earlier installation is renewed.
-  static boolean needsRuntime(Path prefix, Path javaHome) {
+  static boolean needsRuntime(Path prefix, Path javaHome, Map<String, String> environment) {
     return RuntimeImage.canReduce(javaHome)
         && (javaHome.endsWith(RuntimeImage.BUNDLED)
-            || javaHome.toString().contains("/skep/jdk/")
+            || isFetched(javaHome, environment)
             || Files.exists(prefix.resolve(RUNTIME)));
+  }
+
+  private static boolean isFetched(Path javaHome, Map<String, String> environment) {
+    try {
+      return Files.isSameFile(javaHome, UserDirectories.of(environment).cache().resolve("jdk/25"));
+    } catch (IOException _) {
+      return false; // none was fetched
+    }
   }
 
   private static Path javaHome() {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -86,15 +87,18 @@ class InstallCommandTest {
   void a_java_that_other_users_would_not_find_is_installed_too() throws IOException {
     var prefix = directory.resolve("p");
     var system = javaWith("usr/lib/jvm/25", "jlink");
+    var fetched = javaWith(".cache/skep/jdk/25.abcdef/jdk", "jlink");
+    Files.createSymbolicLink(directory.resolve(".cache/skep/jdk/25"), fetched);
+    var bundled = javaWith("tarball/skep-java", "java");
+    var user = Map.of("HOME", directory.toString());
 
-    assertThat(InstallCommand.needsRuntime(prefix, system)).isFalse();
-    assertThat(InstallCommand.needsRuntime(prefix, javaWith(".cache/skep/jdk/25", "jlink")))
-        .isTrue();
-    assertThat(InstallCommand.needsRuntime(prefix, javaWith("tarball/skep-java", "java"))).isTrue();
+    assertThat(InstallCommand.needsRuntime(prefix, system, user)).isFalse();
+    assertThat(InstallCommand.needsRuntime(prefix, fetched, user)).isTrue();
+    assertThat(InstallCommand.needsRuntime(prefix, bundled, user)).isTrue();
 
-    RuntimeImage.install(directory.resolve("tarball/skep-java"), prefix.resolve("lib/skep-java"));
+    RuntimeImage.install(bundled, prefix.resolve("lib/skep-java"));
     assertThat(prefix.resolve("lib/skep-java/bin/java")).isExecutable();
-    assertThat(InstallCommand.needsRuntime(prefix, system)).as("is renewed").isTrue();
+    assertThat(InstallCommand.needsRuntime(prefix, system, user)).as("is renewed").isTrue();
   }
 
   private Path javaWith(String home, String program) throws IOException {
