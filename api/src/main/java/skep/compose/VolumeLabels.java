@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import skep.model.StandbyPolicy;
 import skep.model.Volume;
+import skep.spec.BackupOptions;
 import skep.text.ClosestWord;
 
 /// Warns of skep's volume labels where they have no effect, and of misspelled ones.
@@ -13,6 +14,9 @@ final class VolumeLabels {
       List.of(Volume.SCRATCH_LABEL, StandbyPolicy.INTERVAL_LABEL, StandbyPolicy.MAX_PAUSE_LABEL);
   private static final List<String> LABELS =
       Stream.concat(OF_VOLUMES.stream(), Stream.of(Volume.WRITERS_LABEL)).toList();
+
+  private static final String BACKUP_ADVICE =
+      " has no effect: put it under the volume's labels; for an external volume use `skep volume backup --schedule`";
 
   private VolumeLabels() {}
 
@@ -48,7 +52,12 @@ final class VolumeLabels {
         .fields("labels")
         .forEach(
             (label, value) -> {
-              if (label.toLowerCase(Locale.ROOT).startsWith("skep") && !effective.contains(label)) {
+              if (label.startsWith(BackupOptions.LABEL_PREFIX)) {
+                if (!effective.equals(OF_VOLUMES)) {
+                  faults.warn(value.place(), path + ".labels", label + BACKUP_ADVICE);
+                }
+              } else if (label.toLowerCase(Locale.ROOT).startsWith("skep")
+                  && !effective.contains(label)) {
                 LABELS.stream()
                     .filter(known -> isSimilar(label, known))
                     .forEach(

@@ -120,6 +120,15 @@ class ComposeProjectTest {
   }
 
   @Test
+  void backup_labels_belong_to_a_volume() {
+    assertThat(
+            faults("{services: {db: {image: db}}, volumes: {v: {labels: [skep.backup.repo=/b]}}}"))
+        .isEmpty();
+    assertThat(faults("services: {db: {image: db, labels: [skep.backup.repo=/b]}}"))
+        .contains("put it under the volume's labels");
+  }
+
+  @Test
   void all_faults_are_said_at_once_with_the_nearest_right_key() {
     assertThat(
             faults(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,12 +20,13 @@ record BackupSwarm(Skep skep) {
   private static final String WRITE_ROWS =
       """
       trap 'exit 0' TERM
+      run() { until /usr/bin/sqlite3 -cmd '.timeout 9000' "$@"; do sleep 0.05; done; }
       for v in first second; do
-        /usr/bin/sqlite3 /$v/db 'pragma journal_mode=wal; create table if not exists t (n)'
+        run /$v/db 'pragma journal_mode=wal; create table if not exists t (n)'
       done
       while true; do
         for v in first second; do
-          /usr/bin/sqlite3 -cmd '.timeout 9000' /$v/db 'insert into t values (random())' || exit 1
+          run /$v/db 'insert into t values (random())'
         done
         sleep 0.05
       done
@@ -139,8 +141,16 @@ record BackupSwarm(Skep skep) {
 
   /// Waits until the service has written some.
   List<String> awaitSqliteRows(String volume) {
-    Await.within(TIMEOUT, "SQLite has rows", () -> sqliteRows(volume).size() > 2);
-    return sqliteRows(volume);
+    var rows = new ArrayList<String>();
+    Await.within(
+        TIMEOUT,
+        "SQLite has rows",
+        () -> {
+          rows.clear();
+          rows.addAll(sqliteRows(volume));
+          return rows.size() > 2;
+        });
+    return rows;
   }
 
   /// Waits until the leader knows that the home has the data.

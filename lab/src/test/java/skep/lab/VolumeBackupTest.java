@@ -37,7 +37,7 @@ final class VolumeBackupTest {
       var rows = swarm.awaitSqliteRows("second");
       swarm.awaitHome("first");
       swarm.awaitHome("second");
-      swarm.typed("volume backup first - >/root/lite.tar").ok();
+      swarm.typed("volume backup --max-pause 1m first - >/root/lite.tar").ok();
       s3.awaitReady();
 
       var next = postgresIntoNewSwarm(swarm, each -> repository(each, s3));
@@ -54,7 +54,7 @@ final class VolumeBackupTest {
       BackupSwarm swarm, Function<BackupSwarm, String> destination) {
     swarm.initPgbench();
     long before = swarm.postgresRows();
-    swarm.typed("volume backup pgdata " + destination.apply(swarm)).ok();
+    swarm.typed("volume backup --max-pause 1m pgdata " + destination.apply(swarm)).ok();
     swarm.awaitMorePostgresRows(swarm.postgresRows());
     long after = swarm.postgresRows();
     assertThat(swarm.column(1, "pgdata", "LastBackup")).matches("just now|\\w+ ago");
@@ -85,7 +85,12 @@ final class VolumeBackupTest {
     var attributes = swarm.sh(2, prepare + ATTRIBUTES).ok();
     swarm.awaitHome("first");
     swarm.awaitHome("second");
-    assertThat(swarm.sh(1, "rm -f /root/lite.tgz; skep volume backup first /root/lite.tgz").ok())
+    assertThat(
+            swarm
+                .sh(
+                    1,
+                    "rm -f /root/lite.tgz; skep volume backup --max-pause 1m first /root/lite.tgz")
+                .ok())
         .contains("first, second");
     swarm.in("lite", "touch /second/later").ok();
 
