@@ -3,10 +3,16 @@ package skep.rehearse;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
+import skep.model.BackupResult;
+import skep.model.Node;
 import skep.model.Volume;
+import skep.model.VolumeBackup;
 import skep.store.ClusterState;
 import skep.volumes.CopyFacts;
+import skep.volumes.VolumeFacts;
 
 /// A standby copy or a backup of the data at a home. It is exported in place of the stored objects,
 /// whose repository addresses and commands may hold passwords.
@@ -38,6 +44,37 @@ public record VolumeFallback(
             .forEach(all::add);
       }
     }
+    state.all(VolumeBackup.KIND).values().stream()
+        .flatMap(
+            backup -> Stream.concat(backup.lastBackup().stream(), backup.lastPlanned().stream()))
+        .distinct()
+        .forEach(result -> all.addAll(of(state, result)));
     return all;
+  }
+
+  /// A backup names its node, so of several homes of one name it counts for that one only.
+  private static List<VolumeFallback> of(ClusterState state, BackupResult result) {
+    var holder = result.isOnNode() ? idOf(state, result.node()) : "";
+    var all = new ArrayList<VolumeFallback>();
+    for (var name : result.volumes()) {
+      var homes = new VolumeFacts(state).homes(name);
+      for (var home : homes) {
+        if (homes.size() == 1 || home.nodeName().equals(result.node())) {
+          result
+              .takenAt()
+              .ifPresent(at -> all.add(new VolumeFallback(name, home.nodeId(), true, holder, at)));
+        }
+      }
+    }
+    return all;
+  }
+
+  /// The newest node of that name; the name itself if it was removed.
+  private static String idOf(ClusterState state, String nodeName) {
+    return state.nodes().values().stream()
+        .filter(node -> node.name().equals(nodeName))
+        .max(Comparator.comparing(Node::createdAt))
+        .map(Node::id)
+        .orElse(nodeName);
   }
 }

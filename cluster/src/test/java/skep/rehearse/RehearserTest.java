@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.model.BackupResult;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
+import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeVolumes;
@@ -28,6 +30,7 @@ import skep.model.StandbyPolicy;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
 import skep.model.Volume.Storage;
+import skep.model.VolumeBackup;
 import skep.reconcile.World;
 
 /// The text of each kind of verdict. n1 to n3 are managers.
@@ -164,6 +167,26 @@ class RehearserTest {
             """);
     assertThat(swarm.overview())
         .containsPattern("n4\\+n5 +LOST +volume pgdata: no standby copy or backup");
+  }
+
+  @Test
+  void a_backup_counts_unless_it_is_in_a_directory_of_the_lost_node() {
+    runOn("n4", spec("db", 1, "", "pgdata"));
+    backUp("s3:https://me:hush@s3.test/backups");
+    assertThat(swarm.fails("n4")).endsWith("FALLBACK   volume pgdata: backup, 7h old\n");
+    assertThat(swarm.json()).doesNotContain("hush");
+    backUp("/var/backups");
+    assertThat(swarm.fails("n4")).endsWith("LOST       volume pgdata: no standby copy or backup\n");
+  }
+
+  private void backUp(String destination) {
+    var json =
+        """
+        {"Destination":"%s","Node":"n4","Volumes":["pgdata"],"Snapshot":"abc","TakenAt":"%s"}
+        """
+            .formatted(destination, world.now().minus(Duration.ofHours(7)));
+    var result = ModelJson.read(BackupResult.class, json);
+    world.put(VolumeBackup.of("pgdata").withLastBackup(Optional.of(result)));
   }
 
   @Test

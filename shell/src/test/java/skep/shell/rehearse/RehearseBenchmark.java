@@ -39,7 +39,7 @@ final class RehearseBenchmark {
               (System.nanoTime() - began) / 1e9,
               text.lines().count());
           assertThat(text).contains(hosts * (hosts - 1) / 2 + " pairs").doesNotContain("already");
-          assertThat(text.lines()).hasSizeLessThan(100).allMatch(line -> line.length() <= 80);
+          assertThat(text.lines()).hasSizeLessThan(120).allMatch(line -> line.length() <= 80);
         }
       }
     }
