@@ -37,6 +37,18 @@ class DocumentLinksTest {
     assertThat(broken).isEmpty();
   }
 
+  @Test
+  void the_readme_links_every_page_of_the_manual() throws IOException {
+    var links =
+        DocumentedCommandsTest.pages().stream()
+            .filter(page -> ROOT.resolve("docs").equals(page.getParent()))
+            .map(page -> "(" + ROOT.relativize(page) + ")")
+            .toList();
+    var readme = prose(ROOT.resolve("README.md"));
+
+    assertThat(links).isNotEmpty().filteredOn(link -> !readme.contains(link)).isEmpty();
+  }
+
   /// The anchors that GitHub gives to headings.
   private static List<String> anchors(Path page) throws IOException {
     return HEADING

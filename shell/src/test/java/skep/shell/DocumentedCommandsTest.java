@@ -39,6 +39,10 @@ class DocumentedCommandsTest {
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
   private static final Pattern OURS =
       Pattern.compile("(sudo )?(skep|\\./skep|\\./mvnw|lab/[a-z-]+|shell/target/skep|-pl)( .*)?");
+
+  /// An indented command without redirection or continuation.
+  private static final Pattern EXAMPLE = Pattern.compile(" {4}skep [a-z][^<>|\\\\]*");
+
   private static final Pattern PLACEHOLDER = Pattern.compile("[A-Z]+|\\.\\.\\.");
 
   /// @param isMention whether the text only names a command, so that arguments may be missing
@@ -90,7 +94,8 @@ class DocumentedCommandsTest {
     }
   }
 
-  /// Lines of `sh` blocks, lines after a prompt in any block, and our programs in running text.
+  /// Lines of `sh` blocks, lines after a prompt in any block, indented examples, and our programs
+  /// in running text.
   private static List<Documented> commands(Path page) throws IOException {
     var found = new ArrayList<Documented>();
     var block = "";
@@ -103,6 +108,8 @@ class DocumentedCommandsTest {
         found.add(new Documented(place, line, false));
       } else if (line.strip().startsWith("$ ")) {
         found.add(new Documented(place, line.strip().substring(2), false));
+      } else if (block.isEmpty() && EXAMPLE.matcher(line).matches()) {
+        found.add(new Documented(place, line.strip(), false));
       } else if (block.isEmpty()) {
         SPAN.matcher(line)
             .results()
