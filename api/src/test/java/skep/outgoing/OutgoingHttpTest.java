@@ -94,6 +94,19 @@ class OutgoingHttpTest {
   }
 
   @Test
+  void a_process_can_refuse_all_requests_for_a_while() throws Exception {
+    OutgoingHttp.refuseAll("this is a demo");
+    try {
+      assertThatIOException()
+          .isThrownBy(() -> get("localhost", certificate))
+          .withMessage("this is a demo");
+    } finally {
+      OutgoingHttp.allowAll();
+    }
+    assertThat(get("localhost", certificate)).contains("Host");
+  }
+
+  @Test
   void the_host_name_is_verified() {
     assertThatIOException()
         .isThrownBy(() -> get("127.0.0.1", certificate))

@@ -11,6 +11,7 @@ import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
+import skep.view.StandbyText;
 import skep.view.VolumeText;
 
 /// What a service's page says above its tasks: problems, addresses, traffic, data and files.
@@ -134,6 +135,20 @@ public final class ServiceFacts {
               .plus(VolumeText.sizeBytes(volume).map(size -> ", " + Amounts.bytes(size)).orElse(""))
               .plus("  " + VolumeText.state(volume), Style.of(VolumeText.tone(volume)))
               .plus(others.isEmpty() ? "" : "  also on " + others, Style.DIM));
+      var copies = Line.EMPTY;
+      if (volume.standby().isPresent()) {
+        var standby = VolumeTable.standby(volume, rows);
+        copies = copies.plus("standby ", Style.DIM).plus(standby.text() + "  ", standby.style());
+      }
+      if (volume.backup().isPresent()) {
+        var backup = VolumeTable.backup(volume, rows);
+        copies = copies.plus("backup ", Style.DIM).plus(backup.text(), backup.style());
+      }
+      if (copies.width() > 0) {
+        add("", copies);
+      }
+      StandbyText.runningMove(volume)
+          .ifPresent(move -> add("", Line.of(StandbyText.move(move, rows.now()), Style.WARN)));
     }
     for (var mount : service.service().spec().taskTemplate().containerSpec().mounts()) {
       if (mount.type().equals("bind")) {

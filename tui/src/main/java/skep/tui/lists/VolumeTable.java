@@ -1,5 +1,6 @@
 package skep.tui.lists;
 
+import java.util.ArrayList;
 import java.util.List;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
@@ -7,6 +8,8 @@ import skep.model.VolumeInfo.VolumeType;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.view.BackupText;
+import skep.view.StandbyText;
 import skep.view.VolumeText;
 
 /// The named volumes of all nodes.
@@ -14,25 +17,42 @@ public final class VolumeTable {
   private VolumeTable() {}
 
   public static Table<VolumeInfo> of(DashRows rows) {
-    List<Column<VolumeInfo>> columns =
-        List.of(
-            Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
-            Column.text("HOME", 6, 0, VolumeTable::home),
-            Column.number(
-                "SIZE",
-                6,
-                1,
-                row -> Cell.of(VolumeText.sizeBytes(row).map(Amounts::bytes).orElse("-")),
-                row -> (double) VolumeText.sizeBytes(row).orElse(-1L)),
-            Column.text(
-                "STATE",
-                7,
-                0,
-                row -> new Cell(VolumeText.state(row), Style.of(VolumeText.tone(row)))),
-            Column.text("USED BY", 8, 2, row -> Cell.of(String.join(" ", row.services()))),
-            Column.wide("OTHER COPIES", 12, 0, VolumeTable::otherCopies));
-    return Table.of(columns, rows.swarm().data().volumes(), row -> Ref.volume(row.name()))
-        .labelled(VolumeInfo::labels);
+    var volumes = rows.swarm().data().volumes();
+    var columns =
+        new ArrayList<Column<VolumeInfo>>(
+            List.of(
+                Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
+                Column.text("HOME", 6, 0, VolumeTable::home),
+                Column.number(
+                    "SIZE",
+                    6,
+                    1,
+                    row -> Cell.of(VolumeText.sizeBytes(row).map(Amounts::bytes).orElse("-")),
+                    row -> (double) VolumeText.sizeBytes(row).orElse(-1L)),
+                Column.text(
+                    "STATE",
+                    7,
+                    0,
+                    row -> new Cell(VolumeText.state(row), Style.of(VolumeText.tone(row))))));
+    if (volumes.stream().anyMatch(volume -> volume.standby().isPresent())) {
+      columns.add(Column.text("STANDBY", 7, 0, row -> standby(row, rows)));
+    }
+    if (volumes.stream().anyMatch(volume -> volume.backup().isPresent())) {
+      columns.add(Column.text("BACKUP", 6, 0, row -> backup(row, rows)));
+    }
+    columns.add(Column.text("USED BY", 8, 2, row -> Cell.of(String.join(" ", row.services()))));
+    columns.add(Column.wide("OTHER COPIES", 12, 1, VolumeTable::otherCopies));
+    return Table.of(columns, volumes, row -> Ref.volume(row.name())).labelled(VolumeInfo::labels);
+  }
+
+  static Cell standby(VolumeInfo volume, DashRows rows) {
+    boolean isWrong = StandbyText.trouble(volume, rows.now()).isPresent();
+    return new Cell(StandbyText.brief(volume, rows.now()), isWrong ? Style.WARN : Style.PLAIN);
+  }
+
+  static Cell backup(VolumeInfo volume, DashRows rows) {
+    boolean isWrong = BackupText.trouble(volume, rows.now()).isPresent();
+    return new Cell(BackupText.last(volume, rows.now()), isWrong ? Style.WARN : Style.PLAIN);
   }
 
   private static Cell home(VolumeInfo volume) {

@@ -44,6 +44,26 @@ final class VolumeScreenTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"volume-copies, : v o l Enter", "volume-copies-service, 3 j j Enter"})
+  void standby_copies_and_backups_have_their_age(String name, String keys) {
+    var volumes =
+        ModelJson.readList(
+            VolumeInfo.class,
+            """
+            [{"Name":"pgdata","Type":"local","State":"ok","Services":["db"],"Copies":[
+               {"NodeID":"m3","Node":"m3","NodeState":"ready","Role":"home","Exists":true,
+                "SizeBytes":41943040}],
+              "Standby":{"Interval":300000000000,"MaxPause":5000000000,"Volumes":["pgdata"],
+                "Node":"n5","NodeState":"ready","AsOf":"2026-01-01T14:01:00Z",
+                "Since":"2026-01-01T09:00:00Z"},
+              "Backup":{"Volume":"pgdata","Failure":"the repository is locked",
+                "Last":{"TakenAt":"2026-01-01T03:00:00Z","Snapshot":"1a2b3c4d"}}}]
+            """);
+
+    Golden.check(name + "-80x24", after(new SwarmData(volumes, List.of()), keys));
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "volumes, : v o l Enter",
     "volume, : v o l Enter Enter",
