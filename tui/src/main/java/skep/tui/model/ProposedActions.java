@@ -251,9 +251,14 @@ public final class ProposedActions {
             .count();
     effects.add(
         "%d task%s move%s".formatted(moving, moving == 1 ? "" : "s", moving == 1 ? "s" : ""));
-    var short_ = shortServices(targets, held);
-    if (!short_.isEmpty()) {
-      effects.add("have fewer tasks during the move: " + String.join(", ", short_));
+    var affected =
+        shortServices(targets, held).stream()
+            .collect(Collectors.partitioningBy(name -> runsOnlyOn(name, targets)));
+    for (boolean isDown : List.of(true, false)) {
+      var names = String.join(", ", affected.getOrDefault(isDown, List.of()));
+      if (!names.isEmpty()) {
+        effects.add((isDown ? "down until moved: " : "fewer tasks until moved: ") + names);
+      }
     }
     long left =
         sight.nodes().stream()
@@ -265,6 +270,12 @@ public final class ProposedActions {
             ? "NO node is left to take them: they wait as PENDING"
             : "%d node%s left to take them".formatted(left, left == 1 ? "" : "s"));
     return effects;
+  }
+
+  private boolean runsOnlyOn(String service, List<Ref> nodes) {
+    return sight.health().currentTasks().stream()
+        .filter(row -> row.isRunning() && row.task().serviceName().equals(service))
+        .allMatch(row -> row.task().nodeId().map(Ref::node).filter(nodes::contains).isPresent());
   }
 
   /// Services with tasks on these nodes.

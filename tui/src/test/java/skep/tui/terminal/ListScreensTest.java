@@ -149,6 +149,12 @@ final class ListScreensTest {
   }
 
   @Test
+  void a_drain_names_the_services_that_will_be_down() {
+    assertThat(screen(SampleShop.after(SMALL, "2 j j a d")))
+        .contains("down until moved: db", "fewer tasks until moved: api, web");
+  }
+
+  @Test
   void the_header_names_the_context() {
     var model = SampleSwarm.dashboard(SMALL);
 
