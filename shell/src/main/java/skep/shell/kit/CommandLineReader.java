@@ -97,7 +97,7 @@ public final class CommandLineReader {
       values.put(option.longestName(), List.copyOf(texts));
     }
     var positionals = new ArrayList<String>();
-    for (var positional : parsed.matchedPositionals()) {
+    for (var positional : parsed.matchedPositionalsSet()) {
       positionals.addAll(positional.stringValues());
     }
     return counted(command, values, positionals);
