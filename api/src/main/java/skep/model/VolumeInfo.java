@@ -67,7 +67,8 @@ public record VolumeInfo(
         copies,
         Optional.empty(),
         Optional.empty(),
-        List.of(), Optional.empty());
+        List.of(),
+        Optional.empty());
   }
 
   public List<CopyInfo> copies(CopyRole role) {

@@ -17,22 +17,22 @@ import org.apache.commons.io.input.CloseShieldInputStream;
 import skep.backup.VolumeArchive;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.VolumeChanges.InstallOrder;
-import skep.model.VolumeMove;
-import skep.shell.kit.Failure;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupManifest;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
+import skep.client.VolumeChanges.InstallOrder;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeMove;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
+import skep.shell.kit.Failure;
 import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
 import skep.view.BackupText;
@@ -303,7 +303,8 @@ final class VolumeRestore {
     var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
     String begun;
     try {
-      begun = session.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
+      begun =
+          session.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
     } catch (ApiException e) {
       if (Failure.of(e).exit() != Exit.TIMED_OUT) {
         discard(node, copy);
