@@ -93,10 +93,20 @@ final class MovingSwarm implements AutoCloseable {
     return skep.host(host).exec(Duration.ofMinutes(5), ("skep " + line).split(" "));
   }
 
-  /// Runs a script without single quotes in a service's container.
+  /// Runs a script without single quotes in a service's container. Docker cannot start it during
+  /// the freeze of a standby round, so then it is tried again.
   Result in(int host, String service, String script) {
-    return skep.shell(
-        host, "docker exec $(docker ps -q -f name=%s.1.) sh -c '%s'".formatted(service, script));
+    var exec = "docker exec $(docker ps -q -f name=%s.1.) sh -c '%s'".formatted(service, script);
+    var results = new ArrayList<Result>();
+    Await.within(
+        TIMEOUT,
+        service + " is not frozen",
+        () -> {
+          var result = skep.shell(host, exec);
+          results.add(result);
+          return !(result.stdout() + result.stderr()).contains("OCI runtime");
+        });
+    return results.getLast();
   }
 
   private Result sql(int host, String statement) {
