@@ -39,7 +39,9 @@ public enum View {
   VOLUMES("volumes", "vol volume volumes", Pane.of("Volumes", VolumeTable::of)),
   SECRETS("secrets", "sec secret secrets", Pane.of("Secrets", StoredFileTable::secrets)),
   CONFIGS("configs", "cfg config configs", Pane.of("Configs", StoredFileTable::configs)),
-  JOBS("jobs", "job jobs", Pane.of("Jobs", JobTable::of)),
+  /// Earlier releases open the operations with `:jobs`, so they are here too.
+  JOBS(
+      "jobs", "job jobs", Pane.of("Jobs", JobTable::of), Pane.of("Operations", OperationTable::of)),
   IMAGES(
       "images",
       "img image images",
