@@ -44,8 +44,9 @@ import skep.store.StoreFsm;
 final class ClusterRun {
   private static final Duration FAULTS = Duration.ofMinutes(10);
 
-  /// The longest grown restart delay, plus slow pulls and stops.
-  private static final Duration CONVERGE = Duration.ofMinutes(8);
+  /// The longest restart delay twice, plus slow pulls and stops. A task that is rejected while it
+  /// waits for its delay gets its successor only after that, and the successor has a delay too.
+  private static final Duration CONVERGE = Duration.ofMinutes(13);
 
   /// With some nodes that reject every task: the longest wait of a replica, plus the slowest pull.
   private static final Duration WAIT_FOR_A_NODE = Duration.ofSeconds(60 + 30);
