@@ -5,6 +5,7 @@ import static skep.lab.MovingSwarm.TIMEOUT;
 import static skep.lab.MovingSwarm.node;
 
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +48,7 @@ final class VolumeMoveFaultsTest {
     var skep = swarm.skep;
     lead(swarm);
     if (fault.equals("disk")) {
-      skep.shell(target, "mkdir -p %1$s && mount -t tmpfs -o size=1g none %1$s".formatted(STORE))
-          .ok();
+      mountStore(swarm, target);
     }
     int victim = fault.equals("leader") ? 1 : fault.equals("source") ? source : target;
     int asked = victim == 1 ? source : 1;
@@ -57,10 +57,7 @@ final class VolumeMoveFaultsTest {
         CompletableFuture.supplyAsync(() -> swarm.typed(asked, line), Thread::startVirtualThread);
     awaitPhase(swarm, asked, phase);
     if (fault.equals("disk")) {
-      var shrink =
-          "mount -o remount,size=$(($(df --output=used %1$s | tail -n 1) + 4))k %1$s"
-              .formatted(STORE);
-      Await.within(TIMEOUT, "the disk is full", () -> skep.shell(target, shrink).exit() == 0);
+      fillStore(swarm, target);
     } else {
       skep.host(victim).kill();
     }
@@ -96,6 +93,23 @@ final class VolumeMoveFaultsTest {
     swarm.startPgbench(target);
   }
 
+  /// Gives a host's copies a disk of their own.
+  private static void mountStore(MovingSwarm swarm, int host) {
+    var mount = "mkdir -p %1$s && mount -t tmpfs -o size=1g none %1$s".formatted(STORE);
+    swarm.skep.shell(host, mount).ok();
+  }
+
+  private static void fillStore(MovingSwarm swarm, int host) {
+    var shrink =
+        "mount -o remount,size=$(($(df --output=used %1$s | tail -n 1) + 4))k %1$s"
+            .formatted(STORE);
+    Await.within(TIMEOUT, "the disk is full", () -> swarm.skep.shell(host, shrink).exit() == 0);
+  }
+
+  private static void enlargeStore(MovingSwarm swarm, int host) {
+    swarm.skep.shell(host, "mount -o remount,size=1g " + STORE).ok();
+  }
+
   private static List<String> errors(Result result) {
     return result.stderr().lines().filter(line -> line.startsWith("error")).toList();
   }
@@ -126,27 +140,81 @@ final class VolumeMoveFaultsTest {
       var before = swarm.acknowledged(2);
       swarm.awaitCopyAfter(1, before.time());
       awaitRound(swarm);
-      skep.host(2).kill();
-      Await.within(
-          TIMEOUT, "the home is down", () -> swarm.inspect(1, "{{.State}}").equals("unavailable"));
+      killHome(swarm, 2);
 
-      swarm.typed(1, "volume promote --yes --detach pgdata").ok();
-      skep.host(3).kill();
-      skep.host(3).start();
-      skep.startDaemon(3);
-      Await.within(
-          TIMEOUT,
-          "the promotion ends",
-          () -> swarm.inspect(1, "{{.Move.Phase}}").matches("done|failed"));
-      if (swarm.inspect(1, "{{.Move.Phase}}").equals("failed")) {
-        System.out.println(swarm.inspect(1, "{{.Move.Error}}"));
-        swarm.typed(1, "volume promote --yes pgdata").ok();
-      }
+      promoteWithPowerCut(swarm, 3);
       reboot(swarm, 2);
       swarm.assertHas(
           3, before, "a power cut of the home in a round, and of the target in the promotion");
       assertThat(skep.running("db", 1, 2)).isZero();
       System.out.println("CELL home in a standby round, then target in the promotion");
+    }
+  }
+
+  @Test
+  void a_standby_copy_survives_full_disks_and_the_leader_in_its_promotion() {
+    try (var swarm = new MovingSwarm("manager", "true")) {
+      mountStore(swarm, 3);
+      swarm.typed(1, "node drain " + node(1)).ok();
+      swarm.typed(1, "volume update --standby 10s --max-pause 30s pgdata").ok();
+      lead(swarm);
+      assertThat(swarm.awaitCopyAfter(1, Instant.now())).isEqualTo(3);
+      awaitRound(swarm);
+      fillStore(swarm, 3);
+      Await.within(
+          TIMEOUT, "a round fails", () -> swarm.inspect(1, "{{.Standby.Error}}").contains("space"));
+      swarm.assertHas(2, swarm.acknowledged(2), "a full disk in a round");
+      enlargeStore(swarm, 3);
+      var before = swarm.acknowledged(2);
+      swarm.awaitCopyAfter(1, before.time());
+      System.out.println("CELL disk in a standby round");
+
+      killHome(swarm, 2);
+      var mayBeLost = new HashSet<>(swarm.acknowledged().postgres());
+      before.postgres().forEach(mayBeLost::remove);
+      fillStore(swarm, 3);
+      var first = swarm.typed(1, "volume promote --yes pgdata");
+      enlargeStore(swarm, 3);
+      if (first.exit() != 0) {
+        swarm.typed(1, "volume promote --yes pgdata").ok();
+      }
+      reboot(swarm, 2);
+      swarm.assertHas(3, before, "a full disk in the promotion");
+      System.out.printf("CELL disk in the promotion: exit %d %s%n", first.exit(), errors(first));
+
+      lead(swarm);
+      var all = swarm.acknowledged(3);
+      var kept = all.postgres().stream().filter(row -> !mayBeLost.contains(row)).toList();
+      before = new MovingSwarm.Acknowledged(kept, all.sqlite(), all.time());
+      assertThat(swarm.awaitCopyAfter(1, before.time())).isEqualTo(2);
+      killHome(swarm, 3);
+      promoteWithPowerCut(swarm, 1);
+      reboot(swarm, 3);
+      swarm.assertHas(2, before, "a power cut of the leader in the promotion");
+      assertThat(swarm.skep.running("db", 1, 3)).isZero();
+      System.out.println("CELL leader in the promotion");
+    }
+  }
+
+  private static void killHome(MovingSwarm swarm, int host) {
+    swarm.skep.host(host).kill();
+    Await.within(
+        TIMEOUT, "the home is down", () -> swarm.inspect(1, "{{.State}}").equals("unavailable"));
+  }
+
+  /// Repeats the command if the promotion fails.
+  private static void promoteWithPowerCut(MovingSwarm swarm, int victim) {
+    swarm.typed(1, "volume promote --yes --detach pgdata").ok();
+    swarm.skep.host(victim).kill();
+    swarm.skep.host(victim).start();
+    swarm.skep.startDaemon(victim);
+    Await.within(
+        TIMEOUT,
+        "the promotion ends",
+        () -> swarm.inspect(1, "{{.Move.Phase}}").matches("done|failed"));
+    if (swarm.inspect(1, "{{.Move.Phase}}").equals("failed")) {
+      System.out.println(swarm.inspect(1, "{{.Move.Error}}"));
+      swarm.typed(1, "volume promote --yes pgdata").ok();
     }
   }
 
