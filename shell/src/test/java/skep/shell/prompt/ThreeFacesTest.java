@@ -54,10 +54,10 @@ class ThreeFacesTest {
 
   @Test
   void one_command_and_the_prompt_print_the_same() throws IOException {
-    // contexts are kept on this machine: what one line does, the next one sees
+    // these read or change the home, where one line sees what the others have done
     var all =
         commands()
-            .filter(command -> !command.path().getFirst().equals("context"))
+            .filter(command -> !command.path().getFirst().matches("context|uninstall"))
             .flatMap(command -> lines(command).stream())
             .toList();
     var keys = new StringBuilder();
