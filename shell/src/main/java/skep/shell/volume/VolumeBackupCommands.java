@@ -81,7 +81,7 @@ public final class VolumeBackupCommands {
             .examples(
                 "skep volume backup pgdata pgdata.tar",
                 "skep volume backup --command 'pg_dumpall -U postgres' pgdata all.sql",
-                "skep volume backup --repo /mnt/backups --password-secret restic --schedule @daily --keep daily=7 pgdata",
+                "skep volume backup --repo /backup --password-secret pw --schedule @daily data",
                 "skep volume backup pgdata")
             .runs(VolumeBackupCommands::runBackup),
         Command.of("volume restore", "Replace a volume's data with a backup; asks first")
