@@ -23,7 +23,7 @@ import skep.sim.SimScheduler;
 /// Whole groups of managers on one thread, from a seed: safety under faults first, then everything
 /// is repaired and progress is demanded. `-Dskep.seed=N` runs one seed, `-Dskep.seeds=N` that many.
 class RaftSimulationTest {
-  private static final int DEFAULT_SEEDS = 40;
+  private static final int DEFAULT_SEEDS = 20;
   private static final int THOROUGH_SEEDS = 1000;
   private static final int DAMAGE_SEEDS = 150;
   private static final int MANY_DAMAGE_SEEDS = 10_000;

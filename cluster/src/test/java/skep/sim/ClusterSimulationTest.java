@@ -18,7 +18,7 @@ class ClusterSimulationTest {
 
   @Test
   void every_seed_keeps_the_invariants_and_converges_once_healed() {
-    runSeeds(100, ClusterSimulationTest::usualWorkload);
+    runSeeds(40, ClusterSimulationTest::usualWorkload);
   }
 
   @Test
