@@ -47,7 +47,7 @@ public final class StandbyReconciler implements Reconciler {
 
   @Override
   public Plan reconcile(Inputs inputs) {
-    // An id that is no service's is that of a removed service, or of a standby whose time has come.
+    // A dirty id without a service belongs to a removed service, or to a standby that is due.
     boolean isConcerned =
         !inputs.dirty().volumes().isEmpty()
             || inputs.dirty().services().stream()
