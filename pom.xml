@@ -12,6 +12,7 @@
   <modules>
     <module>patched/picocli</module>
     <module>patched/microraft</module>
+    <module>base</module>
     <module>api</module>
     <module>ingress</module>
     <module>cluster</module>
@@ -50,9 +51,6 @@
     <errorprone.version>2.52.0</errorprone.version>
     <junit.version>6.1.3</junit.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <!-- JSON adapters generated at compile time are not ours to mend, hence the excluded path.
-         The checks switched off argue with choices of the style guide. -->
-    <skep.lint>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CustomGeneratedCodeAnnotations=io.avaje.jsonb.spi.Generated -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</skep.lint>
     <!-- tests with one of these tags do not run; see the profiles `lab` and `slow` -->
     <skep.excluded.tags>lab,slow</skep.excluded.tags>
   </properties>
@@ -126,6 +124,11 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-base</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>skep</groupId>
@@ -455,15 +458,6 @@
             </googleJavaFormat>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -471,37 +465,19 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <showWarnings>true</showWarnings>
+          <showWarnings>false</showWarnings>
           <parameters>true</parameters>
           <!-- no names of local variables, which a daemon would keep in memory -->
           <debuglevel>source,lines</debuglevel>
           <compilerArgs>
-            <arg>-Xlint:all,-processing</arg>
-            <arg>-Werror</arg>
             <!-- `+` of strings as a StringBuilder: else the JVM generates classes for it while it runs -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <!-- of record-builder only what is used: copy methods, and the builder under them -->
             <arg>-AprefixEnclosingClassNames=false</arg>
             <arg>-AinheritComponentAnnotations=false</arg>
             <arg>-AenableGetters=false</arg>
             <arg>-AaddStaticBuilder=false</arg>
-            <arg>${skep.lint}</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
 
@@ -529,24 +505,6 @@
           </dependency>
         </dependencies>
       </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>declared-is-used</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>analyze-only</goal>
-            </goals>
-            <configuration>
-              <failOnWarning>true</failOnWarning>
-              <ignoreNonCompile>true</ignoreNonCompile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -566,21 +524,80 @@
         <surefire.includes>**/*Test.java,**/*Benchmark.java</surefire.includes>
       </properties>
     </profile>
-    <!-- for trying a change: compiles three times as fast, since nothing is linted or formatted -->
+    <!-- What .ci/lint runs, up to the phase process-test-classes. It has a directory of its own,
+         because the compiler would skip classes that were compiled without lint. -->
     <profile>
-      <id>quick</id>
-      <properties>
-        <skep.lint>-nowarn</skep.lint>
-        <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <mdep.analyze.skip>true</mdep.analyze.skip>
-      </properties>
+      <id>lint</id>
+      <build>
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <!-- Generated JSON adapters are excluded. The checks that are off conflict with the style guide. -->
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CustomGeneratedCodeAnnotations=io.avaje.jsonb.spi.Generated -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>declared-is-used</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <ignoreNonCompile>true</ignoreNonCompile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
-    <!-- With `quick`: what ./skep and packaging/build run. It has a directory of its own, because
-         `verify` would take classes that were compiled without lint for up to date. -->
+    <!-- What ./skep and packaging/build run. It has a directory of its own, so that it can run beside
+         the tests. -->
     <profile>
       <id>run</id>
       <properties>
+        <enforcer.skip>true</enforcer.skip>
         <maven.test.skip>true</maven.test.skip>
       </properties>
       <build>
