@@ -13,6 +13,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.avaje</groupId>
       <artifactId>avaje-json-core</artifactId>
     </dependency>

@@ -13,6 +13,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.cronutils</groupId>
       <artifactId>cron-utils</artifactId>
     </dependency>

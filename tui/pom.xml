@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-api</artifactId>
     </dependency>
     <dependency>

@@ -38,6 +38,7 @@ class FloorsTest {
   private static final String DECISIONS = "decisions";
   private static final String STORE = "store";
   private static final String MODEL = "model";
+  private static final String BASE = "base";
 
   private static final String[] ADAPTER_PACKAGES = {
     "skep.raft..",
@@ -205,7 +206,7 @@ class FloorsTest {
             .orShould()
             .resideInAnyPackage(PURE_PACKAGES)
             .orShould()
-            .resideInAnyPackage("skep.node..", "skep.proxy", "skep.loop")
+            .resideInAnyPackage("skep.node..", "skep.proxy", "skep.loop", "skep.base")
             .orShould()
             // what describes the module, and the list of its JSON adapters
             .resideInAnyPackage("skep", "skep.jsonb", "skep.ingress.jsonb"));
@@ -215,6 +216,7 @@ class FloorsTest {
   void the_module_api_has_no_daemon_in_it() {
     var api =
         new String[] {
+          "skep.base",
           "skep.text..",
           "skep.model..",
           "skep.client..",
@@ -257,6 +259,8 @@ class FloorsTest {
             .definedBy("skep.store..")
             .layer(MODEL)
             .definedBy("skep.model..", "skep.text..")
+            .layer(BASE)
+            .definedBy("skep.base")
             .whereLayer(NODE)
             .mayNotBeAccessedByAnyLayer()
             .whereLayer(ADAPTERS)
@@ -270,8 +274,10 @@ class FloorsTest {
             .whereLayer(STORE)
             .mayOnlyBeAccessedByLayers(NODE, ADAPTERS, LOOPS, DECISIONS)
             .whereLayer(MODEL)
-            .mayNotAccessAnyLayer()
+            .mayOnlyAccessLayers(BASE)
             .whereLayer(EVENT_LOOP)
+            .mayOnlyAccessLayers(BASE)
+            .whereLayer(BASE)
             .mayNotAccessAnyLayer());
   }
 
@@ -366,6 +372,13 @@ class FloorsTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.io", "java.net..", "java.nio.file..", "java.nio.channels.."));
+  }
+
+  @Test
+  void pure_code_uses_only_the_pure_tools() {
+    pure(
+        "use a tool with effects",
+        access -> access.getTargetOwner().getName().matches("skep\\.base\\.(?!Backoff|Hashes).*"));
   }
 
   /// These iterate in an order salted per JVM or given by the hash: two managers would decide

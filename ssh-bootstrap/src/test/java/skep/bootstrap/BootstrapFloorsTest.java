@@ -74,7 +74,8 @@ class BootstrapFloorsTest {
             resideInAPackage("skep..")
                 .and(
                     DescribedPredicate.not(
-                        resideInAnyPackage("skep.bootstrap..", "skep.text", "skep.outgoing"))))
+                        resideInAnyPackage(
+                            "skep.bootstrap..", "skep.base", "skep.text", "skep.outgoing"))))
         .check(CLASSES);
   }
 
@@ -104,6 +105,9 @@ class BootstrapFloorsTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("java.io", "java.net..", "java.nio.file..", "java.util.concurrent..")
+        .orShould()
+        .dependOnClassesThat()
+        .haveNameMatching("skep\\.base\\.(?!Backoff|Hashes).*")
         .check(CLASSES);
     noClasses()
         .that()

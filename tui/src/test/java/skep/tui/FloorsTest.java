@@ -34,6 +34,7 @@ final class FloorsTest {
             .dependOnClassesThat()
             .resideOutsideOfPackages(
                 "skep.tui..",
+                "skep.base",
                 "skep.client..",
                 "skep.view..",
                 "skep.watch..",
@@ -74,7 +75,10 @@ final class FloorsTest {
                 "skep.tui.live")
             .orShould()
             .dependOnClassesThat()
-            .haveNameMatching("java\\.lang\\.Thread.*|java\\.util\\.Random|java\\.time\\.Clock"));
+            .haveNameMatching("java\\.lang\\.Thread.*|java\\.util\\.Random|java\\.time\\.Clock")
+            .orShould()
+            .dependOnClassesThat()
+            .haveNameMatching("skep\\.base\\.(?!Backoff|Hashes).*"));
     check(
         noClasses()
             .that()

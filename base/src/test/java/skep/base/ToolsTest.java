@@ -1,0 +1,75 @@
+package skep.base;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ToolsTest {
+  @Test
+  void a_file_is_replaced_whole_or_not_at_all(@TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("file.tmp"), "left by a crash");
+    var file = AtomicFile.at(directory.resolve("file")).permissions("rwxrwxrwx").write("old");
+    AtomicFile.Content failing =
+        temporary -> {
+          throw new IOException(mode(Files.writeString(temporary, "new")));
+        };
+    assertThatThrownBy(() -> AtomicFile.at(file).fill(failing)).hasMessage("rw-------");
+    assertThat(file).hasContent("old");
+    assertThat(mode(file)).isEqualTo("rwxrwxrwx");
+    assertThat(directory.toFile().list()).containsExactly("file");
+  }
+
+  @Test
+  void concurrent_writers_do_not_share_a_temporary_file(@TempDir Path directory)
+      throws IOException {
+    var file = directory.resolve("file");
+    AtomicFile.at(file)
+        .concurrent()
+        .fill(
+            temporary -> {
+              Files.writeString(temporary, "last");
+              AtomicFile.at(file).concurrent().write("first");
+            });
+    assertThat(file).hasContent("last");
+  }
+
+  @Test
+  void deleting_a_tree_follows_no_link(@TempDir Path directory) throws IOException {
+    var kept = Files.createDirectories(directory.resolve("outside/kept"));
+    var closed = Directories.createPrivate(directory.resolve("tree/closed"));
+    Files.createSymbolicLink(closed.resolve("link"), directory.resolve("outside"));
+    Files.setPosixFilePermissions(closed, Set.of());
+    Files.createSymbolicLink(directory.resolve("link"), directory.resolve("outside"));
+    for (var name : new String[] {"tree", "link", "missing"}) {
+      Directories.deleteTree(directory.resolve(name));
+    }
+    assertThat(directory.toFile().list()).containsExactly("outside");
+    assertThat(kept).exists();
+  }
+
+  @Test
+  void sha256_has_the_value_of_the_standard() {
+    assertThat(Hashes.sha256Hex("abc"))
+        .isEqualTo("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
+  }
+
+  @Test
+  void a_delay_doubles_up_to_its_limit() {
+    assertThat(IntStream.of(-1, 0, 1, 2, 3, 64, Integer.MAX_VALUE))
+        .map(count -> Backoff.delay(ofSeconds(3), ofSeconds(20), count).toSeconds())
+        .containsExactly(3L, 3L, 6L, 12L, 20L, 20L, 20L);
+  }
+
+  private static String mode(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+  }
+}
