@@ -9,15 +9,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.base.ProgramResult.Ending;
+import skep.base.ProcessResult.Ending;
 
 @Timeout(60)
-class ProgramTest {
+class SubprocessTest {
   @Test
   void streams_stay_separate_and_full_pipes_do_not_block() {
     var text = "ä".repeat(500_000);
     var result = sh("tee /dev/stderr; echo end; exit 3").input(text).run();
-    assertThat(result).isEqualTo(new ProgramResult(Ending.EXITED, 3, text + "end\n", text));
+    assertThat(result).isEqualTo(new ProcessResult(Ending.EXITED, 3, text + "end\n", text));
   }
 
   @Test
@@ -36,8 +36,8 @@ class ProgramTest {
   @Test
   void an_interrupt_kills_it_unless_it_is_a_system_tool() {
     Thread.currentThread().interrupt();
-    assertThat(Program.of("sleep", "100").run().ending()).isEqualTo(Ending.INTERRUPTED);
-    assertThat(Program.system("sh", "-c", "sleep 0.1; echo $LC_ALL").run().stdout())
+    assertThat(Subprocess.of("sleep", "100").run().ending()).isEqualTo(Ending.INTERRUPTED);
+    assertThat(Subprocess.system("sh", "-c", "sleep 0.1; echo $LC_ALL").run().stdout())
         .isEqualTo("C\n");
     assertThat(Thread.interrupted()).isTrue();
     assertThat(ProcessHandle.current().children()).isEmpty();
@@ -51,13 +51,13 @@ class ProgramTest {
 
   @Test
   void a_failure_has_a_reason() {
-    assertThat(Program.of("/no/such").run().why())
+    assertThat(Subprocess.of("/no/such").run().why())
         .isEqualTo("the program /no/such cannot be run; is it installed?");
     assertThat(sh("echo out; echo error >&2; false").run().why()).isEqualTo("error");
     assertThat(sh("cat; exit 4").run().why()).isEqualTo("exit code 4");
   }
 
-  private static Program sh(String script) {
-    return Program.of("sh", "-c", script).timeout(Duration.ofSeconds(50));
+  private static Subprocess sh(String script) {
+    return Subprocess.of("sh", "-c", script).timeout(Duration.ofSeconds(50));
   }
 }

@@ -2,8 +2,9 @@ package skep.base;
 
 import java.io.IOException;
 
-/// How a [Program] ended. If it did not exit by itself, `code` is 127 and `stderr` has the reason.
-public record ProgramResult(Ending ending, int code, String stdout, String stderr) {
+/// How a [Subprocess] ended. If it did not exit by itself, `code` is 127 and `stderr` has the
+/// reason.
+public record ProcessResult(Ending ending, int code, String stdout, String stderr) {
   public enum Ending {
     EXITED,
     /// It could not be started, or its pipes failed.
@@ -12,8 +13,8 @@ public record ProgramResult(Ending ending, int code, String stdout, String stder
     INTERRUPTED
   }
 
-  static ProgramResult failed(Ending ending, String reason) {
-    return new ProgramResult(ending, 127, "", reason);
+  static ProcessResult failed(Ending ending, String reason) {
+    return new ProcessResult(ending, 127, "", reason);
   }
 
   public boolean isOk() {
@@ -26,7 +27,7 @@ public record ProgramResult(Ending ending, int code, String stdout, String stder
   }
 
   /// For callers that treat anything but an exit as an exception.
-  public ProgramResult requireExit() throws IOException, InterruptedException {
+  public ProcessResult requireExit() throws IOException, InterruptedException {
     return switch (ending) {
       case EXITED -> this;
       case NOT_RUN, TIMED_OUT -> throw new IOException(stderr);

@@ -13,11 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import skep.base.ProgramResult.Ending;
+import skep.base.ProcessResult.Ending;
 
 /// Another program. [#run] waits for it and collects its output; [#start] leaves a long-lived or
 /// interactive one to the caller. Its streams are pipes unless they are redirected.
-public final class Program {
+public final class Subprocess {
   public static final Redirect NO_INPUT = Redirect.from(new File("/dev/null"));
   private static final Duration TERM_TIMEOUT = Duration.ofSeconds(1);
 
@@ -27,101 +27,101 @@ public final class Program {
   private String input = "";
   private boolean isInterruptible = true;
 
-  private Program(List<String> words) {
+  private Subprocess(List<String> words) {
     builder = new ProcessBuilder(List.copyOf(words));
   }
 
-  public static Program of(String... words) {
+  public static Subprocess of(String... words) {
     return of(List.of(words));
   }
 
-  public static Program of(List<String> words) {
-    return new Program(words);
+  public static Subprocess of(List<String> words) {
+    return new Subprocess(words);
   }
 
-  public static Program system(String... words) {
+  public static Subprocess system(String... words) {
     return system(List.of(words));
   }
 
   /// A tool that reads or changes the host, such as `nft`. Its output is not translated, and an
   /// interrupt does not stop it halfway.
-  public static Program system(List<String> words) {
+  public static Subprocess system(List<String> words) {
     return of(words).environment(Map.of("LC_ALL", "C")).uninterruptible();
   }
 
-  public Program in(Path directory) {
+  public Subprocess in(Path directory) {
     builder.directory(directory.toFile());
     return this;
   }
 
   /// Adds to the inherited variables.
-  public Program environment(Map<String, String> variables) {
+  public Subprocess environment(Map<String, String> variables) {
     builder.environment().putAll(variables);
     return this;
   }
 
   /// Replaces the inherited variables.
-  public Program onlyEnvironment(Map<String, String> variables) {
+  public Subprocess onlyEnvironment(Map<String, String> variables) {
     builder.environment().clear();
     return environment(variables);
   }
 
-  public Program environmentDefault(String name, String value) {
+  public Subprocess environmentDefault(String name, String value) {
     builder.environment().putIfAbsent(name, value);
     return this;
   }
 
-  public Program stdin(Redirect source) {
+  public Subprocess stdin(Redirect source) {
     builder.redirectInput(source);
     return this;
   }
 
-  public Program stdout(Redirect target) {
+  public Subprocess stdout(Redirect target) {
     builder.redirectOutput(target);
     return this;
   }
 
-  public Program stderr(Redirect target) {
+  public Subprocess stderr(Redirect target) {
     builder.redirectError(target);
     return this;
   }
 
   /// Sends stderr to stdout. Only for output that is shown or logged, never parsed.
-  public Program mergeStderr() {
+  public Subprocess mergeStderr() {
     builder.redirectErrorStream(true);
     return this;
   }
 
-  public Program inheritStreams() {
+  public Subprocess inheritStreams() {
     builder.inheritIO();
     return this;
   }
 
   /// What [#run] writes to stdin; nothing by default.
-  public Program input(String text) {
+  public Subprocess input(String text) {
     input = text;
     return this;
   }
 
   /// The charset of [#run]'s input and output; UTF-8 by default.
-  public Program charset(Charset value) {
+  public Subprocess charset(Charset value) {
     charset = value;
     return this;
   }
 
   /// The timeout of [#run]; 10 s by default.
-  public Program timeout(Duration value) {
+  public Subprocess timeout(Duration value) {
     timeout = value;
     return this;
   }
 
   /// For a program that the user watches and can interrupt.
-  public Program noTimeout() {
+  public Subprocess noTimeout() {
     return timeout(Duration.ofNanos(Long.MAX_VALUE));
   }
 
   /// Makes [#run] finish on an interrupted thread too, as cleaning up must.
-  public Program uninterruptible() {
+  public Subprocess uninterruptible() {
     isInterruptible = false;
     return this;
   }
@@ -133,13 +133,13 @@ public final class Program {
 
   /// Runs it to its end. On a timeout or an interrupt it is killed with its descendants. The thread
   /// keeps its interrupt status.
-  public ProgramResult run() {
+  public ProcessResult run() {
     var name = builder.command().getFirst();
     Process process;
     try {
       process = start();
     } catch (IOException _) {
-      return ProgramResult.failed(
+      return ProcessResult.failed(
           Ending.NOT_RUN, "the program %s cannot be run; is it installed?".formatted(name));
     }
     var stdout = new ByteArrayOutputStream();
@@ -154,14 +154,14 @@ public final class Program {
         int bytes =
             drain(process.getInputStream(), stdout) + drain(process.getErrorStream(), stderr);
         if (hasExited) {
-          return new ProgramResult(
+          return new ProcessResult(
               Ending.EXITED,
               process.exitValue(),
               stdout.toString(charset),
               stderr.toString(charset));
         }
         if (System.nanoTime() - start > timeout.toNanos()) {
-          return ProgramResult.failed(
+          return ProcessResult.failed(
               Ending.TIMED_OUT, "%s did not end within %d s".formatted(name, timeout.toSeconds()));
         }
         try {
@@ -169,12 +169,12 @@ public final class Program {
         } catch (InterruptedException _) {
           isInterrupted = true;
           if (isInterruptible) {
-            return ProgramResult.failed(Ending.INTERRUPTED, name + " was interrupted");
+            return ProcessResult.failed(Ending.INTERRUPTED, name + " was interrupted");
           }
         }
       }
     } catch (IOException e) {
-      return ProgramResult.failed(Ending.NOT_RUN, name + ": " + e.getMessage());
+      return ProcessResult.failed(Ending.NOT_RUN, name + ": " + e.getMessage());
     } finally {
       kill(process, TERM_TIMEOUT);
       if (isInterrupted) {
