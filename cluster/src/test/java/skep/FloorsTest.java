@@ -79,12 +79,12 @@ class FloorsTest {
     "skep.engine",
     "skep.session..",
     "skep.containers..",
-    "skep.copier",
-    "skep.files",
+    "skep.data.copier",
+    "skep.data.files",
     "skep.tree",
     "skep.transfer",
     "skep.delivery",
-    "skep.backups",
+    "skep.data.backups",
     "skep.api.backups",
     "skep.oci",
     "skep.api.images",
@@ -92,6 +92,8 @@ class FloorsTest {
     "skep.api.rehearse",
     "skep.api.transfers",
     "skep.command",
+    "skep.libc",
+    "skep.pem",
     "skep.overlay"
   };
   private static final String[] DECISION_PACKAGES = {
@@ -102,6 +104,7 @@ class FloorsTest {
     "skep.scheduler..",
     "skep.reconcile..",
     "skep.ingress.table..",
+    "skep.routing",
     "skep.ingress.http..",
     "skep.ingress.http2..",
     "skep.certificates..",
@@ -110,7 +113,7 @@ class FloorsTest {
     "skep.history",
     "skep.rehearse..",
     "skep.revisions",
-    "skep.volumes..",
+    "skep.data.volumes..",
     "skep.overlay.plan..",
     "skep.overlay.table..",
     "skep.template..",
@@ -129,6 +132,7 @@ class FloorsTest {
     "skep.scheduler..",
     "skep.reconcile..",
     "skep.ingress.table..",
+    "skep.routing",
     "skep.ingress.http..",
     "skep.ingress.http2..",
     "skep.certificates..",
@@ -137,7 +141,7 @@ class FloorsTest {
     "skep.history",
     "skep.rehearse..",
     "skep.revisions",
-    "skep.volumes..",
+    "skep.data.volumes..",
     "skep.overlay.plan..",
     "skep.overlay.table..",
     "skep.template..",
@@ -188,7 +192,7 @@ class FloorsTest {
           "skep.store.StoreAction",
           "skep.session.AgentMessage",
           "skep.agent.EngineOperation",
-          "skep.manager.ControlRequest");
+          "skep.manager.requests.ControlRequest");
 
   @Test
   void there_are_classes_to_check() {
@@ -209,7 +213,7 @@ class FloorsTest {
             .resideInAnyPackage("skep.node..", "skep.proxy", "skep.loop", "skep.base")
             .orShould()
             // what describes the module, and the list of its JSON adapters
-            .resideInAnyPackage("skep", "skep.jsonb", "skep.ingress.jsonb"));
+            .resideInAnyPackage("skep", "skep.data", "skep.jsonb", "skep.ingress.jsonb"));
   }
 
   @Test
@@ -310,7 +314,8 @@ class FloorsTest {
     onlyIn("com.fasterxml.jackson..", "skep.engine.docker..");
     onlyIn("org.jgroups..", "skep.raft..", "skep.transport..");
     onlyIn("io.microraft..", "skep.raft..");
-    onlyIn("org.bouncycastle..", "skep.ca..", "skep.backup..", "skep.ingress.password..");
+    onlyIn(
+        "org.bouncycastle..", "skep.ca..", "skep.pem", "skep.backup..", "skep.ingress.password..");
     onlyIn("com.cronutils..", "skep.cron");
     onlyIn("io.netty..", "skep.ingress.boring..");
     onlyIn(

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
-import skep.node.CopierProcess;
 import skep.node.DaemonMain;
-import skep.node.ResolverProcess;
+import skep.node.process.CopierProcess;
+import skep.node.process.ResolverProcess;
 import skep.proxy.ProxyMain;
 import skep.shell.ContextFlag;
 import skep.shell.NodeEntries;
@@ -54,7 +54,7 @@ public final class Main {
       System.exit(daemon(console, environment));
     }
     if (words.length == 2 && words[0].equals("__train") && words[1].equals("daemon")) {
-      System.exit(rehearsal(console, environment));
+      System.exit(trainingRun(console, environment));
     }
     Thread.setDefaultUncaughtExceptionHandler((_, bug) -> report(bug));
     var endpoint = endpoint(Utf8Arguments.words(List.of(words)), console);
@@ -62,7 +62,7 @@ public final class Main {
     console.out().flush();
     exit = isLost(out, console) && exit == Exit.OK.code() ? Exit.FAILED.code() : exit;
     console.err().flush();
-    if (Program.isRehearsal(endpoint.words())) {
+    if (Program.isTrainingRun(endpoint.words())) {
       System.exit(exit);
     }
     // System.exit asks for a logger first, which opens the jar: as long as a whole command takes.
@@ -102,9 +102,9 @@ public final class Main {
   }
 
   /// For the daemon's archive of classes, which is to have nothing of the commands.
-  private static int rehearsal(Console console, Map<String, String> environment) {
+  private static int trainingRun(Console console, Map<String, String> environment) {
     try {
-      DaemonMain.rehearse(environment, version());
+      DaemonMain.train(environment, version());
       return Exit.OK.code();
     } catch (IOException e) {
       console.warn("error: " + e.getMessage());

@@ -15,7 +15,7 @@ import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 
 /// Admission of nodes to the swarm, on managers. Never blocks; any thread may call it. Refusals are
-/// {@link skep.manager.ControlException}s with Docker's text.
+/// {@link skep.manager.requests.ControlException}s with Docker's text.
 public interface Admission {
 
   /// PEM of the root certificates; public.

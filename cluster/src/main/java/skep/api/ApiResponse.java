@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import skep.api.json.DockerJson;
 import skep.client.ApiException.ErrorBody;
-import skep.manager.ControlException;
+import skep.manager.requests.ControlException;
 
 /// An API response, independent of its transport.
 ///

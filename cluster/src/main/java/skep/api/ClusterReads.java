@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import skep.manager.Lookup;
+import skep.manager.requests.Lookup;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.store.ClusterState;

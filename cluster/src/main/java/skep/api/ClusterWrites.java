@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import skep.api.view.DryRunView;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject.ObjectKind;
 
 /// Changes of the swarm, on the leader: submits requests to the leader loop, or previews them.

@@ -1,7 +1,7 @@
 package skep.api;
 
 import skep.api.ApiRequest.Origin;
-import skep.manager.ControlException;
+import skep.manager.requests.ControlException;
 
 /// Limit of forwarding a request. A worker forwards it to a manager, and that one to the leader; a
 /// third time means that the managers disagree about the leader.

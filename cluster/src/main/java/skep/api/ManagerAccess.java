@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import skep.client.ManagerReport.PeerReport;
 import skep.ingress.table.IngressFacts;
-import skep.manager.ControlRequest;
 import skep.manager.LeaderLoop.Preview;
+import skep.manager.requests.ControlRequest;
 import skep.model.Cluster.JoinTokens;
 import skep.model.Epoch;
 import skep.model.HistoryEntry.Author;
@@ -35,8 +35,8 @@ public interface ManagerAccess {
   record CertificateLife(Instant issued, Instant expires) {}
 
   /// Sends a request to the leader loop; for the leader only. Completes with the id of the created
-  /// object, or another text. Fails with {@link skep.manager.ControlException} when refused, and
-  /// with {@link skep.manager.StoreException} when the log did not accept it.
+  /// object, or another text. Fails with {@link skep.manager.requests.ControlException} when
+  /// refused, and with {@link skep.manager.StoreException} when the log did not accept it.
   ///
   /// @param requestId the same for a retry, which gets the first answer again
   /// @param author with one, the history records what the request changes
@@ -93,9 +93,9 @@ public interface ManagerAccess {
   @FunctionalInterface
   interface NodeCalls {
 
-    /// Completes with the node's answer. Fails with {@link skep.manager.ControlException} of kind
-    /// `PRECONDITION` when the node has no session with this manager, or does not begin to answer
-    /// within `limit`.
+    /// Completes with the node's answer. Fails with {@link skep.manager.requests.ControlException}
+    /// of kind `PRECONDITION` when the node has no session with this manager, or does not begin to
+    /// answer within `limit`.
     ///
     /// @param request with one of the paths in package `containers`
     CompletableFuture<ApiResponse> call(String nodeId, ApiRequest request, Duration limit);

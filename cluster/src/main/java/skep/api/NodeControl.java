@@ -18,7 +18,7 @@ import skep.overlay.Overlay;
 import skep.transfer.Transfers;
 
 /// The API's port to this node's membership. Never blocks; any thread may call it. Refusals are
-/// {@link skep.manager.ControlException}s with Docker's text.
+/// {@link skep.manager.requests.ControlException}s with Docker's text.
 public interface NodeControl {
 
   /// Creates a swarm with this node as its first manager; completes with the node's id.
@@ -42,7 +42,7 @@ public interface NodeControl {
   }
 
   /// Checks a step and describes its effect, without doing it.
-  CompletableFuture<DryRun> rehearse(Step step);
+  CompletableFuture<DryRun> dryRun(Step step);
 
   /// Unlocks this manager after a restart.
   ///
@@ -69,7 +69,7 @@ public interface NodeControl {
   Optional<ManagerAccess> manager();
 
   /// Disaster recovery by an operator on this host. Never blocks; any thread may call it. Refusals
-  /// are {@link skep.manager.ControlException}s.
+  /// are {@link skep.manager.requests.ControlException}s.
   interface RecoveryControl {
 
     /// Asks every known manager for its state. Refused on a node that is no manager.

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 public interface PeerCalls {
 
   /// Completes with the answer within about `limit`. Fails with {@link
-  /// skep.manager.ControlException}: of kind `NO_MANAGER` when the request was certainly not
-  /// received, `OUTCOME_UNKNOWN` when it may have been.
+  /// skep.manager.requests.ControlException}: of kind `NO_MANAGER` when the request was certainly
+  /// not received, `OUTCOME_UNKNOWN` when it may have been.
   ///
   /// @param address `host:port` of the manager's swarm port
   CompletableFuture<ApiResponse> call(String address, ApiRequest request, Duration limit);

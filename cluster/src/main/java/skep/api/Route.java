@@ -18,7 +18,8 @@ public record Route(
     WorkerAccess workers,
     boolean isFreeForOwnNode) {
 
-  /// Component that answers the request; a handler may throw {@link skep.manager.ControlException}.
+  /// Component that answers the request; a handler may throw {@link
+  /// skep.manager.requests.ControlException}.
   public sealed interface Answerer {
 
     /// This node; only for an operator on this host.

@@ -7,6 +7,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.model.RootKey;
+import skep.pem.CaException;
+import skep.pem.Pem;
 
 /// Signer of node certificates: the swarm's root CA. During a rotation it is the next root, whose
 /// key the old root has certified for nodes that know only the old one.

@@ -8,6 +8,8 @@ import java.security.cert.X509Certificate;
 import java.util.regex.Pattern;
 import skep.ca.RandomIds.Base36;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
+import skep.pem.Pem;
 
 /// Join token: a pin of the swarm's root CA and a shared secret that determines the role. Its text
 /// is `SKEPTKN-1-<root digest>-<secret>`. The layout is Swarm's; the prefix is not, because the

@@ -7,6 +7,7 @@ import java.util.Date;
 import skep.model.Cluster.JoinTokens;
 import skep.model.RootKey;
 import skep.model.RootKey.RootRotation;
+import skep.pem.CaException;
 
 /// Start of a rotation of the swarm's root CA: creates the next root, its key certified by the old
 /// one, and join tokens that pin it. Everything is created before anything is written.

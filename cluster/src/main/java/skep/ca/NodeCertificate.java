@@ -4,6 +4,8 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import skep.pem.CaException;
+import skep.pem.Pem;
 
 /// A node's certificate and the roots that verify it. Contains no secret.
 ///

@@ -16,6 +16,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
+import skep.pem.CaException;
+import skep.pem.Pem;
 import skep.seal.PrivateFiles;
 import skep.seal.SealKey;
 import skep.seal.SealKey.SealException;

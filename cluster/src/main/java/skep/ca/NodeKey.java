@@ -14,6 +14,8 @@ import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
+import skep.pem.CaException;
+import skep.pem.Pem;
 
 /// An ECDSA P-256 key pair of a node or a root CA. `toString` prints `***`; only {@link #toPem}
 /// returns the private key.

@@ -12,6 +12,7 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 import org.jspecify.annotations.Nullable;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
 
 /// Identity of a certificate's holder. In a session of {@link SwarmTls} it is verified; from a
 /// certificate alone it is only a claim.

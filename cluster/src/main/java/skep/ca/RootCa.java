@@ -34,6 +34,8 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import skep.ca.RandomIds.Base36;
 import skep.model.NodeDescription.TlsInfo;
+import skep.pem.CaException;
+import skep.pem.Pem;
 
 /// The swarm's root CA: a self-signed certificate and its key, held by managers only. Immutable and
 /// thread-safe. `toString` hides the key.

@@ -25,6 +25,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
 
 /// TLS 1.3 between the nodes of a swarm: for members ({@link #mutual}, {@link #welcoming}), and for
 /// hosts that are about to join (the static factories).

@@ -12,7 +12,6 @@ import skep.certificates.CertificateStep.Ask;
 import skep.certificates.CertificateStep.Issue;
 import skep.certificates.CertificateStep.PlaceOrder;
 import skep.certificates.CertificateStep.UpdateAccount;
-import skep.ingress.table.IngressRouter;
 import skep.model.AcmeAccount;
 import skep.model.AcmeBinding;
 import skep.model.Certificate;
@@ -22,6 +21,7 @@ import skep.model.Cluster;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.RouteSpec;
+import skep.routing.IngressRouter;
 import skep.store.ClusterState;
 
 /// Decides what is to be done for the certificates that HTTPS routes need:

@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.ingress.table.IngressRouter;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.CertificateChoice;
 import skep.model.RouteSpec;
+import skep.routing.IngressRouter;
 import skep.store.ClusterState;
 
 /// Tells people whether the clients of a route get a certificate, and what is in the way.

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import skep.ingress.table.IngressRouter;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.routing.IngressRouter;
 
 /// Delays a task's stop until no node routes new connections to it: until every reachable node
 /// serves a table without the task, or the deadline passes, and then for the grace period of open

@@ -8,6 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import skep.data.volumes.CopyJobs;
+import skep.data.volumes.NodeOrders;
+import skep.data.volumes.VolumeReports;
 import skep.images.RegistryLogins;
 import skep.ingress.table.IngressFacts;
 import skep.loop.EventLoop;
@@ -37,9 +40,6 @@ import skep.session.SessionLink.SessionHandler;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.view.GroupView;
-import skep.volumes.CopyJobs;
-import skep.volumes.NodeOrders;
-import skep.volumes.VolumeReports;
 
 /// The leader's end of all agent sessions: tells agents their tasks, and reports nodes' states to
 /// the leader loop.

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.ingress.table.IngressRouter;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.HttpPorts;
@@ -18,6 +17,7 @@ import skep.model.Node;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.Task;
+import skep.routing.IngressRouter;
 import skep.store.Batch;
 import skep.store.ClusterState;
 

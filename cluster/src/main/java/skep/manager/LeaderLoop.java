@@ -22,6 +22,9 @@ import skep.manager.LeaderLoop.LeaderInput.ManagerSeen;
 import skep.manager.LeaderLoop.LeaderInput.NodeDescribed;
 import skep.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.manager.LeaderLoop.LeaderInput.Reported;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlHandler;
+import skep.manager.requests.ControlRequest;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.HistoryEntry.Author;
 import skep.model.Node.NodeState;
@@ -141,7 +144,7 @@ public final class LeaderLoop implements Store.Listener {
     var result = new ControlHandler(draft, now, ids, store.group()).handle(request);
     addVolumeLists(draft, now);
     var touched = Dirty.of(before, draft.state(), draft.batch());
-    var plan = Pass.rehearse(draft, touched, now, ids);
+    var plan = Pass.dryRun(draft, touched, now, ids);
     return new Preview(
         before,
         draft.batch(),

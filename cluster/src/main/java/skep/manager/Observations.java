@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.data.volumes.CopyJobs;
+import skep.data.volumes.VolumeReports;
 import skep.manager.LeaderLoop.LeaderInput;
 import skep.manager.LeaderLoop.LeaderInput.Asked;
 import skep.manager.LeaderLoop.LeaderInput.ManagerSeen;
@@ -28,8 +30,6 @@ import skep.model.Task.TaskStatus;
 import skep.orchestrator.LostContact;
 import skep.session.AgentMessage.Observed;
 import skep.store.Draft;
-import skep.volumes.CopyJobs;
-import skep.volumes.VolumeReports;
 
 /// Turns agents' reports and changes of node states into changes of the store. Ignores reports that
 /// change nothing, or that the sender may not make.

@@ -1,8 +1,8 @@
-/// The manager: the port to the store, the leader loop that writes to it, and the handling of
-/// users' requests and nodes' states.
+/// The leader loop, and the port to the store that it writes to.
 ///
-/// What belongs here: loops and ports. What does not: decisions about tasks (orchestrator,
-/// scheduler), the raft group itself (raft), and wire formats. Effects only through ports.
+/// Users' requests are in `requests`, and the leader's background work in `jobs`. Decisions about
+/// tasks (`orchestrator`, `scheduler`), the Raft group (`raft`) and wire formats do not belong
+/// here.
 @NullMarked
 package skep.manager;
 

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.node.address.HostPort;
+import skep.node.state.SavedNode;
 
 /// Decides whether an address of this node was replaced, as by DHCP or a renumbering. Pure.
 ///

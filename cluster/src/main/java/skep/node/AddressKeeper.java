@@ -14,12 +14,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import skep.api.SwarmTexts;
 import skep.api.http.JoinClient;
 import skep.client.ReaddressRequest;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.node.Membership.Parts;
+import skep.node.address.Addresses;
+import skep.node.address.HostPort;
+import skep.node.address.TlsManagerDialer;
+import skep.node.manager.SwarmAdmission;
+import skep.node.state.SavedNode;
 
 /// Keeps a member's addresses current: follows the host's interfaces and a manager's NAT, applies
 /// what the operator sets, and has the leader record a manager's new address. A worker's address

@@ -22,9 +22,11 @@ import skep.api.http.UnixApiServer;
 import skep.api.local.NodeApi;
 import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.Node.NodeRole;
+import skep.node.state.NodeSettings;
+import skep.node.state.StateDirectory;
 
 /// One node's process: the API on the local socket, and the node behind it.
 public final class Daemon implements AutoCloseable {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,13 @@ import skep.loop.ThreadLoop;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.ModelJson;
 import skep.model.Task;
-import skep.node.ProxySupervisor.Supervised;
+import skep.node.process.CopierProcess;
+import skep.node.process.IngressRuntime;
+import skep.node.process.ProxyProcess;
+import skep.node.process.ProxySupervisor;
+import skep.node.process.ProxySupervisor.Supervised;
+import skep.node.process.ResolverProcess;
+import skep.node.state.NodeSettings;
 import skep.outgoing.OutgoingHttp;
 import skep.overlay.Overlay;
 import skep.overlay.linux.LinuxOverlay;
@@ -45,18 +50,6 @@ public final class DaemonMain {
     return Path.of(environment.getOrDefault("SKEP_STATE", "/var/lib/skep"));
   }
 
-  /// Where operators reach it: `SKEP_HOST` (`unix:///path`), else `/run/skep/skep.sock`.
-  ///
-  /// @throws IllegalArgumentException when `SKEP_HOST` is no unix socket
-  public static Path socket(Map<String, String> environment) {
-    var host = environment.getOrDefault("SKEP_HOST", "unix:///run/skep/skep.sock");
-    if (!host.startsWith("unix://")) {
-      throw new IllegalArgumentException(
-          "SKEP_HOST is %s: a daemon listens on a unix socket, unix:///path".formatted(host));
-    }
-    return Path.of(URI.create(host).getPath());
-  }
-
   private static Overlay overlay(
       Engine engine, String nodeId, Map<String, String> environment, Supplier<String> launcher) {
     if (!System.getProperty("os.name").equals("Linux")) {
@@ -64,7 +57,7 @@ public final class DaemonMain {
     }
     var state = state(environment);
     var table = state.resolve(LinuxOverlay.FILE);
-    var directory = ResolverProcess.directory(socket(environment));
+    var directory = ResolverProcess.directory(NodeSettings.socketOf(environment));
     var supervisor =
         new ProxySupervisor(Supervised.RESOLVER, directory, state, environment, launcher);
     var standby = new ResolverProcess(directory, supervisor, nodeId, table);
@@ -76,7 +69,7 @@ public final class DaemonMain {
     if (!System.getProperty("os.name").equals("Linux")) {
       return Optional.empty();
     }
-    var directory = ProxyProcess.directory(socket(environment));
+    var directory = ProxyProcess.directory(NodeSettings.socketOf(environment));
     var supervisor =
         new ProxySupervisor(Supervised.PROXY, directory, state(environment), environment, launcher);
     return Optional.of(new ProxyProcess(directory, supervisor, environment));
@@ -104,7 +97,7 @@ public final class DaemonMain {
     var settings =
         new NodeSettings(
             state,
-            socket(environment),
+            NodeSettings.socketOf(environment),
             hostname(environment),
             DockerEngine::ofEnvironment,
             DockerEngine.dialerOfEnvironment(),
@@ -160,11 +153,11 @@ public final class DaemonMain {
   /// the Docker Engine and leaves nothing behind.
   ///
   /// @throws IOException when no daemon can start, or the Engine does not answer
-  public static void rehearse(Map<String, String> environment, String version) throws IOException {
+  public static void train(Map<String, String> environment, String version) throws IOException {
     DaemonLog.toStandardError();
     DaemonLog.onlyTrouble();
     spareManagement();
-    var directory = Files.createTempDirectory("skep-rehearsal-");
+    var directory = Files.createTempDirectory("skep-training-");
     var settings =
         new NodeSettings(
             directory.resolve("state"),
@@ -174,9 +167,9 @@ public final class DaemonMain {
             _ -> Ingress.NONE,
             version);
     try (var _ = new Daemon(settings);
-        var loop = new ThreadLoop("skep-rehearsal", _ -> {});
+        var loop = new ThreadLoop("skep-training", _ -> {});
         var _ = new WebSocketConnector(SSLContext.getDefault(), loop);
-        var engine = DockerEngine.ofEnvironment("rehearsal")) {
+        var engine = DockerEngine.ofEnvironment("training")) {
       CompletableFuture.allOf(engine.describe(), engine.containers(), engine.networks()).join();
       ModelJson.readList(Task.class, "[]");
       ModelJson.readList(IngressTable.class, "[]");

@@ -32,6 +32,9 @@ import skep.log.DaemonLog;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterSpec.CaConfig;
+import skep.node.address.Addresses;
+import skep.node.process.IngressRuntime;
+import skep.node.state.NodeSettings;
 import skep.outgoing.OutgoingHttp;
 
 /// The `skep demo` command: three managers and two workers in this process, on loopback, with the

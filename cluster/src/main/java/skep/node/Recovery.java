@@ -14,12 +14,22 @@ import skep.client.ManagerReport.Survey;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmRequests.RestoreRequest;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.NewEpoch;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.NewEpoch;
 import skep.model.Backup;
 import skep.model.Epoch;
 import skep.node.Membership.Parts;
+import skep.node.address.Addresses;
+import skep.node.address.HostPort;
+import skep.node.join.Restoring;
+import skep.node.manager.ManagerRuntime;
+import skep.node.manager.Surveyor;
+import skep.node.manager.SwarmAdmission;
+import skep.node.manager.SwarmBackups;
+import skep.node.state.ReplayedState;
+import skep.node.state.SavedNode;
+import skep.node.state.StateDirectory;
 import skep.raft.RaftLog;
 import skep.store.StoreCodec;
 
@@ -96,7 +106,7 @@ final class Recovery implements RecoveryControl {
   public CompletableFuture<Backup> backup() {
     return thread
         .run(this::running)
-        .thenCompose(running -> Backups.of(manager(running), clock.instant()));
+        .thenCompose(running -> SwarmBackups.of(manager(running), clock.instant()));
   }
 
   @Override

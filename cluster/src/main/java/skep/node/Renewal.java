@@ -16,15 +16,16 @@ import java.util.function.Supplier;
 import skep.api.Admission.JoinAnswer;
 import skep.api.Admission.RenewAsk;
 import skep.api.http.JoinClient;
-import skep.ca.CaException;
 import skep.ca.NodeCertificate;
 import skep.ca.NodeIdentity;
 import skep.ca.NodeKey;
-import skep.ca.Pem;
 import skep.ca.SwarmTls;
 import skep.loop.EventLoop;
 import skep.loop.ThreadLoop;
 import skep.model.Node.NodeRole;
+import skep.node.state.SavedNode;
+import skep.pem.CaException;
+import skep.pem.Pem;
 import skep.seal.SealKey;
 
 /// Gets the node its next certificate before the one it has expires. When no manager gives one it

@@ -27,13 +27,20 @@ import skep.client.DryRun;
 import skep.client.ReaddressRequest;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
+import skep.node.address.Addresses;
+import skep.node.join.Founding;
+import skep.node.join.Joining;
+import skep.node.join.MembershipDryRun;
+import skep.node.manager.ManagerRuntime;
+import skep.node.state.NodeSettings;
+import skep.node.state.StateDirectory;
 import skep.overlay.Overlay;
 import skep.seal.UnlockKey;
 import skep.transfer.Transfers;
@@ -181,23 +188,23 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<DryRun> rehearse(Step step) {
+  public CompletableFuture<DryRun> dryRun(Step step) {
     return thread.run(
         () -> {
           var hostname = info().join().description().hostname();
-          var rehearsal = new Rehearsal(hostname, Addresses.ofThisHost());
+          var dryRun = new MembershipDryRun(hostname, Addresses.ofThisHost());
           return switch (step) {
             case Step.Init(var request) -> {
               member.requireOutside();
-              yield rehearsal.init(request);
+              yield dryRun.init(request);
             }
             case Step.Join(var request) -> {
               member.requireOutside();
-              yield rehearsal.join(request);
+              yield dryRun.join(request);
             }
             case Step.Leave(var force) -> {
               mayLeave(force);
-              yield rehearsal.leave(member.manager().isPresent());
+              yield dryRun.leave(member.manager().isPresent());
             }
           };
         });

@@ -1,10 +1,8 @@
-/// Composition root: builds a node from its parts (API, manager, agent, engine, transports) and
-/// runs it.
+/// Composition root: builds a node from its parts and runs it. {@link skep.node.SwarmNode} takes
+/// operators' requests, {@link skep.node.NodePlan} chooses the next step, and {@link
+/// skep.node.Membership} carries it out.
 ///
-/// What belongs here: wiring, start and stop, what a node keeps on disk, joining and leaving a
-/// swarm. What does not: anything another package could decide. {@link skep.node.SwarmNode} is what
-/// operators ask for, {@link skep.node.NodePlan} says what follows from what the swarm says, and
-/// {@link skep.node.Membership} does it.
+/// The subpackages are the parts. None of them imports this package.
 @NullMarked
 package skep.node;
 

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.data.volumes.VolumeFacts;
 import skep.model.ClusterObject;
 import skep.model.Node;
 import skep.model.NodeVolumes;
@@ -17,7 +18,6 @@ import skep.model.Volume.VolumeSpec;
 import skep.model.VolumeMove;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
-import skep.volumes.VolumeFacts;
 
 /// The part of {@link Dirty} that follows from data: which volumes and services a batch concerns.
 final class DirtyVolumes {

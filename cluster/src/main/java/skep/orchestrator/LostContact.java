@@ -2,6 +2,8 @@ package skep.orchestrator;
 
 import java.time.Duration;
 import java.time.Instant;
+import skep.data.volumes.VolumeFacts;
+import skep.data.volumes.VolumeTexts;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
@@ -12,8 +14,6 @@ import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
 import skep.view.NodeHealth;
-import skep.volumes.VolumeFacts;
-import skep.volumes.VolumeTexts;
 
 /// A running task that no other node could take stays assigned while its node is Down, so that its
 /// container survives a loss of contact. This reconciler says so in the task's status.

@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import skep.data.volumes.CopyFacts;
+import skep.data.volumes.MoveRules;
+import skep.data.volumes.MoveRules.NodeFit;
 import skep.model.RetiredCopy;
 import skep.model.Task;
 import skep.model.Volume;
@@ -16,12 +19,9 @@ import skep.model.VolumeMove.MoveCause;
 import skep.model.VolumeMove.MovePhase;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
-import skep.volumes.CopyFacts;
-import skep.volumes.MoveRules;
-import skep.volumes.MoveRules.NodeFit;
 
 /// Takes moves through the phases that no node ends, and gives up those that cannot go on. The
-/// phases with a job end in [skep.volumes.CopyJobs].
+/// phases with a job end in [skep.data.volumes.CopyJobs].
 ///
 /// A pass makes one step of a move. A batch may be written in pieces, so the decision to switch or
 /// to revert is in the log before any home changes, and the hold ends only after all have.

@@ -1,6 +1,10 @@
 package skep.orchestrator;
 
 import java.util.Optional;
+import skep.data.volumes.CopyFacts;
+import skep.data.volumes.HomeSearch;
+import skep.data.volumes.VolumeFacts;
+import skep.data.volumes.VolumeTexts;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -10,10 +14,6 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
-import skep.volumes.CopyFacts;
-import skep.volumes.HomeSearch;
-import skep.volumes.VolumeFacts;
-import skep.volumes.VolumeTexts;
 
 /// Effect of a node's state on its tasks. A node that is UNKNOWN or DISCONNECTED keeps its tasks;
 /// only a node that is Down, drained or removed loses them; {@link LostContact} has the exception.

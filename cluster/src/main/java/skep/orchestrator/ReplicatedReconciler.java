@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.data.volumes.VolumeFacts;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume.Home;
@@ -14,7 +15,6 @@ import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.spec.DataMounts.Scope;
 import skep.store.ClusterState;
-import skep.volumes.VolumeFacts;
 
 /// Keeps each dirty replicated service at its number of replicas. New slots get the lowest free
 /// number, from 1.

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
-import skep.ingress.table.AuthServices;
+import skep.data.volumes.CopyFacts;
+import skep.data.volumes.UpdateRoom;
+import skep.data.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.Service;
 import skep.model.ServiceSpec.EndpointSpec;
@@ -13,9 +15,7 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
-import skep.volumes.CopyFacts;
-import skep.volumes.UpdateRoom;
-import skep.volumes.VolumeFacts;
+import skep.routing.AuthServices;
 
 /// Keeps the slots of one service filled: replaces tasks that ended, moves tasks that lost their
 /// node, and starts tasks whose delay is over. A replacement stays at desired state READY until its

@@ -2,12 +2,12 @@ package skep.orchestrator;
 
 import java.util.Comparator;
 import java.util.List;
+import skep.data.volumes.LastNodes;
+import skep.data.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.SlotNodes;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
-import skep.volumes.LastNodes;
-import skep.volumes.VolumeFacts;
 
 /// Stores the last node of slots that leave data there without a home, see {@link LastNodes}.
 public final class SlotNodesReconciler implements Reconciler {

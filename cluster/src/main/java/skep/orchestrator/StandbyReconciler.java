@@ -11,6 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.data.volumes.CopyFacts;
+import skep.data.volumes.StandbyLabels;
+import skep.data.volumes.StandbyNodes;
 import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
 import skep.model.Feature;
@@ -28,9 +31,6 @@ import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.spec.DataMounts;
 import skep.store.Draft;
-import skep.volumes.CopyFacts;
-import skep.volumes.StandbyLabels;
-import skep.volumes.StandbyNodes;
 
 /// Keeps one [Standby] for each group of volumes that asks for it, chooses its node and starts its
 /// rounds. While the home's data is not available, the copy may be all that is left: then nothing

@@ -3,6 +3,11 @@ package skep.orchestrator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import skep.data.volumes.HomeSearch;
+import skep.data.volumes.HomeSearch.AtHome;
+import skep.data.volumes.HomeUpdates;
+import skep.data.volumes.VolumeFacts;
+import skep.data.volumes.VolumeUser;
 import skep.model.NodeVolumes;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
@@ -11,11 +16,6 @@ import skep.model.Volume.Storage;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.Draft;
-import skep.volumes.HomeSearch;
-import skep.volumes.HomeSearch.AtHome;
-import skep.volumes.HomeUpdates;
-import skep.volumes.VolumeFacts;
-import skep.volumes.VolumeUser;
 
 /// Keeps the stored homes of volumes true, and adopts data that has none yet. The first home of a
 /// new volume is the scheduler's choice.

@@ -79,7 +79,7 @@ public final class Pass {
   }
 
   /// Runs passes until nothing more is decided, to preview a change before it is made.
-  public static Plan rehearse(Draft draft, Dirty dirty, Instant now, Supplier<String> ids) {
+  public static Plan dryRun(Draft draft, Dirty dirty, Instant now, Supplier<String> ids) {
     var whole = new PlanBuilder();
     var next = dirty;
     while (!next.isEmpty()) {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.data.volumes.VolumeFacts;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
@@ -19,7 +20,6 @@ import skep.reconcile.Pass;
 import skep.scheduler.Scheduler;
 import skep.store.ClusterState;
 import skep.store.Draft;
-import skep.volumes.VolumeFacts;
 
 /// One copy of the state on its way through passes, with agents that do what they are told. Time
 /// stands still. Not thread-safe.
@@ -59,7 +59,7 @@ final class Aftermath {
   /// Makes the decisions that the leader has not made yet.
   void catchUp() {
     var draft = new Draft(state);
-    Pass.rehearse(draft, Dirty.everything(state), now, () -> "pending-" + ++idCount);
+    Pass.dryRun(draft, Dirty.everything(state), now, () -> "pending-" + ++idCount);
     state = draft.state();
   }
 
@@ -78,7 +78,7 @@ final class Aftermath {
     for (int round = 0; round < ROUNDS_MAX && !dirty.isEmpty(); round++) {
       touched.addAll(dirty.services());
       var draft = new Draft(state);
-      Pass.rehearse(draft, dirty, now, () -> "rehearsed-" + ++idCount);
+      Pass.dryRun(draft, dirty, now, () -> "rehearsed-" + ++idCount);
       state = draft.state();
       if (state.waiting().values().stream()
           .allMatch(task -> waitedBefore.contains(task.id()) || isRefused(task))) {

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.data.volumes.VolumeFacts;
+import skep.data.volumes.VolumeUser;
 import skep.model.Node;
 import skep.model.RehearsalReport.LostData;
 import skep.model.Service;
@@ -15,8 +17,6 @@ import skep.model.Volume;
 import skep.model.Volume.Storage;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
-import skep.volumes.VolumeFacts;
-import skep.volumes.VolumeUser;
 
 /// The data that is on one node's disk.
 ///

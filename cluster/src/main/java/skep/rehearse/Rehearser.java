@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.data.volumes.CopyFacts;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -27,7 +28,6 @@ import skep.model.Task.TaskState;
 import skep.rehearse.StateCopy.CopyHeader;
 import skep.store.ClusterState;
 import skep.view.NaturalOrder;
-import skep.volumes.CopyFacts;
 
 /// Compares the swarm after an outage with the swarm as it is. Thread-safe.
 public final class Rehearser {

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import skep.data.volumes.CopyFacts;
+import skep.data.volumes.VolumeFacts;
 import skep.model.BackupResult;
 import skep.model.Node;
 import skep.model.Volume;
 import skep.model.VolumeBackup;
 import skep.store.ClusterState;
-import skep.volumes.CopyFacts;
-import skep.volumes.VolumeFacts;
 
 /// A standby copy or a backup of the data at a home. It is exported in place of the stored objects,
 /// whose repository addresses and commands may hold passwords.

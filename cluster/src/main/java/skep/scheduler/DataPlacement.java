@@ -8,6 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import skep.data.volumes.FirstHomeDelay;
+import skep.data.volumes.HomeSearch;
+import skep.data.volumes.HomeSearch.Undecided;
+import skep.data.volumes.LastNodes;
+import skep.data.volumes.VolumeFacts;
+import skep.data.volumes.VolumeGroup;
+import skep.data.volumes.VolumeUser;
+import skep.data.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
 import skep.model.Feature;
 import skep.model.Node;
@@ -26,14 +34,6 @@ import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.spec.DataMounts;
 import skep.store.Draft;
-import skep.volumes.FirstHomeDelay;
-import skep.volumes.HomeSearch;
-import skep.volumes.HomeSearch.Undecided;
-import skep.volumes.LastNodes;
-import skep.volumes.VolumeFacts;
-import skep.volumes.VolumeGroup;
-import skep.volumes.VolumeUser;
-import skep.volumes.VolumeWarnings;
 
 /// Places the tasks whose data decides their node, one by one and before all others. A task with a
 /// home goes there or waits. One that left data on its last node returns there if it can. Used for

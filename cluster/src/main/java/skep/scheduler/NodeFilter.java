@@ -3,6 +3,7 @@ package skep.scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import skep.data.volumes.VolumeFacts;
 import skep.model.Constraint;
 import skep.model.Feature;
 import skep.model.GenericResource;
@@ -16,7 +17,6 @@ import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.store.NodeReservations;
 import skep.store.TaskSize;
-import skep.volumes.VolumeFacts;
 
 /// A reason to refuse a node, for one group of equal tasks.
 sealed interface NodeFilter {

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import skep.ca.CaException;
 import skep.ca.PeerIdentity;
 import skep.ca.SwarmTls;
 import skep.client.ApiException.ErrorBody;
@@ -19,6 +18,7 @@ import skep.client.HttpReader;
 import skep.client.StreamConnection;
 import skep.client.TransferGrant;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
 
 /// Connects to the swarm port of the manager that a grant names, with mutual TLS. Thread-safe.
 public final class TransferDialer implements Transfers.Dialer {

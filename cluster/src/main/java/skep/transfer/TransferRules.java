@@ -5,15 +5,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
-import skep.copier.VolumeCopier;
+import skep.data.copier.VolumeCopier;
+import skep.data.volumes.CopyJobs;
+import skep.data.volumes.UsedTrees;
 import skep.images.ImageCopies;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
 import skep.store.ClusterState;
 import skep.tree.TreeExchange;
-import skep.volumes.CopyJobs;
-import skep.volumes.UsedTrees;
 
 /// The leader's decisions about a transfer. Pure.
 public final class TransferRules {

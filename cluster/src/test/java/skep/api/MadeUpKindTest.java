@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import skep.api.server.SwarmApi;
 import skep.client.SwarmEvent;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;

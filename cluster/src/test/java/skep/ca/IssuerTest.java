@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.model.Node.NodeRole;
 import skep.model.RootKey;
+import skep.pem.CaException;
 
 /// The change of a root, seen by nodes that are at different steps of it.
 class IssuerTest {

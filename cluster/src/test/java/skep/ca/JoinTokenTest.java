@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.ca.RandomIds.Base36;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
 
 class JoinTokenTest {
   private static final String DIGEST = "0g3nlzx2snpkx6yjp8s0b1hmv4x1r1m5h4skqfr1yf3n5v4b2a";

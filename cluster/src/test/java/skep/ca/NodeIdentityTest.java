@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
 import skep.seal.SealKey;
 
 class NodeIdentityTest {

@@ -15,6 +15,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 import org.junit.jupiter.api.Test;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
+import skep.pem.Pem;
 
 class RootCaTest {
   private static final TestSwarm SWARM = new TestSwarm("swarm1");

@@ -6,6 +6,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
 
 /// A swarm to take certificates from, at a time that stands still. Keys are random, on purpose: no
 /// test may depend on one.

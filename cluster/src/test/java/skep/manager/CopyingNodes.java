@@ -2,14 +2,14 @@ package skep.manager;
 
 import java.util.List;
 import java.util.Optional;
+import skep.data.volumes.CopyFacts;
+import skep.data.volumes.CopyJobs;
+import skep.data.volumes.VolumeFacts;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.CopyJob.ReplacedData;
 import skep.store.Draft;
-import skep.volumes.CopyFacts;
-import skep.volumes.CopyJobs;
-import skep.volumes.VolumeFacts;
 
 /// The copy jobs of a {@link DataWorld}, which end only when a test says so.
 record CopyingNodes(DataWorld swarm) {

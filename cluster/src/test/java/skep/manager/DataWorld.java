@@ -12,6 +12,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import skep.SampleGroup;
+import skep.data.volumes.NodeOrders;
+import skep.data.volumes.VolumeFacts;
+import skep.manager.requests.ControlHandler;
+import skep.manager.requests.ControlRequest;
+import skep.manager.requests.Lookup;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ModelJson;
@@ -35,8 +40,6 @@ import skep.session.AgentMessage.Observed;
 import skep.store.Draft;
 import skep.store.StoredObjects;
 import skep.view.GroupView.RaftRole;
-import skep.volumes.NodeOrders;
-import skep.volumes.VolumeFacts;
 
 /// A {@link World} of three nodes with disks, whose users send real requests. Its agents create and
 /// mark volumes but check nothing, so that tests see what the leader alone decides.

@@ -10,40 +10,40 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import skep.SampleGroup;
-import skep.manager.GroupMembership.GroupMembers;
+import skep.manager.jobs.GroupMembership.GroupMembers;
 import skep.sim.SimScheduler;
 import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 import skep.view.Quorum;
 
 /// A group whose dead members never catch up, and which holds the one who asks to the rules.
-final class FakeGroup implements GroupMembers {
+public final class FakeGroup implements GroupMembers {
   private final SimScheduler world;
-  final TreeSet<String> dead = new TreeSet<>();
-  String self = "n1";
-  final List<String> removed = new ArrayList<>();
-  final List<String> handedTo = new ArrayList<>();
-  boolean isSlow;
-  boolean holdsRemovals;
-  boolean isRemoving;
+  public final TreeSet<String> dead = new TreeSet<>();
+  public String self = "n1";
+  public final List<String> removed = new ArrayList<>();
+  public final List<String> handedTo = new ArrayList<>();
+  public boolean isSlow;
+  public boolean holdsRemovals;
+  public boolean isRemoving;
   private Optional<Runnable> held = Optional.empty();
   private final TreeMap<String, Boolean> voters = new TreeMap<>();
   private boolean isChanging;
 
-  FakeGroup(SimScheduler world) {
+  public FakeGroup(SimScheduler world) {
     this.world = world;
     voters.put("n1", true);
   }
 
-  boolean isVoter(String id) {
+  public boolean isVoter(String id) {
     return voters.getOrDefault(id, false);
   }
 
-  List<String> ids() {
+  public List<String> ids() {
     return List.copyOf(voters.keySet());
   }
 
-  void finishRemoval() {
+  public void finishRemoval() {
     held.orElseThrow().run();
   }
 

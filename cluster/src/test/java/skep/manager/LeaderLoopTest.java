@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import skep.api.SampleSwarm;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlRequest;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.session.AgentMessage.Observed;

@@ -17,32 +17,32 @@ import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 
 /// A store of one manager, in memory, whose proposals fail as told.
-final class MemoryStore implements Store {
+public final class MemoryStore implements Store {
   private final EventLoop loop;
   private final List<Listener> listeners = new ArrayList<>();
-  final ArrayDeque<StoreException> failures = new ArrayDeque<>();
-  final List<Batch> written = new ArrayList<>();
-  int actionsMax = Integer.MAX_VALUE;
+  public final ArrayDeque<StoreException> failures = new ArrayDeque<>();
+  public final List<Batch> written = new ArrayList<>();
+  public int actionsMax = Integer.MAX_VALUE;
 
   /// Batches that find a place before the next failure.
-  int successesBeforeFailure;
+  public int successesBeforeFailure;
 
   /// How the group is seen; a group of one unless the test has its own.
-  Supplier<GroupView> seen = this::alone;
+  public Supplier<GroupView> seen = this::alone;
 
   private ClusterState state;
 
-  MemoryStore(EventLoop loop, ClusterState state) {
+  public MemoryStore(EventLoop loop, ClusterState state) {
     this.loop = loop;
     this.state = state;
   }
 
-  void lead() {
+  public void lead() {
     listeners.forEach(listener -> listener.groupChanged(group()));
   }
 
   /// Writes past the leader loop.
-  void write(Consumer<Draft> change) {
+  public void write(Consumer<Draft> change) {
     var draft = new Draft(state);
     change.accept(draft);
     var _ = propose(draft.batch());

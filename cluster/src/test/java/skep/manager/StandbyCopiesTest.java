@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.api.view.VolumeView;
+import skep.manager.requests.ControlRequest;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
 import skep.model.Feature;

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.SampleGroup;
+import skep.manager.requests.ControlHandler;
+import skep.manager.requests.ControlRequest;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.ServiceMode;

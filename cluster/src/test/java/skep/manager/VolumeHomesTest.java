@@ -18,6 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.data.volumes.NodeOrders;
+import skep.data.volumes.VolumeWarnings;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlRequest;
+import skep.manager.requests.Lookup;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
@@ -38,8 +43,6 @@ import skep.orchestrator.Dirty;
 import skep.reconcile.World;
 import skep.spec.DataMounts;
 import skep.store.Draft;
-import skep.volumes.NodeOrders;
-import skep.volumes.VolumeWarnings;
 
 /// Where tasks with data run, and which requests are refused for their sake.
 class VolumeHomesTest {

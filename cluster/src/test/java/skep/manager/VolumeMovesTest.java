@@ -14,6 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import skep.client.TransferRequest;
+import skep.data.volumes.VolumeReports;
+import skep.manager.requests.ControlRequest;
 import skep.model.CopyJob.CopyAction;
 import skep.model.Feature;
 import skep.model.ModelJson;
@@ -32,7 +34,6 @@ import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
 import skep.store.Draft;
 import skep.transfer.TransferRules;
-import skep.volumes.VolumeReports;
 
 /// Moves and restores, phase by phase, on the pure pass.
 class VolumeMovesTest {

@@ -8,6 +8,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.node.address.HostPort;
+import skep.node.state.SavedNode;
 
 class AddressChangeTest {
   private static SavedNode manager(String listen) {

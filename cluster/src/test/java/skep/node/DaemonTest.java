@@ -30,6 +30,9 @@ import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable;
 import skep.model.ModelJson;
+import skep.node.address.Addresses;
+import skep.node.address.HostPort;
+import skep.node.state.NodeSettings;
 
 /// One daemon: its start, its end, and what is in its way.
 final class DaemonTest {

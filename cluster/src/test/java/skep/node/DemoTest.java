@@ -43,6 +43,7 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.node.state.NodeSettings;
 import skep.text.JsonText;
 import skep.watch.SwarmWatch;
 

@@ -41,6 +41,7 @@ import skep.compose.StackSpecs;
 import skep.engine.embedded.EmbeddedEngine;
 import skep.model.ModelJson;
 import skep.model.Service;
+import skep.node.state.NodeSettings;
 import skep.text.JsonText;
 
 /// Docker's own clients against daemons in this process: the docker program, the Python library and

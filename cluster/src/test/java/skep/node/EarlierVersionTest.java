@@ -28,6 +28,8 @@ import skep.model.Node.NodeState;
 import skep.model.Node.Reachability;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
+import skep.node.manager.SwarmBackups;
+import skep.node.state.ReplayedState;
 import skep.raft.DirectoryStorage;
 import skep.raft.RaftLog;
 import skep.seal.SealKey;
@@ -58,7 +60,7 @@ class EarlierVersionTest {
 
     assertThat(replayed.state().services()).hasSize(1);
     assertThat(replayed.state().tasks()).hasSize(1);
-    assertThat(Backups.state(backup)).isEqualTo(replayed.state());
+    assertThat(SwarmBackups.state(backup)).isEqualTo(replayed.state());
     var written = StoreCodec.snapshot(replayed.state());
     for (int chunk = 0; chunk < written.size(); chunk++) {
       keepsAll(backup.chunks().get(chunk), new String(written.get(chunk), UTF_8));

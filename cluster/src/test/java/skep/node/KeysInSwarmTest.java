@@ -45,6 +45,7 @@ import skep.model.Node.NodeState;
 import skep.model.RootKey;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.node.state.NodeSettings;
 import skep.seal.UnlockKey;
 import skep.store.ClusterState;
 

@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import skep.agent.Ingress;
 import skep.client.SwarmRequests.InitRequest;
 import skep.engine.embedded.EmbeddedEngine;
+import skep.node.address.HostPort;
+import skep.node.state.NodeSettings;
 
 /// A process with a swarm of one manager, for tests that measure a daemon from outside. Prints its
 /// port once it leads; ends with its standard input.

@@ -34,7 +34,7 @@ class NextSwarmTest extends NodesTest {
     earlier.epochSeen(new Epoch(8, "another"));
     // The node's thread has come to all of it, and to what followed.
     for (int i = 0; i < 2; i++) {
-      node.rehearse(new Step.Leave(true)).get(LIMIT_SECONDS, TimeUnit.SECONDS);
+      node.dryRun(new Step.Leave(true)).get(LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     assertThat(info("m1").state()).isEqualTo(LocalState.ACTIVE);

@@ -25,6 +25,7 @@ import skep.model.ClusterSpec.CaConfig;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task.TaskState;
+import skep.node.state.NodeSettings;
 import skep.overlay.Overlay;
 import skep.store.ClusterState;
 

@@ -40,6 +40,8 @@ import skep.client.ApiClient;
 import skep.client.SwarmRequests.InitRequest;
 import skep.engine.embedded.EmbeddedEngine;
 import skep.model.Node.NodeRole;
+import skep.node.address.HostPort;
+import skep.node.state.NodeSettings;
 
 /// Requests that are nearly right, and garbage, to every endpoint of a running manager: from an
 /// operator, from a member, and from anybody. Each gets an answer in Docker's form, soon, and none

@@ -35,6 +35,8 @@ import skep.model.NodeDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Resources;
 import skep.model.Task;
+import skep.node.address.Addresses;
+import skep.node.join.Joining;
 import skep.overlay.Overlay;
 import skep.overlay.plan.BridgeNetwork;
 import skep.transport.WebSocketConnector;

@@ -21,6 +21,7 @@ import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
+import skep.node.address.HostPort;
 import skep.transfer.TransferDialer;
 import skep.transfer.Transfers;
 

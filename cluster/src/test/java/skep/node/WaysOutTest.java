@@ -20,12 +20,13 @@ import skep.api.SampleSwarm;
 import skep.client.ApiException;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.client.SwarmRequests.RestoreRequest;
-import skep.manager.ControlException;
+import skep.manager.requests.ControlException;
 import skep.model.Backup;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.node.state.EpochFile;
 
 /// Two managers and a worker in this process, and all that can be done when a manager is lost.
 final class WaysOutTest extends NodesTest {

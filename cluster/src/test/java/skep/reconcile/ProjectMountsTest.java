@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import skep.data.volumes.UsedTrees;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
@@ -13,7 +14,6 @@ import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.text.Value;
-import skep.volumes.UsedTrees;
 
 /// What the leader makes of mounts of project files.
 final class ProjectMountsTest {

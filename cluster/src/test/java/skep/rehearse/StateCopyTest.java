@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.data.volumes.VolumeFacts;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ModelJson;
 import skep.model.RootKey;
@@ -21,7 +22,6 @@ import skep.reconcile.Pass;
 import skep.reconcile.World;
 import skep.store.Draft;
 import skep.store.StoredObjects;
-import skep.volumes.VolumeFacts;
 
 /// What leaves the managers: no secret, and all that the scheduler needs.
 class StateCopyTest {

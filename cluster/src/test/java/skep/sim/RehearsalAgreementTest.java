@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlRequest;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
 import skep.model.RehearsalReport.FailureVerdict;

@@ -9,7 +9,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.manager.ControlRequest;
+import skep.data.volumes.CopyFacts;
+import skep.manager.requests.ControlRequest;
 import skep.model.Standby;
 import skep.model.StandbyPolicy;
 import skep.model.Volume;
@@ -19,7 +20,6 @@ import skep.model.VolumeMove.MovePhase;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
-import skep.volumes.CopyFacts;
 
 /// An operator who keeps moving the volumes of a {@link SimStack}, and promotes a standby copy
 /// whenever a home is down. Containers write all the time. A move may lose nothing, and a promotion

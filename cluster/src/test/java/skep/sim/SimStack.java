@@ -13,8 +13,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.data.volumes.VolumeFacts;
 import skep.engine.TaskContainer;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlRequest;
 import skep.model.ModelJson;
 import skep.model.NodeVolumes;
 import skep.model.ServiceMode;
@@ -29,7 +30,6 @@ import skep.model.Volume.Storage;
 import skep.store.Batch;
 import skep.store.StoreAction;
 import skep.store.StoredObjects;
-import skep.volumes.VolumeFacts;
 
 /// A stack with data and a secret, the operator who keeps deploying and removing it, and the
 /// invariants of its volumes. The content of a volume is a counter that each starting container

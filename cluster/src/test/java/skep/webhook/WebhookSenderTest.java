@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.Await;
-import skep.manager.Notifier.Delivery;
+import skep.manager.jobs.Notifier.Delivery;
 import skep.model.Webhook.Notice;
 
 class WebhookSenderTest {

@@ -3,7 +3,7 @@ package skep.proxy;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.io.IOException;
-import skep.command.NativeCalls;
+import skep.libc.NativeCalls;
 
 /// Turns a process of root into one of an unprivileged user; see capabilities(7).
 final class Privileges {

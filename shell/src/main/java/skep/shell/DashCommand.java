@@ -125,7 +125,7 @@ public final class DashCommand {
   }
 
   /// Shows the dashboard for a moment to nobody, for [Program.Training].
-  static void rehearse(CommandContext session) throws IOException {
+  static void train(CommandContext session) throws IOException {
     open(session, new NobodysTerminal(), false, true);
   }
 

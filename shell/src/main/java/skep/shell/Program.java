@@ -101,7 +101,7 @@ public final class Program {
   }
 
   /// Whether the JVM is to write down what it has learned at its end.
-  public static boolean isRehearsal(List<String> words) {
+  public static boolean isTrainingRun(List<String> words) {
     return !words.isEmpty() && words.getFirst().equals(TRAIN);
   }
 
@@ -212,7 +212,7 @@ public final class Program {
         var console = new Console(silence, silence, false, environment, Keyboard.NOBODY);
         var faces = new Program(console, DaemonEndpoint.local(socket), version);
         if (kind.equals("dash")) {
-          DashCommand.rehearse(faces.session(console, new SystemPacer()));
+          DashCommand.train(faces.session(console, new SystemPacer()));
           return Exit.OK.code();
         }
         faces.run(NODES);
@@ -221,7 +221,7 @@ public final class Program {
         }
         if (kind.equals("shell")) {
           faces.run(List.of("-c", "node ls | grep m1 && service ls > /dev/null"));
-          new ScriptsAndPrompt(faces).rehearse();
+          new ScriptsAndPrompt(faces).train();
         }
       } finally {
         Files.deleteIfExists(directory.resolve("skep/history"));

@@ -88,8 +88,8 @@ final class ScriptsAndPrompt {
   }
 
   /// Goes through the prompt's motions without a terminal.
-  void rehearse() throws IOException {
-    Repl.rehearse(parts(false));
+  void train() throws IOException {
+    Repl.train(parts(false));
   }
 
   private ReplParts parts(boolean isAscii) {

@@ -172,7 +172,7 @@ class TranscriptsTest {
   }
 
   @Test
-  void every_command_that_can_be_rehearsed_is_shown_done_and_refused() {
+  void every_command_that_has_a_dry_run_is_shown_done_and_refused() {
     for (var command : Commands.table().commands()) {
       var path = String.join(" ", command.path());
       boolean isOfSwarm = !path.startsWith("bootstrap ") && !OF_FILES.contains(path);

@@ -17,11 +17,14 @@ import skep.api.view.VolumeView;
 import skep.client.BackupCalls;
 import skep.client.VolumeBackups.BackupRequest;
 import skep.client.VolumeBackups.BackupStarted;
-import skep.manager.BackupRequests.BackupChange;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.ControlRequest;
-import skep.manager.Lookup;
+import skep.data.volumes.BackupSources;
+import skep.data.volumes.BackupSources.BackupObstacle;
+import skep.data.volumes.VolumeFacts;
+import skep.manager.requests.BackupRequests.BackupChange;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.ControlRequest;
+import skep.manager.requests.Lookup;
 import skep.model.BackupPlan;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
@@ -30,9 +33,6 @@ import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.spec.BackupOptions;
 import skep.store.ClusterState;
-import skep.volumes.BackupSources;
-import skep.volumes.BackupSources.BackupObstacle;
-import skep.volumes.VolumeFacts;
 
 /// The routes of volume backups. No response has credentials.
 public final class BackupEndpoints {

@@ -15,16 +15,16 @@ import skep.client.ApiException.ErrorBody;
 import skep.client.BackupCalls;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
+import skep.data.volumes.BackupRuns;
+import skep.data.volumes.BackupSources.BackupObstacle;
+import skep.data.volumes.VolumeFacts;
 import skep.loop.EventLoop;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlRequest;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.store.ClusterState;
-import skep.volumes.BackupRuns;
-import skep.volumes.BackupSources.BackupObstacle;
-import skep.volumes.VolumeFacts;
 
 /// The leader's part in backups. It stores what {@link BackupRuns} decides, and sends each stored
 /// run to its node until that responds with a result. It keeps nothing that a new leader would

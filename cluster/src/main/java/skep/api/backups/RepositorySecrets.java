@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.TreeMap;
 import skep.client.BackupCalls.RepositoryAccess;
+import skep.data.volumes.BackupRuns;
+import skep.data.volumes.BackupSources.BackupObstacle;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.StoredFile.Secret;
 import skep.store.ClusterState;
-import skep.volumes.BackupRuns;
-import skep.volumes.BackupSources.BackupObstacle;
 
 /// Reads the newest data of a repository's secrets, for the node that runs restic.
 final class RepositorySecrets {

@@ -14,8 +14,8 @@ import skep.api.Admission.RenewAsk;
 import skep.api.ApiResponse;
 import skep.ca.PeerIdentity;
 import skep.ca.StrangerLimit;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 

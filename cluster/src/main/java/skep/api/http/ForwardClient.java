@@ -32,8 +32,8 @@ import skep.api.JsonList;
 import skep.api.PeerCalls;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 
 /// Forwards API requests to other managers over mutual TLS. Thread-safe.
 public final class ForwardClient implements PeerCalls, AutoCloseable {

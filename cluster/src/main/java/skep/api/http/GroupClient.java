@@ -21,8 +21,8 @@ public final class GroupClient implements AutoCloseable {
     client = new PeerHttp(tls, ANSWER_TIMEOUT);
   }
 
-  /// Fails with {@link java.io.IOException} or {@link skep.manager.ControlException} when the
-  /// manager does not answer.
+  /// Fails with {@link java.io.IOException} or {@link skep.manager.requests.ControlException} when
+  /// the manager does not answer.
   ///
   /// @param address `host:port`
   /// @param own this manager's epoch, from which the other may learn

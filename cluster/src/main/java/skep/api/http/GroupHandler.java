@@ -6,8 +6,8 @@ import org.eclipse.jetty.server.Request;
 import skep.api.ApiResponse;
 import skep.api.ManagerAccess.GroupReporter;
 import skep.ca.PeerIdentity;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.Epoch;
 import skep.model.Node.NodeRole;
 

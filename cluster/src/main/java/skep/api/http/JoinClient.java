@@ -16,8 +16,8 @@ import skep.model.ModelJson;
 /// Client for joining a swarm and renewing certificates. Whether an answer can be trusted depends
 /// on the TLS context: with one that accepts any server, only the root may be fetched. Thread-safe.
 ///
-/// Futures fail with {@link skep.manager.ControlException} when the manager refuses, and with
-/// {@link java.io.IOException} when it cannot be reached.
+/// Futures fail with {@link skep.manager.requests.ControlException} when the manager refuses, and
+/// with {@link java.io.IOException} when it cannot be reached.
 public final class JoinClient implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);

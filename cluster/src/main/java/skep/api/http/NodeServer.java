@@ -26,11 +26,11 @@ import skep.api.Admission;
 import skep.api.ApiRequest.Origin;
 import skep.api.ManagerAccess.GroupReporter;
 import skep.api.server.SwarmApi;
-import skep.ca.CaException;
 import skep.ca.PeerIdentity;
 import skep.ca.StrangerLimit;
 import skep.ca.SwarmTls;
 import skep.model.Node.NodeRole;
+import skep.pem.CaException;
 
 /// The swarm port of a manager, TLS 1.3: joining, the API for requests forwarded by other nodes
 /// (under `/api`), managers' state for each other, agents' sessions, and nodes' answers to requests

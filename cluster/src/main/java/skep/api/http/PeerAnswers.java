@@ -7,8 +7,8 @@ import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.concurrent.CompletionException;
 import skep.client.ApiException.ErrorBody;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.ModelJson;
 
 /// Results of calls between nodes.

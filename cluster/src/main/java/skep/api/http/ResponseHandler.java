@@ -18,8 +18,8 @@ import org.eclipse.jetty.util.Callback;
 import skep.api.ApiResponse;
 import skep.api.http.BodyLimit.BodyRefused;
 import skep.ca.PeerIdentity;
-import skep.manager.ControlException;
 import skep.manager.StoreException;
+import skep.manager.requests.ControlException;
 
 /// A handler that answers each request with one {@link ApiResponse}, blocking, on the request's
 /// virtual thread. Every error is answered in Docker's form.

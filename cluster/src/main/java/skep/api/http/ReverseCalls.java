@@ -12,8 +12,8 @@ import skep.api.ApiRequest;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
 import skep.api.ManagerAccess.NodeCalls;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.session.AgentMessage;
 
 /// Sends requests in nodes' sessions and waits for the nodes to connect with the answers. A node

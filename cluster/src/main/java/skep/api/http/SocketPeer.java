@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import jdk.net.ExtendedSocketOptions;
 import skep.command.HostCommand;
-import skep.command.NativeCalls;
+import skep.libc.NativeCalls;
 import skep.model.HistoryEntry.Author;
 
 /// Finds out from the kernel who is at the other end of a unix socket. Thread-safe.

@@ -13,13 +13,13 @@ import skep.client.RouteInfo;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressFacts.PortFault;
-import skep.ingress.table.IngressRouter;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Node;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.Service;
+import skep.routing.IngressRouter;
 import skep.store.ClusterState;
 
 /// The ports and routes that firewalls of nodes block, from the nodes' reports.

@@ -11,18 +11,18 @@ import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ClusterWrites;
 import skep.api.Route;
-import skep.ca.CaException;
 import skep.ca.web.WebCertificate;
 import skep.ca.web.WebKey;
 import skep.client.ServiceCreated.FileCreated;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.ControlRequest;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Certificate.CertificateSpec;
 import skep.model.Cluster;
 import skep.model.WebAuthority;
+import skep.pem.CaException;
 
 /// Requests about web certificates, besides the generic ones.
 public final class CertificateEndpoints {

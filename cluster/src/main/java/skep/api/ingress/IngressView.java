@@ -10,7 +10,6 @@ import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortCounters.BackendCounters;
 import skep.ingress.table.IngressFacts.PortFault;
-import skep.ingress.table.IngressRouter;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -18,6 +17,7 @@ import skep.ingress.table.IngressTable.RouteOptions;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Task;
+import skep.routing.IngressRouter;
 import skep.store.ClusterState;
 
 /// State of the ingress for people: each port of the state, with the nodes' reports.

@@ -11,11 +11,11 @@ import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.client.MiddlewareInfo;
 import skep.client.MiddlewareInfo.Imported;
-import skep.ingress.table.IngressRouter;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Middleware;
+import skep.routing.IngressRouter;
 
 /// The middlewares that were imported from Traefik's files. Even reading them needs full access,
 /// since they may hold password hashes and tokens.

@@ -17,7 +17,6 @@ import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
-import skep.ingress.table.IngressRouter;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
@@ -29,6 +28,7 @@ import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.Task;
+import skep.routing.IngressRouter;
 import skep.store.ClusterState;
 import skep.text.GoDuration;
 

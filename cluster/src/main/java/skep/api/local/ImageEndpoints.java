@@ -23,7 +23,7 @@ import skep.client.RegistryRequests;
 import skep.client.UnreachableException;
 import skep.engine.EngineDialer;
 import skep.engine.RegistryLimits;
-import skep.manager.ControlException;
+import skep.manager.requests.ControlException;
 import skep.model.Limits;
 import skep.model.NodeDescription.Platform;
 import skep.model.RegistryLogin;

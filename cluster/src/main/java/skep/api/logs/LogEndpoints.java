@@ -11,7 +11,7 @@ import skep.api.Call;
 import skep.api.LogQuery;
 import skep.api.ManagerAccess;
 import skep.api.Route;
-import skep.manager.Lookup;
+import skep.manager.requests.Lookup;
 import skep.model.Task;
 import skep.store.ClusterState;
 

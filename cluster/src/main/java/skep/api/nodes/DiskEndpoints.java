@@ -11,7 +11,7 @@ import skep.api.NodeRequests;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.client.NodeDisks;
-import skep.manager.Lookup;
+import skep.manager.requests.Lookup;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Feature;
 import skep.model.ModelJson;

@@ -21,8 +21,8 @@ import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.client.SwarmRequests.RestoreRequest;
 import skep.client.SwarmRequests.UnlockKeyBody;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
@@ -110,7 +110,7 @@ public record MembershipEndpoints(NodeControl node, String version) {
   private CompletableFuture<ApiResponse> init(Call call) {
     var request = call.body(InitRequest.class);
     if (call.flag("dryRun")) {
-      return rehearsed(new NodeControl.Step.Init(request));
+      return dryRun(new NodeControl.Step.Init(request));
     }
     return node.init(request)
         .thenCompose(id -> ready(id, READY_CHECKS).thenApply(_ -> id))
@@ -137,18 +137,18 @@ public record MembershipEndpoints(NodeControl node, String version) {
       throw new ControlException(Kind.INVALID, "at least 1 RemoteAddr is required to join");
     }
     if (call.flag("dryRun")) {
-      return rehearsed(new NodeControl.Step.Join(request));
+      return dryRun(new NodeControl.Step.Join(request));
     }
     return node.join(request).thenApply(_ -> ApiResponse.empty(200));
   }
 
-  private CompletableFuture<ApiResponse> rehearsed(NodeControl.Step step) {
-    return node.rehearse(step).thenApply(dry -> ApiResponse.json(200, dry));
+  private CompletableFuture<ApiResponse> dryRun(NodeControl.Step step) {
+    return node.dryRun(step).thenApply(dry -> ApiResponse.json(200, dry));
   }
 
   private CompletableFuture<ApiResponse> leave(Call call) {
     if (call.flag("dryRun")) {
-      return rehearsed(new NodeControl.Step.Leave(call.flag("force")));
+      return dryRun(new NodeControl.Step.Leave(call.flag("force")));
     }
     return node.leave(call.flag("force"))
         .thenApply(
@@ -195,7 +195,7 @@ public record MembershipEndpoints(NodeControl node, String version) {
   private static void requireEarnest(Call call, String what) {
     if (call.flag("dryRun")) {
       throw new ControlException(
-          Kind.INVALID, what + " cannot be rehearsed; nothing was done: leave out dryRun to do it");
+          Kind.INVALID, what + " has no dry run; nothing was done: leave out dryRun to do it");
     }
   }
 

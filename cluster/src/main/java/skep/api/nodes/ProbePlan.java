@@ -11,7 +11,6 @@ import skep.client.Probe;
 import skep.firewall.rules.FirewallState;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.NodeFacts;
-import skep.ingress.table.IngressRouter;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.Network;
@@ -21,6 +20,7 @@ import skep.model.Node.NodeState;
 import skep.overlay.plan.Tunnel;
 import skep.overlay.table.OverlayRouter;
 import skep.overlay.table.OverlayTable.OverlayNetwork;
+import skep.routing.IngressRouter;
 import skep.store.ClusterState;
 
 /// Decides which probes each node runs. Nodes form a ring and test those that follow them, so every

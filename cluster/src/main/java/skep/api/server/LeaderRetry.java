@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import skep.api.ApiResponse;
 import skep.client.ApiException.ErrorBody;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 
 /// Retries a request until its answer is final, through elections and the loss of a manager. Safe
 /// because the request keeps its id, by which the log recognises it.

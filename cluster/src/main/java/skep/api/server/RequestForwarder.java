@@ -16,8 +16,8 @@ import skep.api.PeerCalls;
 import skep.api.swarm.ManagerReports;
 import skep.api.swarm.ManagerReports.Answer;
 import skep.client.ManagerReport;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.Node.ManagerStatus;
 import skep.view.GroupView;
 

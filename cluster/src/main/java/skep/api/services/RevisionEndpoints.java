@@ -9,10 +9,10 @@ import skep.api.ClusterWrites;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.client.RevisionInfo;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.ControlRequest;
-import skep.manager.Rollbacks;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.ControlRequest;
+import skep.manager.requests.Rollbacks;
 import skep.model.ClusterSpec.WorkerAccess;
 
 /// The revisions of services and stacks. `GET .../rollback?to=N` says what the `POST` would change.

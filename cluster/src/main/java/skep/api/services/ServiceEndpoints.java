@@ -18,11 +18,12 @@ import skep.client.ApiClient;
 import skep.client.RandomName;
 import skep.client.ServiceCreated;
 import skep.client.ServiceCreated.ServiceUpdated;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.ControlRequest;
-import skep.manager.Lookup;
-import skep.manager.RouteRules;
+import skep.data.volumes.VolumeWarnings;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.ControlRequest;
+import skep.manager.requests.Lookup;
+import skep.manager.requests.RouteRules;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.PullOptions;
 import skep.model.Service;
@@ -35,7 +36,6 @@ import skep.model.Task.TaskState;
 import skep.store.ClusterState;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
-import skep.volumes.VolumeWarnings;
 
 /// Docker's `/services`.
 public final class ServiceEndpoints {

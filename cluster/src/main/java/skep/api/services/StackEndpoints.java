@@ -9,7 +9,7 @@ import skep.api.Route;
 import skep.api.networks.NetworkEndpoints;
 import skep.api.view.AffectedVolumes;
 import skep.client.StackDocument;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlRequest;
 
 /// `/skep/stacks`: deploys a whole stack in one change.
 public final class StackEndpoints {

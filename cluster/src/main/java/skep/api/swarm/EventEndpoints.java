@@ -15,8 +15,8 @@ import skep.api.ManagerAccess;
 import skep.api.Managers;
 import skep.api.Route;
 import skep.api.Route.Answerer;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.ClusterSpec.WorkerAccess;
 
 /// The stream of changes, which every manager sends from its own data.

@@ -10,9 +10,9 @@ import skep.api.ManagerAccess;
 import skep.api.Managers;
 import skep.client.DryRun;
 import skep.client.SwarmRequests.LeaderTransferred;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.Lookup;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.Lookup;
 import skep.model.Node.ManagerStatus;
 import skep.view.GroupView;
 
@@ -30,8 +30,7 @@ record LeaderTransfer(ManagerAccess manager) {
           Kind.PRECONDITION, "no other manager with a vote answers: the leadership stays");
     }
     if (call.flag("dryRun")) {
-      return CompletableFuture.completedFuture(
-          ApiResponse.json(200, rehearsedTransfer(group.self(), target)));
+      return CompletableFuture.completedFuture(ApiResponse.json(200, dryRun(group.self(), target)));
     }
     var done = ApiResponse.json(200, new LeaderTransferred(group.self(), target));
     return target.equals(group.self())
@@ -43,7 +42,7 @@ record LeaderTransfer(ManagerAccess manager) {
             .thenApply(_ -> done);
   }
 
-  private DryRun rehearsedTransfer(String leader, String target) {
+  private DryRun dryRun(String leader, String target) {
     if (target.equals(leader)) {
       return new DryRun(List.of(), List.of());
     }

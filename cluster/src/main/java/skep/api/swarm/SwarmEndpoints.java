@@ -11,8 +11,8 @@ import skep.api.Route.Answerer;
 import skep.api.SwarmTexts;
 import skep.api.WorkerRules;
 import skep.client.SwarmRequests.UnlockKeyBody;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.RootKey;
 

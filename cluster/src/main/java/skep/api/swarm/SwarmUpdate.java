@@ -10,12 +10,11 @@ import java.util.Optional;
 import skep.api.Call;
 import skep.api.ManagerAccess;
 import skep.api.SwarmTexts;
-import skep.ca.CaException;
 import skep.ca.NextRoot;
-import skep.manager.ClusterSecrets;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ClusterSecrets;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.ControlRequest;
 import skep.model.AddressPool;
 import skep.model.Cluster;
 import skep.model.ClusterSpec;
@@ -23,6 +22,7 @@ import skep.model.ClusterSpec.CaConfig;
 import skep.model.RootKey;
 import skep.model.RootKey.RootRotation;
 import skep.model.Webhook;
+import skep.pem.CaException;
 import skep.seal.UnlockKey;
 
 /// Converts `POST /swarm/update` for the leader loop. Random values (tokens, keys, a root CA) are

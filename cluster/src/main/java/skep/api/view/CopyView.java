@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import skep.data.volumes.CopyFacts;
+import skep.data.volumes.StandbyLabels;
 import skep.model.CopyLocation;
 import skep.model.Feature;
 import skep.model.Standby;
@@ -14,8 +16,6 @@ import skep.model.StandbyInfo;
 import skep.model.Volume;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
-import skep.volumes.CopyFacts;
-import skep.volumes.StandbyLabels;
 
 /// Standby copies as clients see them.
 ///

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.manager.ControlException;
+import skep.data.volumes.CopyFacts;
+import skep.data.volumes.VolumeFacts;
+import skep.data.volumes.VolumeGroup;
+import skep.manager.requests.ControlException;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
@@ -26,9 +29,6 @@ import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.text.ClosestWord;
 import skep.view.NaturalOrder;
-import skep.volumes.CopyFacts;
-import skep.volumes.VolumeFacts;
-import skep.volumes.VolumeGroup;
 
 /// The volumes of one state as clients see them, without sizes. Not thread-safe.
 public final class VolumeView {

@@ -14,14 +14,14 @@ import skep.api.NodeRequests;
 import skep.api.view.VolumeView;
 import skep.client.DataWarning;
 import skep.client.ImageVolumes;
-import skep.manager.Lookup;
+import skep.data.volumes.VolumeFacts;
+import skep.data.volumes.VolumeWarnings;
+import skep.manager.requests.Lookup;
 import skep.model.Service;
 import skep.model.SlotNodes;
 import skep.model.Task.TaskState;
 import skep.store.ClusterState;
 import skep.view.VolumeText;
-import skep.volumes.VolumeFacts;
-import skep.volumes.VolumeWarnings;
 
 /// Risks to a service's data that its spec does not show: leftover copies, bind mounts that a task
 /// has left behind, and volumes that only its image declares.

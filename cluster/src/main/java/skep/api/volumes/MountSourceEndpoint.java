@@ -13,11 +13,11 @@ import skep.api.Route.Answerer;
 import skep.client.ApiException.ErrorBody;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
-import skep.manager.ControlException;
+import skep.data.volumes.VolumeFacts;
+import skep.manager.requests.ControlException;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.volumes.VolumeFacts;
 
 /// `POST /skep/mount-sources`. It reveals the hosts' files, so it needs full access.
 final class MountSourceEndpoint {

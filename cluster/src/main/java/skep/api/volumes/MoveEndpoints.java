@@ -14,14 +14,14 @@ import skep.api.Route.Answerer;
 import skep.client.DryRun;
 import skep.client.VolumeChanges.InstallOrder;
 import skep.client.VolumeChanges.MoveOrder;
-import skep.manager.ControlException;
-import skep.manager.ControlRequest;
+import skep.data.volumes.CopyFacts;
 import skep.manager.LeaderLoop.Preview;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlRequest;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
 import skep.store.StoreAction;
-import skep.volumes.CopyFacts;
 
 /// Moves, promotions and restores of volumes. A request that begins one responds with the
 /// [VolumeMove], which the client may then follow.

@@ -21,16 +21,16 @@ import skep.client.VolumeChanges.HomeChoice;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.client.VolumeChanges.VolumeUpdate;
 import skep.client.VolumeUsage;
-import skep.manager.ControlException;
-import skep.manager.ControlRequest;
-import skep.manager.Lookup;
+import skep.data.volumes.LastNodes;
+import skep.data.volumes.VolumeFacts;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlRequest;
+import skep.manager.requests.Lookup;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.NodeVolumes;
 import skep.model.Volume;
 import skep.model.Volume.VolumeSpec;
 import skep.model.VolumeInfo.CopySize;
-import skep.volumes.LastNodes;
-import skep.volumes.VolumeFacts;
 
 /// The swarm's volumes, under `/skep/`. Docker's `/volumes` belongs to each node's Engine.
 public final class VolumeEndpoints {

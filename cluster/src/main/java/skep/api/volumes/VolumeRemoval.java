@@ -15,10 +15,11 @@ import skep.api.view.VolumeView;
 import skep.client.ApiException.ErrorBody;
 import skep.client.DryRun;
 import skep.client.VolumeChanges.VolumeDeleting;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.ControlRequest;
-import skep.manager.Lookup;
+import skep.data.volumes.VolumeFacts;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.ControlRequest;
+import skep.manager.requests.Lookup;
 import skep.model.Node;
 import skep.model.Volume;
 import skep.model.VolumeInfo;
@@ -27,7 +28,6 @@ import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
 import skep.store.ClusterState;
 import skep.view.VolumeText;
-import skep.volumes.VolumeFacts;
 
 /// `DELETE /skep/volumes/{name}`: deletes a volume's data on the nodes, then its record. With
 /// `node` it deletes one copy, and with `setAside=1` only if that copy may be pruned.

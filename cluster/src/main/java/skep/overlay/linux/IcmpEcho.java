@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
-import skep.command.NativeCalls;
+import skep.libc.NativeCalls;
 
 /// ICMP echo requests of a chosen size that may not be fragmented, which Java's sockets cannot
 /// send. The other host's kernel replies with a packet of the same size. Needs CAP_NET_RAW.

@@ -13,7 +13,7 @@ import java.util.SortedSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import skep.command.NativeCalls;
+import skep.libc.NativeCalls;
 
 /// A named network namespace of Linux, for opening sockets and deleting connections in it. A socket
 /// stays in the namespace where it was opened, and any thread can use it.

@@ -22,7 +22,7 @@ import skep.api.ApiRequest;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
 import skep.api.SampleSwarm;
-import skep.manager.ControlException;
+import skep.manager.requests.ControlException;
 import skep.session.AgentMessage;
 import skep.session.SessionLink;
 import skep.session.SessionLink.SessionHandler;

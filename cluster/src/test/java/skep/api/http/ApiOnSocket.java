@@ -11,8 +11,8 @@ import skep.api.SampleSwarm;
 import skep.api.local.NodeApi;
 import skep.api.server.SwarmApi;
 import skep.engine.EngineDialer;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 
 /// A leader's API on a real unix socket.
 final class ApiOnSocket implements AutoCloseable {

@@ -24,7 +24,7 @@ import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
 import skep.api.SampleSwarm;
 import skep.client.LogLine;
-import skep.manager.ControlRequest;
+import skep.manager.requests.ControlRequest;
 import skep.model.ModelJson;
 
 /// Docker's own command line against skep's API. Skipped where there is no `docker` program.

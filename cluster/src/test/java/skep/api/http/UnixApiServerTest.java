@@ -30,8 +30,8 @@ import skep.client.DaemonDialer;
 import skep.client.SwarmEvent;
 import skep.client.UnreachableException;
 import skep.engine.EngineDialer;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.Limits;
 import skep.model.ModelJson;
 

@@ -26,7 +26,7 @@ import skep.api.json.DockerType.Use;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.client.SwarmRequests.UnlockKeyBody;
-import skep.manager.ControlException;
+import skep.manager.requests.ControlException;
 import skep.model.ClusterSpec;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;

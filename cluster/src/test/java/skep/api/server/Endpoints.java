@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import skep.api.FakeNode;
 import skep.api.PeerCalls;
 import skep.api.Route;
-import skep.manager.ControlException;
+import skep.manager.requests.ControlException;
 
 /// The API's endpoints, for tests of other packages.
 public final class Endpoints {

@@ -34,10 +34,10 @@ import skep.engine.Engine.Connection;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineDialer;
 import skep.engine.TaskNetworks;
-import skep.manager.ControlException;
-import skep.manager.ControlException.Kind;
-import skep.manager.ControlRequest;
 import skep.manager.StoreException;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.ControlRequest;
 import skep.model.ClusterSpec.RaftConfig;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -636,7 +636,7 @@ class SwarmApiTest {
     for (var path : List.of("/swarm/unlock", "/skep/recover", "/skep/restore")) {
       var refused = call("POST", path + "?dryRun=1", "{\"UnlockKey\":\"k\"}");
       assertThat(refused.status()).isEqualTo(400);
-      assertThat(refused.text()).contains("cannot be rehearsed; nothing was done");
+      assertThat(refused.text()).contains("has no dry run; nothing was done");
     }
     assertThat(node.asked).isEmpty();
     assertThat(call("POST", "/swarm/init", "{}").text()).isEqualTo("\"n1\"");

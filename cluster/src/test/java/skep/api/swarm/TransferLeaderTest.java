@@ -119,7 +119,7 @@ class TransferLeaderTest {
     static String of(Runnable call) {
       try {
         call.run();
-      } catch (skep.manager.ControlException e) {
+      } catch (skep.manager.requests.ControlException e) {
         return String.valueOf(e.getMessage());
       }
       return "";

@@ -24,8 +24,8 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
-import skep.ca.CaException;
-import skep.ca.Pem;
+import skep.pem.CaException;
+import skep.pem.Pem;
 
 /// A certificate of a web server with its key, as it was read from PEM text.
 ///

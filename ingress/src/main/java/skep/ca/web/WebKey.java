@@ -41,9 +41,9 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
-import skep.ca.CaException;
-import skep.ca.Pem;
 import skep.model.WebAuthority;
+import skep.pem.CaException;
+import skep.pem.Pem;
 
 /// Makes keys, requests and certificates for web servers, with ECDSA P-256.
 ///

@@ -4,7 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
-import skep.command.NativeCalls;
+import skep.libc.NativeCalls;
 
 /// System calls of one thread. Each returns the call's result or, like the kernel itself, a
 /// negative error number. Addresses are those of native memory.

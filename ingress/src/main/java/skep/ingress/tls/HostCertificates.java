@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import skep.ca.CaException;
 import skep.ca.web.WebKey;
 import skep.ingress.http.ClientHello;
 import skep.ingress.tls.TlsLibrary.TlsCertificate;
@@ -21,6 +20,7 @@ import skep.model.Certificate;
 import skep.model.Certificate.Challenge;
 import skep.model.CertificateChoice;
 import skep.model.RouteSpec;
+import skep.pem.CaException;
 
 /// The certificates by which this node serves HTTPS, and its answers for certificate authorities. A
 /// change takes effect with the next connection. Thread-safe.

@@ -43,7 +43,7 @@ public record Command(
     private Lacking lacking = Lacking.NOTHING;
     private List<String> examples = List.of();
     private boolean isReading;
-    private boolean isRehearsed;
+    private boolean hasDryRun;
     private boolean isEachWordOne;
 
     private Builder(String path, String summary) {
@@ -85,7 +85,7 @@ public record Command(
 
     /// Adds `--dry-run`, for a command that makes one change.
     public Builder dryRun() {
-      isRehearsed = true;
+      hasDryRun = true;
       return this;
     }
 
@@ -99,7 +99,7 @@ public record Command(
       var words = List.of(path.split(" "));
       var command =
           new Command(words, summary, positionals, options, lacking, examples, isReading, handler);
-      return isRehearsed ? DryRunFlag.offered(command, isEachWordOne) : command;
+      return hasDryRun ? DryRunFlag.offered(command, isEachWordOne) : command;
     }
   }
 

@@ -21,9 +21,9 @@ public final class DryRunFlag {
   private static final Option OPTION =
       Option.flag(NAME, "", "Check and show what would change, and change nothing");
 
-  /// What a daemon cannot rehearse, by the last word of what it is asked. It is checked as far as
-  /// this end can, and nobody is asked.
-  private static final Map<String, String> UNREHEARSED =
+  /// Requests that have no dry run in the daemon, by the last word of what it is asked. It is
+  /// checked as far as this end can, and nobody is asked.
+  private static final Map<String, String> WITHOUT_DRY_RUN =
       new TreeMap<>(
           Map.of(
               "recover", "would do this once it is confirmed",
@@ -131,7 +131,7 @@ public final class DryRunFlag {
       if (plain.endsWith("/skep/images/resolve")) {
         return session.api().post(path, json); // a lookup, which changes nothing
       }
-      var said = UNREHEARSED.get(plain.substring(plain.lastIndexOf('/') + 1));
+      var said = WITHOUT_DRY_RUN.get(plain.substring(plain.lastIndexOf('/') + 1));
       if (said != null) {
         session.line(said);
         throw new PassedOnExit(0);

@@ -102,7 +102,7 @@ public final class Repl implements AutoCloseable {
 
   /// The same at a terminal that is not there, with a few keys pressed and then left: for a JVM
   /// that is to learn what classes this takes.
-  public static void rehearse(ReplParts parts) throws IOException {
+  public static void train(ReplParts parts) throws IOException {
     var keys = "node ls --q\tx\033[A\033[B\u0003service ls\rexit\r";
     try (var terminal =
             TerminalBuilder.builder()

@@ -132,7 +132,7 @@ class NodeToolsTest {
   }
 
   @Test
-  void what_a_daemon_cannot_rehearse_is_not_asked_of_it() {
+  void a_request_without_a_dry_run_is_not_sent() {
     var api = new FakeApi().on("GET /info", "{\"Swarm\":{\"LocalNodeState\":\"locked\"}}");
 
     Run.answered(api, "swarm unlock --dry-run", "SKEPKEY-1-k")
@@ -143,7 +143,7 @@ class NodeToolsTest {
   }
 
   @Test
-  void handing_over_is_rehearsed_by_the_leader() {
+  void handing_over_is_checked_by_the_leader() {
     var api =
         new FakeApi()
             .on(
@@ -160,7 +160,7 @@ class NodeToolsTest {
   }
 
   @Test
-  void joining_and_leaving_are_rehearsed_by_the_daemon_and_start_none() {
+  void joining_and_leaving_are_checked_by_the_daemon_and_start_none() {
     var plan =
         "{\"Changes\":[{\"Action\":\"remove\",\"Kind\":\"node\",\"ID\":\"\",\"Name\":\"node2\","
             + "\"Detail\":\"its tasks stop\"}],\"Causes\":[]}";

@@ -128,7 +128,7 @@ public final class MadeUpState {
 
   private String json() {
     for (int round = 0; round < 2; round++) {
-      Pass.rehearse(draft, Dirty.everything(draft.state()), NOW, () -> "task" + ++ids);
+      Pass.dryRun(draft, Dirty.everything(draft.state()), NOW, () -> "task" + ++ids);
       for (var task : draft.state().tasks().values()) {
         if (task.state() == TaskState.ASSIGNED) {
           draft.put(task.withStatus(TaskStatus.of(NOW, TaskState.RUNNING, "started")));

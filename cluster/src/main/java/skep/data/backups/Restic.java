@@ -1,0 +1,251 @@
+package skep.data.backups;
+
+import io.avaje.jsonb.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import skep.client.BackupCalls.BackupOrder;
+import skep.client.BackupCalls.RepositoryAccess;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.data.backups.Programs.ProgramSite;
+import skep.data.copier.CopierProgram.ProgramExit;
+import skep.data.copier.VolumeCopier;
+import skep.data.copier.VolumeCopier.CopyDirectory;
+import skep.model.Fields;
+import skep.model.ModelJson;
+
+/// One restic repository, with restic 0.12 or later. Methods block; an interrupt cancels them.
+final class Restic {
+  /// The name of a command's output in its snapshot.
+  static final String DUMP_FILE = "dump";
+
+  private static final String OWN_TAG = "skep";
+  private static final String DUMP_TAG = "dump";
+  private static final String VOLUME_TAG = "volume=";
+  private static final String PLAN_TAG = "plan=";
+
+  /// restic takes a lock for stale 30 minutes after its last refresh.
+  private static final Duration LOCK_WAIT = Duration.ofMinutes(35);
+
+  private static final Duration LOCK_POLL_MAX = Duration.ofSeconds(30);
+  private static final int EXIT_INCOMPLETE = 3;
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
+
+  /// For restic before 0.15, which fills holes. Executables are left out, because a write removes
+  /// their capabilities.
+  private static final String DIG_HOLES =
+      """
+      find . -type f -size +64k ! -perm /111 -exec sh -c 'for file; do
+        time=$(stat -c %.9Y "$file") && fallocate --dig-holes "$file" 2>/dev/null
+        touch -m -d "@$time" "$file" || exit 1
+      done' sh {} +
+      """;
+
+  private final VolumeCopier copier;
+  private final ResticCommands commands;
+  private final String location;
+  private final Consumer<String> steps;
+
+  /// An item of `restic snapshots --json`.
+  @Json
+  record ResticSnapshot(String id, String time, String hostname, List<String> tags) {
+    ResticSnapshot {
+      hostname = Fields.text(hostname);
+      tags = Fields.list(tags);
+    }
+  }
+
+  /// The last line of `restic backup --json`.
+  @Json
+  record ResticSummary(
+      @Json.Property("snapshot_id") String snapshot,
+      @Json.Property("total_bytes_processed") long bytes) {
+    ResticSummary {
+      snapshot = Fields.text(snapshot);
+    }
+  }
+
+  /// @param steps hears what it is waiting for
+  Restic(VolumeCopier copier, RepositoryAccess access, Consumer<String> steps) {
+    this.copier = copier;
+    this.commands = new ResticCommands(access);
+    this.location = access.repository().location();
+    this.steps = steps;
+  }
+
+  /// Checks that the repository opens, and removes the locks of processes that have died.
+  void prepare(boolean mayCreate) throws IOException {
+    var exit = run(copier::run, OutputStream.nullOutputStream(), List.of("unlock"));
+    if (exit.code() == 0) {
+      return;
+    }
+    if (!isMissing(exit)) {
+      throw failure("open", exit);
+    }
+    if (!mayCreate) {
+      throw new IOException(
+          "repository %s had backups, but cannot be opened now; is its disk mounted? %s"
+              .formatted(location, Programs.reason(exit)));
+    }
+    require("create", run(copier::run, OutputStream.nullOutputStream(), List.of("init")));
+  }
+
+  /// restic asks its question after any error, also a passing one.
+  private static boolean isMissing(ProgramExit exit) {
+    var text = exit.stderr();
+    return text.contains("Is there a repository at the following location?")
+        && (text.contains("no such file") || text.contains("does not exist"));
+  }
+
+  /// Makes a snapshot of everything in `directory`.
+  ResticSummary backUp(CopyDirectory directory, BackupOrder order, Instant takenAt)
+      throws IOException {
+    var run = order.run();
+    var words = new ArrayList<>(List.of("backup", "--json", "--quiet", "--tag=" + OWN_TAG));
+    words.add("--host=" + order.swarm());
+    words.add("--time=" + TIME.format(takenAt));
+    run.source().volumes().forEach(name -> words.add("--tag=" + VOLUME_TAG + name));
+    if (!run.plan().command().isEmpty()) {
+      words.add("--tag=" + DUMP_TAG);
+    }
+    if (run.isPlanned()) {
+      words.add("--tag=" + PLAN_TAG + order.volume());
+    }
+    words.add(".");
+    var output = new Programs.BoundedOutput();
+    var exit = whenUnlocked(directory::run, output, words);
+    var summary = summary(output.text());
+    if (exit.code() == EXIT_INCOMPLETE && summary.isPresent()) {
+      var forget = List.of("forget", summary.get().snapshot());
+      require("remove an incomplete snapshot from", whenUnlocked(copier::run, output, forget));
+    }
+    require("back up to", exit);
+    return summary.orElseThrow(() -> new IOException("restic did not report a snapshot"));
+  }
+
+  private static Optional<ResticSummary> summary(String output) {
+    return output
+        .lines()
+        .filter(line -> line.contains("\"message_type\":\"summary\""))
+        .map(line -> ModelJson.read(ResticSummary.class, line))
+        .filter(summary -> !summary.snapshot().isEmpty())
+        .findFirst();
+  }
+
+  /// Applies the plan's retention to this swarm's snapshots of the plan.
+  void forget(BackupOrder order) throws IOException {
+    var words = new ArrayList<>(List.of("forget", "--prune", "--quiet", "--group-by=host"));
+    words.add("--host=" + order.swarm());
+    words.add("--tag=" + PLAN_TAG + order.volume());
+    order.run().plan().keep().forEach((rule, count) -> words.add("--keep-" + rule + "=" + count));
+    require(
+        "remove old snapshots from",
+        whenUnlocked(copier::run, OutputStream.nullOutputStream(), words));
+  }
+
+  /// The snapshots that skep made, oldest first. Reading takes no lock, so neither a stale one nor
+  /// read-only credentials prevent a restore.
+  List<BackupSnapshot> snapshots() throws IOException {
+    var output = new Programs.BoundedOutput();
+    var words = List.of("snapshots", "--json", "--no-lock", "--tag=" + OWN_TAG);
+    require("open", run(copier::run, output, words));
+    var json = output.text().lines().filter(line -> line.startsWith("[")).findFirst().orElse("[]");
+    try {
+      return ModelJson.readList(ResticSnapshot.class, json).stream()
+          .map(Restic::snapshot)
+          .sorted(Comparator.comparing(BackupSnapshot::takenAt))
+          .toList();
+    } catch (IllegalArgumentException | DateTimeParseException e) {
+      throw new IOException("cannot read restic's list of snapshots: " + e.getMessage(), e);
+    }
+  }
+
+  private static BackupSnapshot snapshot(ResticSnapshot found) {
+    return new BackupSnapshot(
+        found.id(),
+        OffsetDateTime.parse(found.time()).toInstant(),
+        found.tags().stream()
+            .filter(tag -> tag.startsWith(VOLUME_TAG))
+            .map(tag -> tag.substring(VOLUME_TAG.length()))
+            .sorted()
+            .toList(),
+        found.tags().contains(DUMP_TAG),
+        found.tags().stream().anyMatch(tag -> tag.startsWith(PLAN_TAG)),
+        found.hostname());
+  }
+
+  /// Unpacks a snapshot, and compares the files with it.
+  void restore(String snapshot, CopyDirectory directory) throws IOException {
+    var help = new Programs.BoundedOutput();
+    require("restore from", run(copier::run, help, List.of("help", "restore")));
+    boolean keepsHoles = help.text().contains("--sparse");
+    var words = new ArrayList<>(List.of("restore", snapshot, "--target=.", "--no-lock"));
+    words.addAll(keepsHoles ? List.of("--verify", "--sparse") : List.of("--verify"));
+    var exit = run(directory::run, OutputStream.nullOutputStream(), words);
+    // Early versions exit with 0 after they have skipped a file.
+    if (exit.code() != 0 || exit.stderr().contains("ignoring error")) {
+      throw failure("restore from", exit);
+    }
+    if (!keepsHoles) {
+      Programs.shell(directory::run, DIG_HOLES, InputStream.nullInputStream());
+    }
+  }
+
+  void dump(String snapshot, OutputStream out) throws IOException {
+    var words = List.of("dump", "--no-lock", "--quiet", snapshot, "/" + DUMP_FILE);
+    require("read the dump from", run(copier::run, out, words));
+  }
+
+  private ProgramExit whenUnlocked(ProgramSite runner, OutputStream out, List<String> words)
+      throws IOException {
+    var waited = Duration.ZERO;
+    var pause = Duration.ofSeconds(1);
+    while (true) {
+      var exit = run(runner, out, words);
+      if (exit.code() == 0
+          || !exit.stderr().contains("repository is already locked")
+          || waited.compareTo(LOCK_WAIT) > 0) {
+        return exit;
+      }
+      steps.accept("waiting for a lock of the repository; a stale one ends within 30 minutes");
+      try {
+        Thread.sleep(pause);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("cancelled while the repository was locked");
+      }
+      waited = waited.plus(pause);
+      pause = pause.compareTo(LOCK_POLL_MAX) < 0 ? pause.multipliedBy(2) : pause;
+      require("unlock", run(copier::run, OutputStream.nullOutputStream(), List.of("unlock")));
+    }
+  }
+
+  private ProgramExit run(ProgramSite runner, OutputStream out, List<String> words)
+      throws IOException {
+    return runner.run(commands.of(words), InputStream.nullInputStream(), out);
+  }
+
+  private void require(String action, ProgramExit exit) throws IOException {
+    if (exit.code() != 0) {
+      throw failure(action, exit);
+    }
+  }
+
+  private IOException failure(String action, ProgramExit exit) {
+    return new IOException(
+        "cannot %s repository %s: %s".formatted(action, location, Programs.reason(exit)));
+  }
+}

@@ -1,0 +1,235 @@
+package skep.data.copier;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import skep.client.TransferStream;
+import skep.data.copier.ChildProcess.Guard;
+import skep.data.copier.CopierCalls.LocalVolume;
+import skep.data.copier.CopierCalls.SendCall;
+import skep.data.copier.CopierCalls.SendEvent;
+import skep.data.copier.CopierProgram.ProgramExit;
+import skep.data.copier.FileStamps.WritableMaps;
+import skep.data.copier.RoundMessages.RoundOffer;
+import skep.data.copier.RoundMessages.RoundStep;
+import skep.data.copier.RoundMessages.VolumePass;
+import skep.data.copier.VolumeCopier.PauseExceededException;
+import skep.data.copier.WholeCopy.CopiedVolume;
+import skep.model.ModelJson;
+import skep.text.GoDuration;
+
+/// The source's end of one round.
+final class RoundSender {
+  private static final int LIVE_PASSES_MAX = 4;
+
+  /// Another live pass would not shorten the last one noticeably.
+  private static final Duration SHORT_PASS = Duration.ofMillis(500);
+
+  private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(1);
+
+  private final SendCall call;
+  private final TransferStream daemon;
+  private final TransferStream receiver;
+  private final Freezer freezer;
+  private final InstantSource clock;
+  private final Guard connected;
+  private final Set<String> sparse = new HashSet<>();
+  private long sentBytes;
+  private long reportedNanos = System.nanoTime();
+
+  /// @param directory of the record of a freeze
+  /// @param lock held during a freeze, so that one round does not thaw the containers of another
+  record Freezer(Path directory, Lock lock) {}
+
+  RoundSender(
+      SendCall call,
+      TransferStream daemon,
+      TransferStream receiver,
+      Freezer freezer,
+      InstantSource clock) {
+    this.call = call;
+    this.daemon = daemon;
+    this.receiver = receiver;
+    this.freezer = freezer;
+    this.clock = clock;
+    this.connected = ((Guard) daemon::requireConnected).and(receiver::requireConnected);
+  }
+
+  CopyRound.Result run() throws IOException {
+    offer();
+    if (call.mode() == CopyRound.Mode.LIVE) {
+      var _ = livePass();
+      RoundMessages.write(receiver, new RoundStep(Optional.empty(), Optional.empty()));
+      receiver.readText();
+      return new CopyRound.Result(Optional.empty(), sentBytes, 0);
+    }
+    if (call.hasWriters()) {
+      var needed = livePasses();
+      if (needed.compareTo(call.maxPause()) > 0) {
+        throw new PauseExceededException(
+            "the copy was given up: it needs a freeze of about %s, and the limit is %s; raise"
+                    .formatted(rounded(needed), GoDuration.format(call.maxPause()))
+                + " --max-pause");
+      }
+    }
+    var last = lastPass();
+    RoundMessages.write(receiver, new RoundStep(Optional.empty(), Optional.of(last.instant())));
+    for (var volume : call.volumes()) {
+      sendRecord(volume.record());
+    }
+    var copy = RoundMessages.read(receiver, WholeCopy.class);
+    return new CopyRound.Result(Optional.of(copy), sentBytes, last.pause().toMillis());
+  }
+
+  private static String rounded(Duration time) {
+    return GoDuration.format(Duration.ofMillis(Math.ceilDiv(time.toMillis(), 100) * 100));
+  }
+
+  private void offer() throws IOException {
+    var _ = Rsync.program();
+    var volumes = new ArrayList<CopiedVolume>();
+    for (var volume : call.volumes()) {
+      volume.requireDirectory();
+      var size = TreeSize.of(volume.directory(), connected);
+      volumes.add(volume.described().withBytes(size.bytes()));
+      if (size.hasHoles()) {
+        sparse.add(volume.name());
+      }
+    }
+    RoundMessages.write(receiver, new RoundOffer(volumes, call.firstUserId()));
+    receiver.readText();
+  }
+
+  /// Repeats passes while they get shorter. Returns the time of the shortest, which predicts the
+  /// next.
+  private Duration livePasses() throws IOException {
+    var shortest = livePass();
+    for (int i = 1; i < LIVE_PASSES_MAX && shortest.compareTo(SHORT_PASS) > 0; i++) {
+      var time = livePass();
+      boolean isConverging = time.multipliedBy(3).compareTo(shortest.multipliedBy(2)) < 0;
+      shortest = time.compareTo(shortest) < 0 ? time : shortest;
+      if (!isConverging) {
+        break;
+      }
+    }
+    return shortest;
+  }
+
+  private Duration livePass() throws IOException {
+    var maps = WritableMaps.scan(clock.instant());
+    long start = System.nanoTime();
+    pass(maps, true, connected);
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  private record LastPass(Instant instant, Duration pause) {}
+
+  /// The daemon names the writers before the pass, and checks afterwards that no other has started.
+  private LastPass lastPass() throws IOException {
+    var maps = WritableMaps.scan(clock.instant());
+    if (!call.hasWriters()) {
+      var instant = clock.instant();
+      pass(maps, false, connected);
+      var _ = ask(SendEvent.Kind.PASSED, 0);
+      return new LastPass(instant, Duration.ZERO);
+    }
+    freezer.lock().lock();
+    try {
+      var cgroups = ModelJson.readList(String.class, ask(SendEvent.Kind.FREEZING, 0));
+      var last = frozenPass(maps, cgroups.stream().map(Path::of).toList());
+      var _ = ask(SendEvent.Kind.PASSED, last.pause().toMillis());
+      return last;
+    } finally {
+      freezer.lock().unlock();
+    }
+  }
+
+  private LastPass frozenPass(WritableMaps maps, List<Path> cgroups) throws IOException {
+    var instant = clock.instant();
+    var freeze = new Freeze(freezer.directory(), cgroups, call.maxPause());
+    // A receiver that stalls must not delay the report, or the freezes of other rounds.
+    var timeout = ChildProcess.thread(() -> closeReceiverAfter(call.maxPause()));
+    try (freeze) {
+      freeze.await();
+      pass(maps, false, connected.and(freeze::requireTime));
+      freeze.requireUnbroken();
+    } catch (IOException e) {
+      freeze.requireTime();
+      throw e;
+    } finally {
+      timeout.interrupt();
+    }
+    return new LastPass(instant, freeze.elapsed());
+  }
+
+  private void closeReceiverAfter(Duration delay) {
+    try {
+      Thread.sleep(delay);
+      receiver.close();
+    } catch (InterruptedException inTime) {
+      // The pass has ended.
+    }
+  }
+
+  private String ask(SendEvent.Kind kind, long number) throws IOException {
+    RoundMessages.write(daemon, new SendEvent(kind, number, ""));
+    return daemon.readText();
+  }
+
+  /// @param isLive whether files may change under rsync, which it reports as errors
+  private void pass(WritableMaps maps, boolean isLive, Guard guard) throws IOException {
+    for (var volume : call.volumes()) {
+      var stamps = FileStamps.of(volume.directory(), maps, guard);
+      boolean isSparse = sparse.contains(volume.name());
+      try (var rsync = Rsync.client(volume.directory(), isSparse, guard)) {
+        var pass = new VolumePass(volume.name(), Rsync.capabilities(rsync), isSparse);
+        RoundMessages.write(receiver, new RoundStep(Optional.of(pass), Optional.empty()));
+        stamps.write(receiver.out());
+        var here = Chunks.exchange(rsync, receiver, this::sent);
+        check(volume, here, RoundMessages.read(receiver, ProgramExit.class), isLive);
+      }
+    }
+  }
+
+  private static void check(LocalVolume volume, ProgramExit here, ProgramExit there, boolean isLive)
+      throws IOException {
+    var tolerated = isLive ? List.of(0, Rsync.PARTIAL, Rsync.VANISHED) : List.of(0);
+    if (!tolerated.contains(here.code()) || !tolerated.contains(there.code())) {
+      throw new IOException(
+          "cannot copy volume %s: %s"
+              .formatted(
+                  volume.name(), ChildProcess.firstLine(here.stderr().isBlank() ? there : here)));
+    }
+  }
+
+  private void sent(long bytes) {
+    sentBytes += bytes;
+    if (System.nanoTime() - reportedNanos >= PROGRESS_PERIOD.toNanos()) {
+      reportedNanos = System.nanoTime();
+      try {
+        RoundMessages.write(daemon, new SendEvent(SendEvent.Kind.PROGRESS, sentBytes, ""));
+      } catch (IOException lost) {
+        // The guard ends the pass.
+      }
+    }
+  }
+
+  private void sendRecord(Path record) throws IOException {
+    boolean exists = Files.exists(record);
+    receiver.writeText(String.valueOf(exists));
+    if (exists) {
+      try (var in = Files.newInputStream(record)) {
+        Chunks.send(in, receiver, this::sent);
+      }
+    }
+  }
+}

@@ -1,0 +1,308 @@
+package skep.data.files;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.stream.Collectors;
+import skep.agent.MountPreparer;
+import skep.client.TransferGrant;
+import skep.client.TransferStream;
+import skep.engine.Engine.EngineException;
+import skep.engine.EngineMounts;
+import skep.model.ContainerSpec.Mount;
+import skep.model.ProjectMount;
+import skep.model.ProjectMount.Content;
+import skep.model.Task;
+import skep.seal.SealKey;
+import skep.spec.SelinuxRelabel;
+import skep.store.ClusterState;
+import skep.transfer.Transfers;
+import skep.tree.FileTree;
+import skep.tree.FileTree.TreeEntry;
+import skep.tree.SyncReport;
+import skep.tree.TreeExchange;
+
+/// The project files of one node: provides them to its tasks, and removes them when unused.
+/// Thread-safe.
+public final class NodeFiles implements MountPreparer, AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(NodeFiles.class.getName());
+  private static final Duration SWEEP_PERIOD = Duration.ofSeconds(20);
+
+  /// How long a task occupies one of the agent's engine calls.
+  private static final int PREPARE_SECONDS = 5;
+
+  /// A directory that was missing or empty, which a new volume is anyway.
+  private static final String EMPTY =
+      new FileTree(new TreeMap<>(Map.of("", TreeEntry.NEW_DIRECTORY))).id();
+
+  private final Settings settings;
+  private final Optional<EngineMounts> engine;
+  private final TreeStore store;
+  private final TreeKeeper keeper;
+  private final NamedLocks locks = new NamedLocks();
+
+  /// File I/O would pin the few carriers of virtual threads.
+  private final ExecutorService threads =
+      Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("skep-files").factory());
+
+  /// Running preparations, by task and step.
+  private final Map<String, CompletableFuture<Optional<String>>> running =
+      new ConcurrentHashMap<>();
+
+  /// @param directory for this node's trees
+  /// @param state empty unless this node's manager runs
+  public record Settings(
+      Path directory,
+      SealKey dataKey,
+      String nodeId,
+      BooleanSupplier isManager,
+      Supplier<Optional<ClusterState>> state) {}
+
+  /// @param engine empty if containers have no files
+  public NodeFiles(Settings settings, Optional<EngineMounts> engine, Transfers transfers) {
+    this.settings = settings;
+    this.engine = engine;
+    this.store = new TreeStore(settings.directory(), settings.dataKey(), InstantSource.system());
+    this.keeper = new TreeKeeper(store, transfers, settings.nodeId(), settings.state());
+    transfers.register(TreeExchange.COMPARE, this::compare);
+  }
+
+  public void start() {
+    threads.execute(
+        () -> {
+          try {
+            while (true) {
+              Thread.sleep(SWEEP_PERIOD);
+              sweep();
+            }
+          } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+          }
+        });
+  }
+
+  private void sweep() {
+    // A manager that does not run cannot tell what the swarm needs.
+    if (settings.isManager().getAsBoolean() && settings.state().get().isEmpty()) {
+      return;
+    }
+    try {
+      var kept = keeper.catchUp();
+      if (!store.isEmpty()) {
+        store.sweep(kept, mountedTrees());
+      }
+    } catch (IOException | EngineException e) {
+      LOG.log(Level.DEBUG, () -> "unused project files were not removed: " + e);
+    }
+  }
+
+  private Set<String> mountedTrees() {
+    return engine.map(EngineMounts::bindSources).orElse(Set.of()).stream()
+        .flatMap(source -> ProjectMount.TREE_ID.matcher(source).results().map(MatchResult::group))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static boolean hasProjectFiles(Task task) {
+    return task.spec().containerSpec().mounts().stream().anyMatch(ProjectMount::needsFeature);
+  }
+
+  @Override
+  public CompletableFuture<Void> prefetch(Task task, Consumer<String> progress) {
+    if (engine.isEmpty() || !hasProjectFiles(task)) {
+      return completedFuture(null);
+    }
+    return CompletableFuture.runAsync(
+        () -> {
+          progress.accept("receiving project files");
+          try {
+            for (var mount : task.spec().containerSpec().mounts()) {
+              prefetch(engine.get(), mount);
+            }
+          } catch (IOException | EngineException e) {
+            LOG.log(Level.DEBUG, () -> "files of " + task.name() + " not fetched: " + e);
+          }
+        },
+        threads);
+  }
+
+  private void prefetch(EngineMounts mounts, Mount mount) throws IOException {
+    unpack(mounts, mount);
+    var content = content(mount);
+    if (content.isPresent()) {
+      var volume = mounts.directory(mount.source()).map(VolumeSync::new);
+      if (volume.isEmpty() || !volume.get().isFilled()) {
+        keeper.obtain(content.get().seed());
+      } else if (volume.get().version() < content.get().version()) {
+        keeper.obtain(content.get().tree());
+      }
+    }
+  }
+
+  private static Optional<Content> content(Mount mount) {
+    return ProjectMount.of(mount).flatMap(ProjectMount::content);
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> prepare(Task task, boolean isStarting) {
+    if (engine.isEmpty() || !hasProjectFiles(task)) {
+      return completedFuture(Optional.empty());
+    }
+    var key = task.id() + " " + isStarting;
+    var work =
+        running.computeIfAbsent(
+            key,
+            _ ->
+                CompletableFuture.supplyAsync(
+                    () -> problem(engine.get(), task, isStarting), threads));
+    return work.whenComplete((_, _) -> running.remove(key, work))
+        .copy()
+        .completeOnTimeout(
+            Optional.of("project files are still being written"),
+            PREPARE_SECONDS,
+            TimeUnit.SECONDS);
+  }
+
+  private Optional<String> problem(EngineMounts mounts, Task task, boolean isStarting) {
+    for (var mount : task.spec().containerSpec().mounts()) {
+      try {
+        unpack(mounts, mount);
+        var project = ProjectMount.of(mount);
+        if (project.isPresent()) {
+          locks.holding(
+              mount.source(),
+              () -> {
+                var directory = mounts.createVolume(task, mount);
+                if (project.get().content().isPresent()) {
+                  provide(mounts, directory, project.get(), isStarting);
+                }
+                return true;
+              });
+        }
+      } catch (IOException e) {
+        return Optional.of(
+            "waiting for the files of %s: %s"
+                .formatted(mount.target(), e instanceof FileSystemException ? e : e.getMessage()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void unpack(EngineMounts mounts, Mount mount) throws IOException {
+    var id = ProjectMount.shippedTree(mount);
+    if (id.isPresent()) {
+      locks.holding(
+          id.get(),
+          () -> {
+            if (!store.isUnpacked(id.get())) {
+              store.unpack(keeper.obtain(id.get()), mounts.firstUserId());
+            }
+            return true;
+          });
+    }
+  }
+
+  private void provide(EngineMounts mounts, Path directory, ProjectMount mount, boolean isStarting)
+      throws IOException {
+    var content = mount.content().orElseThrow();
+    var volume = new VolumeSync(directory);
+    if (!volume.isWritable()) {
+      if (content.seed().equals(EMPTY)) {
+        return;
+      }
+      throw unwritable(directory);
+    }
+    var writer = new TreeWriter(store, mounts.firstUserId());
+    if (!volume.isFilled()) {
+      volume.fill(content.version(), keeper.obtain(content.seed()), writer);
+    } else if (volume.version() < content.version()
+        // A mount source has to exist when the container is created.
+        && (isStarting || !volume.has(mount.subpath()))) {
+      var tree = keeper.obtain(content.tree());
+      for (var path : volume.update(content.version(), tree, mount.subpath(), writer)) {
+        LOG.log(
+            Level.WARNING,
+            "%s in %s was changed by a service and stays".formatted(path, directory));
+      }
+    }
+    volume.provide(mount.subpath(), writer);
+  }
+
+  private static IOException unwritable(Path directory) {
+    return new IOException(
+        "skep's daemon cannot write %s; give skep.service access to Docker's data root with BindPaths="
+            .formatted(directory));
+  }
+
+  @Override
+  public Task localized(Task task) {
+    if (!hasProjectFiles(task)) {
+      return task;
+    }
+    var container = task.spec().containerSpec();
+    var labels = new TreeMap<>(container.labels());
+    var mounts = new ArrayList<Mount>();
+    for (var mount : container.mounts()) {
+      if (ProjectMount.shippedTree(mount).isPresent()) {
+        var path = mount.source().substring(ProjectMount.TREES.length());
+        mounts.add(Mount.ofFile(store.unpacked().toAbsolutePath() + "/" + path, mount.target()));
+        labels.put(SelinuxRelabel.label(mount.target()), "z");
+      } else {
+        mounts.add(mount);
+      }
+    }
+    return task.withSpec(
+        task.spec().withContainerSpec(container.withMounts(mounts).withLabels(labels)));
+  }
+
+  private void compare(TransferGrant grant, TransferStream stream) throws IOException {
+    var name = grant.param(TreeExchange.VOLUME);
+    var exchange = TreeKeeper.exchange(stream);
+    var tree = exchange.readTree();
+    try {
+      var directory = engine.flatMap(mounts -> mounts.directory(name));
+      var volume = directory.map(VolumeSync::new);
+      if (volume.isPresent() && !volume.get().isWritable()) {
+        throw unwritable(directory.orElseThrow());
+      }
+      exchange.report(
+          volume.isEmpty()
+              ? SyncReport.UNFILLED
+              : locks.holding(name, () -> volume.get().compare(tree)));
+    } catch (EngineException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// Deletes all trees, for a node that has left its swarm. Volumes stay.
+  public void clear() {
+    try {
+      store.clear();
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "project files are left in " + settings.directory(), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,339 @@
+package skep.data.files;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import skep.model.ProjectMount;
+import skep.seal.PrivateFiles;
+import skep.seal.SealKey;
+import skep.seal.SealKey.SealException;
+import skep.text.ByteSize;
+import skep.tree.FileTree;
+import skep.tree.TreeExchange;
+
+/// The trees that a node holds. Manifests and blobs are encrypted with the node's data key, like
+/// the Raft log; versions of a tree share their blobs. A damaged file is deleted when it is read,
+/// so that it is fetched again. Thread-safe.
+final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource {
+  /// How long a tree stays after its last use. Covers the time from upload to deployment, and a
+  /// manager that has not caught up with the log.
+  static final Duration GRACE = Duration.ofMinutes(10);
+
+  private static final int CHUNK_BYTES = 64 << 10;
+  private static final String SEALED = "sealed-";
+
+  private final Path root;
+  private final Path directory;
+  private final Path unpacked;
+  private final SealKey key;
+  private final InstantSource clock;
+
+  /// Last use, by tree id. A tree that is not listed counts as used now.
+  private final Map<String, Instant> lastUse = new ConcurrentHashMap<>();
+
+  /// When a manager last needed each tree for the swarm.
+  private final Map<String, Instant> lastKept = new ConcurrentHashMap<>();
+
+  /// When the last transfer ended. The blobs of a failed one wait for the next attempt.
+  private volatile Optional<Instant> strayBlobsSince;
+
+  /// Read: a tree is being stored or unpacked. Write: unused files are being removed.
+  private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+  /// @param root is created with the first tree
+  TreeStore(Path root, SealKey dataKey, InstantSource clock) {
+    var salt = new byte[] {1};
+    this.root = root;
+    this.key = dataKey.derived(salt, "project files");
+    this.directory =
+        root.resolve(SEALED + HexFormat.of().formatHex(key.derivedBytes(salt, "name", 8)));
+    this.unpacked = root.resolve("trees");
+    this.clock = clock;
+    this.strayBlobsSince = Optional.of(clock.instant());
+  }
+
+  /// Where {@link #unpack} puts trees.
+  Path unpacked() {
+    return unpacked;
+  }
+
+  boolean isEmpty() {
+    return Files.notExists(root);
+  }
+
+  /// Cheaper than {@link #has}, and blind to lost blobs.
+  boolean hasManifest(String id) {
+    return ProjectMount.isTreeId(id) && Files.exists(directory.resolve(id));
+  }
+
+  @Override
+  public boolean has(String id) throws IOException {
+    return find(id).isPresent();
+  }
+
+  /// The tree, if all of its blobs are stored. Counts as a use.
+  Optional<FileTree> find(String id) throws IOException {
+    lock.readLock().lock();
+    try {
+      var tree = manifest(id);
+      if (tree.isEmpty()) {
+        return tree;
+      }
+      if (!missing(tree.get()).isEmpty()) {
+        Files.deleteIfExists(directory.resolve(id));
+        return Optional.empty();
+      }
+      lastUse.put(id, clock.instant());
+      return tree;
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  private Optional<FileTree> manifest(String id) throws IOException {
+    if (!hasManifest(id)) {
+      return Optional.empty();
+    }
+    var bytes = new ByteArrayOutputStream();
+    try {
+      open(id, bytes);
+      return Optional.of(
+          FileTree.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))));
+    } catch (NoSuchFileException | EOFException damaged) {
+      Files.deleteIfExists(directory.resolve(id));
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public SortedMap<String, Long> missing(FileTree tree) {
+    var missing = tree.blobs();
+    missing.entrySet().removeIf(blob -> hasBlob(blob.getKey(), blob.getValue()));
+    return missing;
+  }
+
+  private boolean hasBlob(String digest, long size) {
+    long sealed = size + (size / CHUNK_BYTES + 1) * SealKey.OVERHEAD_BYTES;
+    return directory.resolve(digest).toFile().length() == sealed;
+  }
+
+  @Override
+  public void store(FileTree tree, SortedMap<String, Long> missing, InputStream blobs)
+      throws IOException {
+    lock.readLock().lock();
+    try {
+      PrivateFiles.createDirectory(root);
+      PrivateFiles.createDirectory(directory);
+      requireRoom(missing.values().stream().mapToLong(Long::longValue).sum());
+      var written = new ArrayList<Path>();
+      for (var blob : missing.entrySet()) {
+        written.add(seal(blob.getKey(), blob.getValue(), blobs));
+      }
+      TreeWriter.force(written);
+      if (!missing(tree).isEmpty()) {
+        throw new IOException("files were removed during the transfer; try again");
+      }
+      var bytes = new ByteArrayOutputStream();
+      FileTree.write(tree.entries(), new DataOutputStream(bytes));
+      var manifest = seal(tree.id(), bytes.size(), new ByteArrayInputStream(bytes.toByteArray()));
+      TreeWriter.force(List.of(manifest, directory));
+      lastUse.put(tree.id(), clock.instant());
+    } finally {
+      strayBlobsSince = Optional.of(clock.instant());
+      lock.readLock().unlock();
+    }
+  }
+
+  /// The Raft log is on the same disk, so half of the free space stays free.
+  private void requireRoom(long bytes) throws IOException {
+    long free = Files.getFileStore(root).getUsableSpace();
+    if (bytes > free / 2) {
+      throw new IOException(
+          "%s of files need twice that much free space in %s, which has %s"
+              .formatted(ByteSize.format(bytes), root, ByteSize.format(free)));
+    }
+  }
+
+  /// Writes chunks that are sealed one by one; the last is shorter than the others, or empty.
+  private Path seal(String name, long size, InputStream in) throws IOException {
+    var draft = Files.createTempFile(directory, "draft", "");
+    try {
+      var digest = FileTree.sha256();
+      try (var out = Files.newOutputStream(draft)) {
+        for (long index = 0; index <= size / CHUNK_BYTES; index++) {
+          int length = (int) Math.min(CHUNK_BYTES, size - index * CHUNK_BYTES);
+          var chunk = in.readNBytes(length);
+          if (chunk.length < length) {
+            throw new EOFException("the transfer ended early");
+          }
+          digest.update(chunk);
+          out.write(key.seal(chunk, context(name, index)));
+        }
+      }
+      if (!ProjectMount.isTreeId(name) && !HexFormat.of().formatHex(digest.digest()).equals(name)) {
+        throw new IOException("a file changed while it was sent");
+      }
+      return Files.move(draft, directory.resolve(name), ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+
+  @Override
+  public void copy(String digest, long size, OutputStream out) throws IOException {
+    open(digest, out);
+  }
+
+  private void open(String name, OutputStream out) throws IOException {
+    var file = directory.resolve(name);
+    try (var in = Files.newInputStream(file)) {
+      int length = CHUNK_BYTES;
+      for (long index = 0; length == CHUNK_BYTES; index++) {
+        var chunk =
+            key.open(in.readNBytes(CHUNK_BYTES + SealKey.OVERHEAD_BYTES), context(name, index));
+        out.write(chunk);
+        length = chunk.length;
+      }
+    } catch (SealException damaged) {
+      Files.deleteIfExists(file);
+      throw new NoSuchFileException(file.toString(), null, "it was damaged");
+    }
+  }
+
+  private static byte[] context(String name, long index) {
+    return (name + " " + index).getBytes(US_ASCII);
+  }
+
+  /// Counts as a use.
+  boolean isUnpacked(String id) {
+    lock.readLock().lock();
+    try {
+      lastUse.put(id, clock.instant());
+      return Files.exists(unpacked.resolve(id));
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  /// Writes the tree in plain for containers. The caller unpacks each tree once at a time.
+  void unpack(FileTree tree, int firstUserId) throws IOException {
+    lock.readLock().lock();
+    try {
+      PrivateFiles.createDirectory(unpacked);
+      var draft = unpacked.resolve("draft-" + tree.id());
+      TreeWriter.deleteAll(draft);
+      new TreeWriter(this, firstUserId).unpack(tree, draft);
+      PrivateFiles.rename(draft, unpacked.resolve(tree.id()));
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  /// Removes what was not used for {@link #GRACE}. Does nothing during a transfer.
+  ///
+  /// @param kept trees that this node holds for the swarm
+  /// @param mounted trees that containers of this node mount; only these stay unpacked
+  void sweep(Set<String> kept, Set<String> mounted) throws IOException {
+    if (!lock.writeLock().tryLock()) {
+      return;
+    }
+    try {
+      var now = clock.instant();
+      mounted.forEach(id -> lastUse.put(id, now));
+      for (var tree : list(unpacked)) {
+        if (isExpired(name(tree), now)) {
+          // A tree is whole or absent, also after a crash.
+          var doomed = unpacked.resolve("removed");
+          TreeWriter.deleteAll(doomed);
+          if (Files.exists(tree)) {
+            TreeWriter.deleteAll(Files.move(tree, doomed, ATOMIC_MOVE));
+          }
+        }
+      }
+      sweepSealed(kept, now);
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
+  private void sweepSealed(Set<String> kept, Instant now) throws IOException {
+    for (var other : list(root)) {
+      if (name(other).startsWith(SEALED) && !other.equals(directory)) {
+        TreeWriter.deleteAll(other); // of an earlier membership, whose key is gone
+      }
+    }
+    kept.forEach(id -> lastKept.put(id, now));
+    lastKept.values().removeIf(time -> time.plus(GRACE).isBefore(now));
+    boolean hasStrayBlobs = strayBlobsSince.filter(t -> t.plus(GRACE).isBefore(now)).isPresent();
+    var staying = new ArrayList<String>();
+    try (var manifests = Files.newDirectoryStream(Files.createDirectories(directory), "tree-*")) {
+      for (var file : manifests) {
+        if (!lastKept.containsKey(name(file)) && isExpired(name(file), now)) {
+          Files.delete(file);
+          lastUse.remove(name(file));
+          hasStrayBlobs = true;
+        } else {
+          staying.add(name(file));
+        }
+      }
+    }
+    if (hasStrayBlobs) {
+      var used = new HashSet<>(staying);
+      for (var id : staying) {
+        manifest(id).ifPresent(tree -> used.addAll(tree.blobs().keySet()));
+      }
+      for (var file : list(directory)) {
+        if (!used.contains(name(file))) {
+          Files.delete(file);
+        }
+      }
+      strayBlobsSince = Optional.empty();
+    }
+  }
+
+  private boolean isExpired(String id, Instant now) {
+    return lastUse.computeIfAbsent(id, _ -> now).plus(GRACE).isBefore(now);
+  }
+
+  /// For a node that has left its swarm.
+  void clear() throws IOException {
+    TreeWriter.deleteAll(root);
+  }
+
+  private static String name(Path file) {
+    return String.valueOf(file.getFileName());
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (var entries = Files.list(directory)) {
+      return entries.toList();
+    } catch (NoSuchFileException absent) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package skep.manager.jobs;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import skep.loop.EventLoop;
+import skep.manager.LeaderLoop;
+import skep.manager.Store;
+import skep.manager.requests.ControlRequest;
+import skep.model.Certificate;
+import skep.model.Webhook;
+import skep.model.Webhook.Notice;
+import skep.notices.NoticeReconciler;
+import skep.notices.NoticeReconciler.TroubleChange;
+import skep.store.Batch;
+import skep.store.ClusterState;
+import skep.view.Problem;
+import skep.view.ServiceHealth;
+import skep.watch.ProblemList;
+import skep.watch.SwarmReports;
+
+/// The leader's part that sends notices to the swarm's webhook. {@link NoticeReconciler} decides
+/// which; they are in the log before they are sent, and leave it when they have arrived. So each
+/// arrives at least once, whatever happens to the leader. Runs on the leader's loop, which never
+/// waits for a receiver.
+public final class Notifier implements Store.Listener {
+  private static final System.Logger LOG = System.getLogger(Notifier.class.getName());
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  /// Reports of nodes change without a change of the state, so they are polled.
+  private static final int TICKS_PER_REPORT = 5;
+
+  /// More would have to be sent again after a change of the leader.
+  private static final int SENT_AT_ONCE = 10;
+
+  private final EventLoop loop;
+  private final Store store;
+  private final LeaderLoop leader;
+  private final NoticeSender sender;
+  private final Supplier<String> ids;
+  private final Supplier<CompletableFuture<SwarmReports>> reporter;
+  private final TreeSet<String> received = new TreeSet<>();
+  private SortedMap<String, TroubleChange> changes = new TreeMap<>();
+  private String problem = "";
+  private String url = "";
+  private NoticeRetries retries = new NoticeRetries();
+  private SwarmReports reports = SwarmReports.NONE;
+  private long ticks;
+  private boolean isDirty = true;
+  private boolean isWriting;
+  private boolean isSending;
+
+  /// Sends notices, in order.
+  @FunctionalInterface
+  public interface NoticeSender {
+    /// Never blocks; any thread may complete it, normally.
+    CompletableFuture<Delivery> send(String url, List<Notice> notices);
+  }
+
+  /// @param received ids of the notices that have arrived
+  /// @param problem why others have not; empty: all have
+  /// @param rejected id of the notice that got a client error, which a retry is unlikely to fix
+  /// @param retryAfter delay that the receiver asks for
+  public record Delivery(
+      List<String> received, String problem, Optional<String> rejected, Duration retryAfter) {
+    public Delivery {
+      received = List.copyOf(received);
+    }
+
+    public Delivery(List<String> received, String problem) {
+      this(received, problem, Optional.empty(), Duration.ZERO);
+    }
+  }
+
+  /// @param ids unique ids of notices and requests
+  /// @param reporter never blocks; any thread may complete its result
+  public Notifier(
+      EventLoop loop,
+      Store store,
+      LeaderLoop leader,
+      NoticeSender sender,
+      Supplier<String> ids,
+      Supplier<CompletableFuture<SwarmReports>> reporter) {
+    this.loop = loop;
+    this.store = store;
+    this.leader = leader;
+    this.sender = sender;
+    this.ids = ids;
+    this.reporter = reporter;
+  }
+
+  /// Starts; call on the loop.
+  public void start() {
+    store.addListener(this);
+    loop.schedule(PERIOD, this::tick);
+  }
+
+  @Override
+  public void applied(ClusterState before, ClusterState after, Batch batch) {
+    isDirty = true;
+  }
+
+  private void tick() {
+    if (leader.isReady()) {
+      store.state().object(Webhook.KIND, Webhook.ID).ifPresent(this::look);
+    } else {
+      changes = new TreeMap<>();
+      reports = SwarmReports.NONE;
+      url = "";
+      isDirty = true;
+    }
+    loop.schedule(PERIOD, this::tick);
+  }
+
+  private void reported(SwarmReports latest) {
+    reports = latest;
+    isDirty = true;
+  }
+
+  private List<Problem> problems(List<ServiceHealth> services) {
+    var state = store.state();
+    var certificates = state.all(Certificate.KIND).values();
+    return ProblemList.of(services, state.nodes().values(), certificates, reports, loop.now());
+  }
+
+  private void look(Webhook webhook) {
+    if (ticks++ % TICKS_PER_REPORT == 0) {
+      var _ = reporter.get().thenAccept(latest -> loop.execute(() -> reported(latest)));
+    }
+    if (!webhook.url().equals(url)) {
+      url = webhook.url();
+      problem = webhook.problem();
+      retries = new NoticeRetries();
+    }
+    if (isWriting) {
+      return;
+    }
+    received.retainAll(webhook.waiting().stream().map(Notice::id).toList());
+    var next = webhook.without(received).withProblem(problem);
+    // Some troubles end with time alone.
+    if (isDirty || !changes.isEmpty() || !webhook.troubles().isEmpty()) {
+      isDirty = false;
+      var plan =
+          NoticeReconciler.plan(store.state(), next, changes, loop.now(), ids, this::problems);
+      changes = plan.changes();
+      next = plan.webhook();
+    }
+    if (!next.equals(webhook)) {
+      write(next.withUpdatedAt(loop.now()));
+    } else if (!isSending && !webhook.waiting().isEmpty() && retries.isDue(loop.now())) {
+      send(webhook);
+    }
+  }
+
+  /// When this fails, the next look comes to the same result.
+  private void write(Webhook webhook) {
+    isWriting = true;
+    var _ =
+        leader
+            .submit("notices-" + ids.get(), new ControlRequest.StoreResult(List.of(webhook)))
+            .whenComplete(
+                (_, _) ->
+                    loop.execute(
+                        () -> {
+                          isWriting = false;
+                          isDirty = true;
+                        }));
+  }
+
+  private void send(Webhook webhook) {
+    isSending = true;
+    var notices = webhook.waiting();
+    var _ =
+        sender
+            .send(webhook.url(), notices.subList(0, Math.min(SENT_AT_ONCE, notices.size())))
+            .thenAccept(
+                delivery ->
+                    loop.execute(
+                        () -> {
+                          isSending = false;
+                          if (webhook.url().equals(url)) {
+                            arrived(delivery);
+                          }
+                        }));
+  }
+
+  private void arrived(Delivery delivery) {
+    received.addAll(delivery.received());
+    if (!delivery.problem().isEmpty() && !delivery.problem().equals(problem)) {
+      LOG.log(
+          Level.WARNING, () -> "webhook %s: %s".formatted(Webhook.shown(url), delivery.problem()));
+    }
+    problem = delivery.problem();
+    var dropped = retries.record(delivery, loop.now());
+    if (dropped.isPresent()) {
+      received.add(dropped.get());
+      problem += "; a notice was dropped";
+    }
+  }
+}

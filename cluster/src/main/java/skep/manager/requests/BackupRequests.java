@@ -1,0 +1,193 @@
+package skep.manager.requests;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import skep.data.volumes.BackupLabels;
+import skep.data.volumes.BackupRuns;
+import skep.data.volumes.BackupSources.BackupObstacle;
+import skep.data.volumes.VolumeFacts;
+import skep.manager.requests.ControlException.Kind;
+import skep.model.BackupPlan;
+import skep.model.BackupResult;
+import skep.model.ContainerSpec.Mount;
+import skep.model.Limits;
+import skep.model.StoredFile.Secret;
+import skep.model.Volume.Storage;
+import skep.model.VolumeBackup;
+import skep.model.VolumeBackup.BackupRun;
+import skep.spec.BackupOptions;
+import skep.spec.DataMounts;
+import skep.store.ClusterState;
+import skep.store.Draft;
+
+/// Carries out users' requests about backups.
+public final class BackupRequests {
+  private final Draft draft;
+  private final VolumeFacts facts;
+  private final BackupRuns runs;
+  private final Instant now;
+
+  /// A request about the backups of one volume.
+  public sealed interface BackupChange {
+    /// Stores a plan in place of the earlier one.
+    record StorePlan(SortedMap<String, String> options) implements BackupChange {}
+
+    /// Ends the schedule. The repository stays known.
+    record EndSchedule() implements BackupChange {}
+
+    /// The answer is the run's id.
+    ///
+    /// @param options empty: those of the stored plan
+    record StartRun(SortedMap<String, String> options) implements BackupChange {}
+
+    /// The answer is the run's id.
+    record CancelRun() implements BackupChange {}
+
+    /// Notes a backup that a client has written to a file.
+    record NoteFile(BackupResult result) implements BackupChange {}
+  }
+
+  BackupRequests(Draft draft, Instant now, Supplier<String> ids) {
+    this.draft = draft;
+    this.facts = new VolumeFacts(draft.state());
+    this.runs = new BackupRuns(facts, now, ids);
+    this.now = now;
+  }
+
+  String handle(String volume, BackupChange change) {
+    var stored = draft.state().object(VolumeBackup.KIND, volume);
+    if (stored.isEmpty() && !facts.names().contains(volume)) {
+      throw new ControlException(
+          Kind.NOT_FOUND, "volume %s not found".formatted(volume), "see `skep volume ls`");
+    }
+    var before = stored.orElseGet(() -> VolumeBackup.of(volume));
+    try {
+      var after =
+          switch (change) {
+            case BackupChange.StorePlan(var options) -> planned(before, plan(options));
+            case BackupChange.EndSchedule() -> unscheduled(before);
+            case BackupChange.StartRun(var options) -> started(before, options);
+            case BackupChange.CancelRun() -> cancelled(before);
+            case BackupChange.NoteFile(var result) -> withFile(before, result);
+          };
+      draft.put(after.withUpdatedAt(now));
+      return after.run().or(before::run).map(BackupRun::id).orElse(volume);
+    } catch (BackupObstacle e) {
+      throw new ControlException(Kind.PRECONDITION, String.valueOf(e.getMessage()));
+    }
+  }
+
+  static void checkLabels(Mount mount) {
+    checkLabels(mount.source(), DataMounts.spec(mount).labels());
+  }
+
+  /// @throws ControlException INVALID unless the backup labels among them make a plan
+  static void checkLabels(String volume, SortedMap<String, String> labels) {
+    try {
+      BackupLabels.check(volume, labels);
+    } catch (IllegalArgumentException e) {
+      throw new ControlException(Kind.INVALID, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// @throws ControlException if a scheduled or running backup needs the secret
+  static void requireUnused(ClusterState state, Secret secret) {
+    for (var backup : state.all(VolumeBackup.KIND).values()) {
+      if (Stream.concat(
+              backup.plan().filter(plan -> plan.schedule().isPresent()).stream(),
+              backup.run().map(BackupRun::plan).stream())
+          .anyMatch(plan -> plan.repository().secretNames().contains(secret.name()))) {
+        throw ControlException.rpc(
+            Kind.INVALID,
+            "secret '%s' is in use by the backups of volume %s"
+                .formatted(secret.name(), backup.id()));
+      }
+    }
+  }
+
+  private static BackupPlan plan(SortedMap<String, String> options) {
+    try {
+      return BackupLabels.checked(BackupOptions.ofFlags(options));
+    } catch (IllegalArgumentException e) {
+      throw new ControlException(Kind.INVALID, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private VolumeBackup planned(VolumeBackup backup, BackupPlan plan) throws BackupObstacle {
+    requireNoLabels(backup);
+    BackupRuns.requireSecrets(draft.state(), plan.repository());
+    var name = backup.id();
+    if (facts.storage(name) == Storage.SHARED) {
+      throw new BackupObstacle(
+          "volume %s is on shared storage; back it up on its server".formatted(name));
+    }
+    if (!plan.service().isEmpty()
+        && facts.usersIncludingStopped(name).stream()
+            .noneMatch(service -> service.name().equals(plan.service()))) {
+      throw new BackupObstacle(
+          "service %s does not mount volume %s".formatted(plan.service(), name));
+    }
+    return runs.planned(backup, plan);
+  }
+
+  private static VolumeBackup unscheduled(VolumeBackup backup) throws BackupObstacle {
+    requireNoLabels(backup);
+    if (backup.schedule().isEmpty()) {
+      throw new BackupObstacle("volume %s has no backup schedule".formatted(backup.id()));
+    }
+    return BackupRuns.unscheduled(backup);
+  }
+
+  private static void requireNoLabels(VolumeBackup backup) throws BackupObstacle {
+    if (backup.isFromLabels()) {
+      throw new BackupObstacle(
+          "the labels %s* of volume %s define its backups; change them, as in its Compose file"
+              .formatted(BackupOptions.LABEL_PREFIX, backup.id()));
+    }
+  }
+
+  private VolumeBackup started(VolumeBackup backup, SortedMap<String, String> options)
+      throws BackupObstacle {
+    var plan = options.isEmpty() ? backup.plan() : Optional.of(plan(options));
+    if (plan.isEmpty()) {
+      throw new ControlException(
+          Kind.INVALID,
+          "volume %s has no backup plan".formatted(backup.id()),
+          "name a FILE, or a repository with --repo");
+    }
+    var run = runs.run(backup.id(), plan.get(), options.isEmpty());
+    for (var other : draft.state().all(VolumeBackup.KIND).values()) {
+      if (other
+          .run()
+          .filter(it -> other.id().equals(backup.id()) || BackupRuns.conflict(run, it))
+          .isPresent()) {
+        throw new ControlException(
+            Kind.PRECONDITION,
+            "a backup of volume %s is running".formatted(other.id()),
+            "try again when it has ended, or end it: `skep volume backup --cancel %s`"
+                .formatted(other.id()));
+      }
+    }
+    return backup.withRun(Optional.of(run));
+  }
+
+  private VolumeBackup cancelled(VolumeBackup backup) throws BackupObstacle {
+    var run =
+        backup
+            .run()
+            .orElseThrow(
+                () -> new BackupObstacle("no backup of volume " + backup.id() + " is running"));
+    return runs.ended(backup, run.failed("it was cancelled")).withNextRun(backup.nextRun());
+  }
+
+  private static VolumeBackup withFile(VolumeBackup backup, BackupResult result) {
+    ServiceSpecCheck.size("backup", result, Limits.SPEC_BYTES_MAX);
+    if (result.takenAt().isEmpty() || !result.snapshot().isEmpty()) {
+      throw new ControlException(Kind.INVALID, "a backup in a file has a time and no snapshot");
+    }
+    return backup.withLastBackup(Optional.of(result));
+  }
+}

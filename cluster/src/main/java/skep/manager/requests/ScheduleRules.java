@@ -1,0 +1,71 @@
+package skep.manager.requests;
+
+import java.util.Optional;
+import skep.cron.CronSchedule;
+import skep.manager.requests.ControlException.Kind;
+import skep.model.JobSchedule;
+import skep.model.Service;
+import skep.model.ServiceSpec;
+
+/// What users may ask of a scheduled job. The way out is part of each message, because Docker's
+/// clients show no hint.
+final class ScheduleRules {
+  private ScheduleRules() {}
+
+  /// @throws ControlException INVALID, with the reason
+  static void check(ServiceSpec spec) {
+    var schedule = JobSchedule.of(spec.labels());
+    for (var label : spec.labels().keySet()) {
+      if (label.equals(JobSchedule.ZONE_LABEL) && schedule.isEmpty()) {
+        throw invalid("a time zone needs a schedule; add the label " + JobSchedule.LABEL);
+      }
+      if (label.startsWith(JobSchedule.LABEL + ".") && !label.equals(JobSchedule.ZONE_LABEL)) {
+        throw invalid(
+            "unknown label %s (valid: %s, %s)"
+                .formatted(label, JobSchedule.LABEL, JobSchedule.ZONE_LABEL));
+      }
+    }
+    if (schedule.isEmpty()) {
+      return;
+    }
+    try {
+      var _ = CronSchedule.parse(schedule.get().cron(), schedule.get().timeZone());
+    } catch (IllegalArgumentException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
+    if (!spec.mode().isJob()) {
+      throw invalid(
+          "only a job can have a schedule; create %s with --mode replicated-job or global-job"
+              .formatted(spec.name()));
+    }
+  }
+
+  /// A forced update of a scheduled job asks for a run now. No other update starts one.
+  ///
+  /// @return the service, still with its old spec
+  /// @throws ControlException when no run can begin
+  static Service requested(Service service, ServiceSpec given) {
+    var status = service.scheduleStatus();
+    if (status.isEmpty()
+        || JobSchedule.of(given.labels()).isEmpty()
+        || given.taskTemplate().forceUpdate() <= service.spec().taskTemplate().forceUpdate()) {
+      return service;
+    }
+    if (status.get().isRunning()) {
+      throw ControlException.rpc(
+          Kind.PRECONDITION,
+          "job %1$s is still running; wait for it with `skep service wait %1$s`"
+              .formatted(service.name()));
+    }
+    if (given.mode().replicas() == 0) {
+      throw ControlException.rpc(
+          Kind.PRECONDITION,
+          "job %1$s is stopped; resume it with `skep scale %1$s=1`".formatted(service.name()));
+    }
+    return service.withScheduleStatus(Optional.of(status.get().withIsRequested(true)));
+  }
+
+  private static ControlException invalid(String why) {
+    return ControlException.rpc(Kind.INVALID, why);
+  }
+}

@@ -1,0 +1,306 @@
+package skep.node.agent;
+
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import skep.agent.Agent;
+import skep.agent.Agent.AgentConfig;
+import skep.agent.AgentListener;
+import skep.agent.Ingress;
+import skep.api.ApiResponse;
+import skep.api.http.ReverseCallClient;
+import skep.api.nodes.ProbeStream;
+import skep.api.server.SwarmApi;
+import skep.ca.SwarmTls;
+import skep.client.BackupCalls;
+import skep.client.DaemonDialer;
+import skep.client.MountSources;
+import skep.client.NodeDisks;
+import skep.client.PushedImages;
+import skep.client.RegistryRequests;
+import skep.client.TransferGrant;
+import skep.containers.ContainerCalls;
+import skep.containers.MountCalls;
+import skep.containers.RegistryCalls;
+import skep.containers.TaskPipes;
+import skep.containers.VolumeCalls;
+import skep.data.backups.NodeBackups;
+import skep.data.copier.MemoryCopier;
+import skep.data.copier.NodeCopier;
+import skep.data.copier.VolumeCopier;
+import skep.data.files.NodeFiles;
+import skep.delivery.NodeImages;
+import skep.engine.Engine;
+import skep.engine.EngineDisks;
+import skep.loop.ThreadLoop;
+import skep.model.Epoch;
+import skep.model.Node.NodeRole;
+import skep.model.NodeDescription.TlsInfo;
+import skep.node.address.Addresses;
+import skep.node.address.HostPort;
+import skep.node.state.SavedNode;
+import skep.overlay.Overlay;
+import skep.overlay.linux.NetworkNamespace;
+import skep.session.AgentMessage;
+import skep.transfer.Transfers;
+import skep.transport.WebSocketConnector;
+
+/// A running agent with its loop, its sessions and its engine.
+public final class AgentRuntime implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(AgentRuntime.class.getName());
+  private static final int LEAVE_SECONDS = 35;
+
+  private final ThreadLoop loop;
+  private final WebSocketConnector connector;
+  private final Means means;
+  private final RefusedNode dialer;
+  private final Agent agent;
+  private final UnaryOperator<String> dialled;
+  private final ContainerCalls desk;
+  private final ReverseCallClient answers;
+  private final Transfers transfers;
+  private final RegistryCalls registries;
+  private final NodeFiles files;
+  private final VolumeCopier copier;
+  private final NodeBackups backups;
+  private final Optional<NodeImages> images;
+
+  /// Tools of the agent on its node; closed with it, if it can be.
+  public record Means(
+      Engine engine, Ingress ingress, Overlay overlay, Optional<DaemonDialer> copier)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      close(ingress);
+      close(overlay);
+      close(engine);
+    }
+
+    private static void close(Object means) {
+      if (means instanceof AutoCloseable closeable) {
+        try {
+          closeable.close();
+        } catch (Exception e) { // what AutoCloseable declares; nothing is left to do about it
+          LOG.log(Level.DEBUG, () -> "closing " + means, e);
+        }
+      }
+    }
+  }
+
+  /// @param dialled where to dial the manager with a given address
+  /// @param epoch newest epoch of the swarm that this node has seen
+  /// @param listener hears what managers say, on the agent's loop
+  /// @param onFailure told that a loop has ended by a bug: this must be closed
+  public AgentRuntime(
+      SwarmTls tls,
+      SwarmApi api,
+      Path stateDirectory,
+      Means means,
+      NodeFiles.Settings fileSettings,
+      String hostname,
+      SavedNode saved,
+      UnaryOperator<String> dialled,
+      Epoch epoch,
+      AgentListener listener,
+      Consumer<Throwable> onFailure) {
+    this.loop = new ThreadLoop("skep-agent", onFailure);
+    this.means = means;
+    this.dialled = dialled;
+    means.ingress().onFailure(onFailure);
+    means.overlay().onFailure(onFailure);
+    int swarmPort = HostPort.parse(saved.listen(), Addresses.SWARM_PORT).port();
+    means
+        .ingress()
+        .managerPorts(
+            swarmPort,
+            Addresses.raftPort(swarmPort),
+            () -> tls.identity().role() == NodeRole.MANAGER);
+    this.transfers = NodeTransfers.create(tls, api, dialled);
+    this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
+    this.copier = copier(tls.identity().nodeId());
+    this.registries = new RegistryCalls(means.engine().registries());
+    transfers.register(
+        MountSources.PULL,
+        (_, stream) -> new MountCalls(means.engine()).pull(stream, registries::withLogin));
+    means.engine().disks().ifPresent(disks -> disks.watchState(stateDirectory));
+    new TaskPipes(
+            means.engine().streams(),
+            means.engine().access(),
+            (file, dial) -> new NetworkNamespace(file).call(dial),
+            stateDirectory.resolve("spool"))
+        .register(transfers::register);
+    this.images =
+        means
+            .engine()
+            .images()
+            .map(
+                engine ->
+                    new NodeImages(
+                        engine,
+                        stateDirectory.resolve("images"),
+                        new LeaderCalls(api),
+                        transfers,
+                        InstantSource.system()));
+    this.backups =
+        new NodeBackups(
+            copier, means.engine().streams(), InstantSource.system(), transfers::register);
+    this.desk =
+        new ContainerCalls(
+            means.engine().streams(),
+            new ProcLoad(Path.of("/proc")),
+            InstantSource.system(),
+            means.ingress().requestLog(),
+            new VolumeCalls(means.engine().volumes(), this::reportVolumes));
+    this.answers = new ReverseCallClient(tls.mutual(Set.of(NodeRole.MANAGER)));
+    this.connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
+    this.dialer =
+        new RefusedNode(
+            connector, tls, InstantSource.system(), () -> leave(listener::removedFromSwarm));
+    var identity = tls.identity();
+    this.agent =
+        new Agent(
+            loop,
+            new Agent.Ports(
+                means.engine(),
+                (address, handler) -> dialer.connect(dialled.apply(address), handler),
+                means.ingress(),
+                means.overlay(),
+                this::answer,
+                files,
+                new ThreadedCopyWorker(copier)),
+            new AgentConfig(
+                identity.nodeId(),
+                hostname,
+                saved.managersForAgent(),
+                epoch,
+                Optional.of(identity.tlsInfo()),
+                saved.dataPath(),
+                Optional.of(Runtime.getRuntime().maxMemory())),
+            new Random(new SecureRandom().nextLong()),
+            listener);
+  }
+
+  private VolumeCopier copier(String nodeId) {
+    var volumes = means.engine().volumes();
+    var data = means.engine().data();
+    Runnable report =
+        () -> {
+          var _ = reportVolumes();
+        };
+    return data.isPresent() && means.copier().isPresent()
+        ? new NodeCopier(nodeId, volumes, data.get(), means.copier().get(), transfers, report)
+        : new MemoryCopier(nodeId, volumes, transfers, InstantSource.system(), report);
+  }
+
+  public void start() {
+    images.ifPresent(NodeImages::start);
+    agent.start();
+    files.start();
+    backups.start();
+  }
+
+  private void leave(Runnable onLeft) {
+    agent.leave(
+        () ->
+            Thread.startVirtualThread(
+                () -> {
+                  files.clear();
+                  onLeft.run();
+                }));
+  }
+
+  private CompletableFuture<?> reportVolumes() {
+    return agent.reportVolumes();
+  }
+
+  private void answer(String address, AgentMessage.Call call) {
+    Thread.ofVirtual()
+        .name("skep-answer")
+        .start(() -> answers.answer(dialled.apply(address), call.id(), response(call)));
+  }
+
+  private ApiResponse response(AgentMessage.Call call) {
+    return switch (call.path()) {
+      case ProbeStream.PATH -> NodeProbes.run(call.body(), means);
+      case TransferGrant.ANNOUNCE_PATH -> NodeTransfers.announced(transfers, call);
+      case MountCalls.PATH -> new MountCalls(means.engine()).respond(call.body());
+      case NodeDisks.LOCAL_PATH ->
+          ApiResponse.json(
+              200, means.engine().disks().map(EngineDisks::measure).orElse(NodeDisks.missing("")));
+      case RegistryRequests.LOCAL_PATH -> registries.respond(call.body());
+      case PushedImages.SYNC_PATH -> {
+        images.ifPresent(NodeImages::requestReport);
+        yield ApiResponse.empty(204);
+      }
+      case BackupCalls.RUN_PATH, BackupCalls.CANCEL_PATH, BackupCalls.TICKET_PATH ->
+          BackupResponses.to(call, backups);
+      default -> desk.answer(call);
+    };
+  }
+
+  public Transfers transfers() {
+    return transfers;
+  }
+
+  /// Whether skep opens its ports in the host's firewall, or does not know yet.
+  public boolean mayOpenFirewall() {
+    var firewall = means.ingress().firewall();
+    return firewall.isManaged() || !firewall.isRead();
+  }
+
+  public Overlay overlay() {
+    return means.overlay();
+  }
+
+  /// Why there is no session, for the operator; empty: nothing is known to be wrong.
+  public String trouble() {
+    return dialer.reason();
+  }
+
+  public boolean hasFailed() {
+    return loop.hasFailed() || means.ingress().hasFailed() || means.overlay().hasFailed();
+  }
+
+  /// Tells the swarm of the node's new certificate.
+  public void certified(TlsInfo info) {
+    agent.certified(info);
+  }
+
+  public void sayGoodbye() {
+    agent.sayGoodbye();
+  }
+
+  /// Removes the swarm's containers, for a node that leaves; waits for that, up to 35 s.
+  public void leave() throws InterruptedException {
+    var gone = new CountDownLatch(1);
+    leave(gone::countDown);
+    if (!gone.await(LEAVE_SECONDS, TimeUnit.SECONDS)) {
+      LOG.log(Level.WARNING, "containers of the swarm are left on this host");
+    }
+  }
+
+  /// Leaves the containers running.
+  @Override
+  public void close() {
+    agent.stop();
+    backups.close();
+    images.ifPresent(NodeImages::close);
+    transfers.close();
+    copier.close();
+    files.close();
+    desk.close();
+    answers.close();
+    loop.close();
+    connector.close();
+    means.close();
+  }
+}

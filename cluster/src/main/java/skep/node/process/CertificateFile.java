@@ -1,0 +1,60 @@
+package skep.node.process;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.avaje.jsonb.Json;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.BiConsumer;
+import skep.model.Certificate;
+import skep.model.ModelJson;
+import skep.seal.PrivateFiles;
+import skep.seal.SealKey;
+
+/// The web certificates and keys that this node serves, sealed by the node's data key. It is a copy
+/// of what the managers know.
+record CertificateFile(Path file, SealKey key) {
+  /// In the state directory.
+  static final String NAME = "web-certificates";
+
+  private static final System.Logger LOG = System.getLogger(CertificateFile.class.getName());
+  private static final byte[] CONTEXT = "skep web certificates".getBytes(US_ASCII);
+
+  /// Content of the file.
+  @Json
+  record Kept(
+      @Json.Property("SwarmID") String swarmId,
+      @Json.Property("Certificates") List<Certificate> certificates) {}
+
+  void read(BiConsumer<String, List<Certificate>> into) {
+    if (!Files.exists(file)) {
+      return;
+    }
+    try {
+      var sealed = Base64.getDecoder().decode(Files.readString(file, US_ASCII).strip());
+      var kept = ModelJson.read(Kept.class, key.open(sealed, CONTEXT));
+      into.accept(kept.swarmId(), kept.certificates());
+    } catch (IOException | IllegalArgumentException damaged) {
+      // Of an earlier membership, whose key is gone, or damaged.
+      LOG.log(
+          Level.WARNING, () -> "HTTPS waits for a manager: " + file + ": " + damaged.getMessage());
+    }
+  }
+
+  void write(String swarmId, List<Certificate> certificates) {
+    try {
+      if (certificates.isEmpty()) {
+        Files.deleteIfExists(file);
+      } else {
+        var sealed = key.seal(ModelJson.bytes(new Kept(swarmId, certificates)), CONTEXT);
+        PrivateFiles.write(file, Base64.getEncoder().encodeToString(sealed) + "\n");
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, () -> "web certificates could not be saved: " + e);
+    }
+  }
+}

@@ -1,0 +1,407 @@
+package skep.node.process;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import skep.agent.Ingress;
+import skep.firewall.linux.HostFirewall;
+import skep.firewall.rules.FirewallState;
+import skep.ingress.DataPath;
+import skep.ingress.DataPath.DataPathSettings;
+import skep.ingress.DataPath.PortProblem;
+import skep.ingress.DataPath.PortTraffic;
+import skep.ingress.RequestSource;
+import skep.ingress.control.ProxyRequest.WebCertificates;
+import skep.ingress.jdktls.JdkTls;
+import skep.ingress.nft.AcceleratedDataPath;
+import skep.ingress.nft.TaskPortGuard;
+import skep.ingress.portable.PortableDataPath;
+import skep.ingress.table.IngressFacts.PortCounters;
+import skep.ingress.table.IngressFacts.PortCounters.BackendCounters;
+import skep.ingress.table.IngressFacts.PortFault;
+import skep.ingress.table.IngressFacts.RouteCounters;
+import skep.ingress.table.IngressFacts.Stranger;
+import skep.ingress.table.IngressTable;
+import skep.ingress.tls.HostCertificates;
+import skep.loop.EventLoop;
+import skep.loop.ThreadLoop;
+import skep.model.Certificate;
+import skep.model.ModelJson;
+import skep.seal.SealKey;
+
+/// This node's ingress: the proxy process with the host's firewall rules around it, or, in the demo
+/// and on other systems than Linux, a portable data path in this process.
+///
+/// The last table is kept in a file: a node that is started while the swarm has no leader answers
+/// the ports that it answered before.
+public final class IngressRuntime implements Ingress, AutoCloseable {
+  /// In the state directory.
+  public static final String FILE = "ingress.json";
+
+  private static final System.Logger LOG = System.getLogger(IngressRuntime.class.getName());
+
+  private static final Duration GUARD_PERIOD = Duration.ofSeconds(5);
+
+  private final DataPathSettings settings;
+  private final Optional<Path> kept;
+
+  /// Completes with why the loop has ended, whenever the owner begins to listen.
+  private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
+
+  private final ThreadLoop loop = new ThreadLoop("skep-ingress", bug -> failed.complete(bug));
+  private volatile Optional<DataPath> path = Optional.empty();
+
+  private volatile List<Stranger> strangers = List.of();
+
+  /// Empty: the data path is in this process.
+  private final Optional<RemoteDataPath> proxy;
+
+  private final Optional<RemoteRequestLog> proxyLog;
+  private volatile boolean hasProxyChanged;
+
+  private Optional<SealKey> sealKey = Optional.empty();
+
+  private final Optional<HostFirewall> firewall;
+
+  /// As it was when the last table was served.
+  private volatile FirewallState servedFirewall = FirewallState.NONE;
+
+  // On the loop only.
+  private final TaskPortGuard guard = new TaskPortGuard();
+  private Guard guarded = new Guard(new TreeSet<>(), new TreeSet<>());
+  private Optional<String> guardProblem = Optional.empty();
+  private Optional<EventLoop.Timer> guardTimer = Optional.empty();
+  private boolean isBegun;
+  private IngressTable served = IngressTable.EMPTY;
+
+  private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
+    this.settings =
+        DataPathSettings.of(nodeId, loop::fail).withCertificates(new HostCertificates(JdkTls::new));
+    this.kept = kept;
+    this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
+    this.proxyLog = process.map(RemoteRequestLog::new);
+    this.firewall = process.map(_ -> HostFirewall.start(loop::fail));
+  }
+
+  /// @param process empty on other systems than Linux
+  /// @param kept where the last table is kept, the agent's own
+  public static IngressRuntime onThisSystem(
+      String nodeId, Optional<ProxyProcess> process, Path kept) {
+    return new IngressRuntime(nodeId, process, Optional.of(kept));
+  }
+
+  /// Needs no rights beyond those of binding the ports, and leaves nothing behind.
+  public static IngressRuntime portable(String nodeId) {
+    return new IngressRuntime(nodeId, Optional.empty(), Optional.empty());
+  }
+
+  @Override
+  public CompletableFuture<List<PortFault>> serve(IngressTable table) {
+    var answer = new CompletableFuture<List<PortFault>>();
+    loop.execute(
+        () -> {
+          try {
+            hasProxyChanged = false;
+            answer.complete(apply(table));
+            keep(table);
+          } catch (RuntimeException | Error bug) {
+            answer.completeExceptionally(bug);
+            throw bug;
+          }
+        });
+    return answer;
+  }
+
+  @Override
+  public void sealWith(SealKey key) {
+    sealKey = Optional.of(key);
+    loop.execute(
+        () -> {
+          certificateFile().ifPresent(file -> file.read(this::useCertificates));
+          serveKept();
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> certify(String swarmId, List<Certificate> given) {
+    var done = new CompletableFuture<Void>();
+    loop.execute(
+        () -> {
+          useCertificates(swarmId, given);
+          done.complete(null);
+          certificateFile().ifPresent(file -> file.write(swarmId, given));
+        });
+    return done;
+  }
+
+  private void useCertificates(String swarmId, List<Certificate> given) {
+    proxy.ifPresentOrElse(
+        remote -> remote.certify(new WebCertificates(swarmId, given)),
+        () -> settings.certificates().replace(swarmId, given));
+  }
+
+  @Override
+  public CompletableFuture<Void> refresh() {
+    var done = new CompletableFuture<Void>();
+    loop.execute(
+        () -> {
+          restartProxy();
+          proxy.ifPresent(RemoteDataPath::refresh);
+          done.complete(null);
+        });
+    return done;
+  }
+
+  private void proxyLost() {
+    proxyLog.ifPresent(RemoteRequestLog::restart);
+    loop.execute(this::restartProxy);
+  }
+
+  private void restartProxy() {
+    if (proxy.filter(RemoteDataPath::isProxyMissing).isPresent()) {
+      apply(served);
+      hasProxyChanged = true;
+    }
+  }
+
+  private Optional<CertificateFile> certificateFile() {
+    return kept.flatMap(
+        table ->
+            sealKey.map(
+                key -> new CertificateFile(table.resolveSibling(CertificateFile.NAME), key)));
+  }
+
+  @Override
+  public void guard(Guard wanted) {
+    if (proxy.isEmpty()) {
+      return;
+    }
+    firewall.ifPresent(host -> host.nodes(wanted.nodes()));
+    loop.execute(
+        () -> {
+          if (!wanted.equals(guarded)) {
+            guarded = wanted;
+            applyGuard();
+          }
+          lookAfterGuard();
+        });
+  }
+
+  @Override
+  public List<Stranger> strangers() {
+    return strangers;
+  }
+
+  @Override
+  public void managerPorts(int swarmPort, int raftPort, BooleanSupplier isManager) {
+    firewall.ifPresent(host -> host.managerPorts(swarmPort, raftPort, isManager));
+  }
+
+  @Override
+  public FirewallState firewall() {
+    return firewall.map(HostFirewall::state).orElse(FirewallState.NONE);
+  }
+
+  @Override
+  public boolean hasChanged() {
+    return hasProxyChanged || !firewall().equals(servedFirewall);
+  }
+
+  @Override
+  public void leave() {
+    firewall.ifPresent(HostFirewall::leave);
+    loop.execute(() -> listen(IngressTable.EMPTY));
+  }
+
+  private void applyGuard() {
+    var problem = guard.apply(guarded.taskPorts(), guarded.nodes());
+    if (!problem.equals(guardProblem)) {
+      problem.ifPresent(
+          why ->
+              LOG.log(
+                  Level.WARNING, "host ports of tasks are open to everybody: nftables: " + why));
+      guardProblem = problem;
+    }
+  }
+
+  /// Restores rules that were removed, for example by a restarted firewall, and reads which hosts
+  /// were blocked.
+  private void lookAfterGuard() {
+    if (guardTimer.isPresent()) {
+      return;
+    }
+    if (!TaskPortGuard.isNeeded(guarded.taskPorts(), guarded.nodes())) {
+      strangers = List.of();
+      return;
+    }
+    guardTimer =
+        Optional.of(
+            loop.schedule(
+                GUARD_PERIOD,
+                () -> {
+                  guardTimer = Optional.empty();
+                  var found = guard.strangers();
+                  strangers = found.orElse(List.of());
+                  if (found.isEmpty()) {
+                    applyGuard();
+                  }
+                  lookAfterGuard();
+                }));
+  }
+
+  @Override
+  public List<PortCounters> traffic() {
+    return path.map(DataPath::traffic).orElse(List.of()).stream()
+        .map(IngressRuntime::counters)
+        .toList();
+  }
+
+  @Override
+  public List<RouteCounters> routes() {
+    return path.map(DataPath::routes).orElse(List.of());
+  }
+
+  @Override
+  public RequestSource requestLog() {
+    return proxyLog.isPresent() ? proxyLog.get() : settings.requests();
+  }
+
+  @Override
+  public List<String> awaited() {
+    return path.map(DataPath::awaited).orElse(List.of());
+  }
+
+  @Override
+  public void onFailure(Consumer<Throwable> owner) {
+    var _ = failed.thenAccept(owner);
+  }
+
+  @Override
+  public boolean hasFailed() {
+    return loop.hasFailed();
+  }
+
+  /// A proxy process keeps its ports and connections.
+  @Override
+  public void close() {
+    loop.execute(() -> path.ifPresent(DataPath::close));
+    loop.close();
+    if (loop.hasFailed()) {
+      path.ifPresent(DataPath::close);
+    }
+    firewall.ifPresent(HostFirewall::close);
+  }
+
+  private List<PortFault> apply(IngressTable table) {
+    servedFirewall = firewall();
+    var faults = listen(table);
+    firewall.ifPresent(host -> host.publish(FirewallState.listening(table, faults)));
+    return servedFirewall.faults(table, faults);
+  }
+
+  private List<PortFault> listen(IngressTable table) {
+    served = table;
+    if (table.isEmpty()) {
+      proxyLog.ifPresent(RemoteRequestLog::restart);
+    }
+    if (path.isEmpty() && table.isEmpty()) {
+      removeLeftovers();
+      return List.of();
+    }
+    var serving = path.orElseGet(this::begin);
+    path = Optional.of(serving);
+    return serving.apply(table).problems().stream().map(IngressRuntime::fault).toList();
+  }
+
+  private void serveKept() {
+    var file =
+        kept.filter(Files::exists)
+            .or(() -> kept.map(IngressRuntime::withHostIps).filter(Files::exists));
+    if (file.isEmpty()) {
+      return;
+    }
+    try {
+      apply(ModelJson.read(IngressTable.class, Files.readAllBytes(file.get())));
+    } catch (IOException | IllegalArgumentException damaged) {
+      LOG.log(Level.WARNING, "published ports wait for a manager: " + file.get(), damaged);
+    }
+  }
+
+  /// The file for a table with ports on single addresses. An earlier version must not find it after
+  /// a downgrade: it would open them on all addresses.
+  private static Path withHostIps(Path kept) {
+    return kept.resolveSibling(kept.getFileName() + ".host-ips");
+  }
+
+  /// Not forced to disk: it is a copy of what the managers know.
+  private void keep(IngressTable table) {
+    if (kept.isEmpty()) {
+      return;
+    }
+    try {
+      boolean isPlain =
+          table.routes().stream().allMatch(route -> route.options().hostIps().isEmpty());
+      var file = isPlain ? kept.get() : withHostIps(kept.get());
+      Files.deleteIfExists(isPlain ? withHostIps(kept.get()) : kept.get());
+      if (table.isEmpty()) {
+        Files.deleteIfExists(file);
+        return;
+      }
+      var next = kept.get().resolveSibling(kept.get().getFileName() + ".new");
+      Files.write(next, ModelJson.bytes(table));
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "the table of published ports could not be saved: " + e);
+    }
+  }
+
+  /// Rules and proxies of an earlier daemon would still take connections to ports that nobody
+  /// publishes any more.
+  private void removeLeftovers() {
+    if (!isBegun && proxy.isPresent()) {
+      AcceleratedDataPath.removeLeftovers();
+      proxy.get().apply(IngressTable.EMPTY);
+    }
+    isBegun = true;
+  }
+
+  private DataPath begin() {
+    return proxy.isEmpty()
+        ? new PortableDataPath(settings)
+        : new AcceleratedDataPath(
+            proxy.get(), settings.nodeId(), loop, port -> firewall().isOpenToAll(port));
+  }
+
+  private static PortFault fault(PortProblem problem) {
+    return new PortFault(problem.port(), problem.kind().name(), problem.text());
+  }
+
+  private static PortCounters counters(PortTraffic port) {
+    return new PortCounters(
+        port.port(),
+        port.accepted(),
+        port.active(),
+        port.refused(),
+        port.bytesIn(),
+        port.bytesOut(),
+        port.backends().stream()
+            .map(
+                each ->
+                    new BackendCounters(
+                        each.taskId(),
+                        each.accepted(),
+                        each.active(),
+                        each.failedConnects(),
+                        each.isEjected()))
+            .toList());
+  }
+}

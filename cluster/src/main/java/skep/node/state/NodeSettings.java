@@ -1,0 +1,97 @@
+package skep.node.state;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import skep.agent.Ingress;
+import skep.api.CommandHandler;
+import skep.client.DaemonDialer;
+import skep.engine.Engine;
+import skep.engine.EngineDialer;
+import skep.model.ClusterSpec.CaConfig;
+import skep.overlay.Overlay;
+
+/// Settings of a daemon.
+///
+/// @param state directory of everything the node keeps; made when missing, for its owner only
+/// @param socket of the API for operators on this host
+/// @param hostname as other nodes are to know this one
+/// @param engine makes the container engine for a member of a swarm, by cluster id; what it makes
+///   is closed, if it can be, when the node leaves or the daemon stops
+/// @param dialer connects to that engine, for requests that it answers itself
+/// @param ingress makes what answers published ports for a member of a swarm, by node id; closed
+///   like the engine
+/// @param overlay makes the overlay networks of a member, from its engine and its node id; closed
+///   like the engine
+/// @param version of skep
+/// @param minCertExpiry the shortest life of certificates that may be asked for; tests know no
+///   patience
+/// @param commands runs the command lines of operators on this host
+/// @param onOutside ends the processes that outlive a daemon; called when the node starts in no
+///   swarm, or has forgotten its swarm
+/// @param copier connects to the copier process; without one, copies of volumes have no files
+public record NodeSettings(
+    Path state,
+    Path socket,
+    String hostname,
+    Function<String, Engine> engine,
+    EngineDialer dialer,
+    Function<String, Ingress> ingress,
+    BiFunction<Engine, String, Overlay> overlay,
+    String version,
+    Duration minCertExpiry,
+    CommandHandler commands,
+    Runnable onOutside,
+    Optional<DaemonDialer> copier) {
+
+  /// Without overlay networks and without an engine that answers requests itself.
+  public NodeSettings(
+      Path state,
+      Path socket,
+      String hostname,
+      Function<String, Engine> engine,
+      Function<String, Ingress> ingress,
+      String version) {
+    this(state, socket, hostname, engine, ingress, version, CaConfig.MIN_EXPIRY);
+  }
+
+  /// The same with another shortest life of certificates.
+  public NodeSettings(
+      Path state,
+      Path socket,
+      String hostname,
+      Function<String, Engine> engine,
+      Function<String, Ingress> ingress,
+      String version,
+      Duration minCertExpiry) {
+    this(
+        state,
+        socket,
+        hostname,
+        engine,
+        EngineDialer.NONE,
+        ingress,
+        (_, _) -> Overlay.NONE,
+        version,
+        minCertExpiry,
+        CommandHandler.NONE,
+        () -> {},
+        Optional.empty());
+  }
+
+  /// The daemon's socket: `SKEP_HOST` (`unix:///path`), else `/run/skep/skep.sock`.
+  ///
+  /// @throws IllegalArgumentException when `SKEP_HOST` is no unix socket
+  public static Path socketOf(Map<String, String> environment) {
+    var host = environment.getOrDefault("SKEP_HOST", "unix:///run/skep/skep.sock");
+    if (!host.startsWith("unix://")) {
+      throw new IllegalArgumentException(
+          "SKEP_HOST is %s: a daemon listens on a unix socket, unix:///path".formatted(host));
+    }
+    return Path.of(URI.create(host).getPath());
+  }
+}

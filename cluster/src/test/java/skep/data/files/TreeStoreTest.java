@@ -1,0 +1,118 @@
+package skep.data.files;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.seal.SealKey;
+import skep.tree.FileTree;
+
+final class TreeStoreTest {
+  @TempDir Path directory;
+
+  private final SampleTrees trees = new SampleTrees();
+  private Instant now = Instant.EPOCH;
+  private TreeStore store;
+
+  @BeforeEach
+  void open() {
+    store = new TreeStore(directory.resolve("files"), SealKey.random(), () -> now);
+  }
+
+  private FileTree put(FileTree tree) throws IOException {
+    var missing = store.missing(tree);
+    var bytes = new ByteArrayOutputStream();
+    for (var blob : missing.entrySet()) {
+      trees.copy(blob.getKey(), blob.getValue(), bytes);
+    }
+    store.store(tree, missing, new ByteArrayInputStream(bytes.toByteArray()));
+    return tree;
+  }
+
+  private List<Path> files() throws IOException {
+    try (var paths = Files.walk(directory)) {
+      return paths.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  private void sweepLater(Set<String> kept, Set<String> mounted) throws IOException {
+    now = now.plus(TreeStore.GRACE).plusSeconds(1);
+    store.sweep(kept, mounted);
+  }
+
+  @Test
+  void names_and_content_are_encrypted_and_come_back_at_every_chunk_boundary() throws IOException {
+    for (int size : new int[] {0, 65_535, 65_536, 65_537, 131_072}) {
+      var tree = put(trees.of(Map.of("hunter2", "hunter2", "b", "x".repeat(size))));
+      assertThat(store.find(tree.id())).contains(tree);
+      store.unpack(tree, 0);
+      assertThat(store.unpacked().resolve(tree.id() + "/b")).hasContent("x".repeat(size));
+    }
+    assertThat(files())
+        .filteredOn(file -> !file.startsWith(store.unpacked()))
+        .allSatisfy(file -> assertThat(file).content(ISO_8859_1).doesNotContain("hunter2"));
+  }
+
+  @Test
+  void a_new_version_needs_only_its_changed_files() throws IOException {
+    put(trees.of("a=one b=two"));
+
+    assertThat(store.missing(trees.of("a=one moved=two c=three")).values()).containsExactly(5L);
+  }
+
+  @Test
+  void a_broken_or_wrong_transfer_stores_no_tree() {
+    var tree = trees.of("a=one");
+    for (var sent : List.of("on", "two")) {
+      var bytes = new ByteArrayInputStream(sent.getBytes(ISO_8859_1));
+      assertThatThrownBy(() -> store.store(tree, store.missing(tree), bytes))
+          .isInstanceOf(IOException.class);
+      assertThat(store.hasManifest(tree.id())).isFalse();
+      assertThat(store.missing(tree)).hasSize(1);
+    }
+  }
+
+  @Test
+  void a_damaged_blob_is_never_unpacked_and_counts_as_missing() throws IOException {
+    var tree = put(trees.of("a=one"));
+    var blob = files().stream().filter(f -> f.endsWith(tree.at("a").content())).findAny();
+    Files.write(blob.orElseThrow(), new byte[(int) Files.size(blob.get())]);
+
+    assertThatThrownBy(() -> store.unpack(tree, 0)).hasMessageContaining("damaged");
+    assertThat(store.isUnpacked(tree.id())).isFalse();
+    assertThat(store.has(tree.id())).isFalse();
+  }
+
+  @Test
+  void unused_trees_are_removed_after_the_grace_period() throws IOException {
+    var kept = put(trees.of("a=shared b=kept"));
+    var mounted = put(trees.of("a=shared b=mounted"));
+    var unused = put(trees.of("a=shared b=unused"));
+    for (var tree : List.of(kept, mounted, unused)) {
+      store.unpack(tree, 0);
+    }
+    store.sweep(Set.of(), Set.of());
+    assertThat(store.hasManifest(unused.id())).isTrue();
+
+    sweepLater(Set.of(kept.id()), Set.of(mounted.id()));
+
+    assertThat(store.unpacked().toFile().list()).containsExactly(mounted.id());
+    assertThat(store.has(kept.id()) && store.has(mounted.id())).isTrue();
+    assertThat(store.missing(unused)).hasSize(1);
+
+    sweepLater(Set.of(), Set.of());
+    assertThat(files()).isEmpty();
+  }
+}
