@@ -76,7 +76,8 @@ in_host() { # HOST CMD...
   local host=$1 init
   shift
   init=$(init_pid "$host") || die "$host is not running"
-  nsenter --target "$init" --mount --uts --ipc --net --pid --root --wd -- "${clean_env[@]}" "$@"
+  nsenter --target "$init" --mount --uts --ipc --net --pid --cgroup --root --wd -- \
+    "${clean_env[@]}" "$@"
 }
 
 require_up() {
@@ -168,10 +169,34 @@ hosts_file() {
 
 # --- hosts ---
 
-create_host() { # HOST NO_DOCKER NO_JAVA DISK SYSTEMD
-  local host=$1 seed=$dir/$1/seed
+has_option() { [[ -e $dir/$1/options/$2 ]]; } # HOST OPTION
+
+engine_configuration() { # HOST
+  local more=''
+  # The cgroup parent keeps a host's containers apart from those of its neighbours. With --cgroup2
+  # its namespace does that, and the Engine chooses the systemd driver.
+  has_option "$1" cgroup2 || more+=", \"cgroup-parent\": \"/$name/$1\""
+  ! has_option "$1" new-engine || more+=', "features": {"containerd-snapshotter": true}'
+  echo "{\"insecure-registries\": [\"$net.0/24\"]$more}"
+}
+
+link_engine() { # HOST
+  local suites suite programs
+  read -ra suites <<<"${SKEP_LAB_ENGINES:--}"
+  suite=${suites[(${1#h} - 1) % ${#suites[@]}]}
+  ! has_option "$1" new-engine || suite=sid
+  if [[ $suite != - ]] && ! has_option "$1" no-docker; then
+    programs=$("$here/engine-of" "$suite")
+    ln -s "$programs" "$dir/$1/engine"
+  fi
+}
+
+create_host() { # HOST SIZE_OF_SMALL_DISK OPTION...
+  local host=$1 small_disk=$2 seed=$dir/$1/seed option
+  shift 2
   rm -rf --one-file-system "${dir:?}/$host"
   mkdir -p "$dir/$host/options" "$seed.new"/{etc/ssh,etc/docker,root/.ssh,usr/local/sbin}
+  for option in "$@"; do touch "$dir/$host/options/$option"; done
   (
     cd "$seed.new"
     hostname_of "$host" >etc/hostname
@@ -183,30 +208,18 @@ create_host() { # HOST NO_DOCKER NO_JAVA DISK SYSTEMD
       "Subsystem sftp internal-sftp" >etc/ssh/sshd_config
     install -m 0600 "$dir/key.pub" root/.ssh/authorized_keys
     chmod 0700 root root/.ssh
-    # The cgroup parent keeps this host's containers apart from those of its neighbours.
-    printf '{"insecure-registries": ["%s"], "cgroup-parent": "/%s/%s"}\n' \
-      "$net.0/24" "$name" "$host" >etc/docker/daemon.json
+    engine_configuration "$host" >etc/docker/daemon.json
     install -m 0755 "$here/host-engine" usr/local/sbin/lab-engine
-    engines=(${SKEP_LAB_ENGINES:--})
-    engine=${engines[(${host#h} - 1) % ${#engines[@]}]}
-    if [[ $engine != - ]]; then
-      engine=$("$here/engine-of" "$engine") # a failure ends this here: nothing else may be copied
-      cp -a "$engine/." .
-    fi
   )
-  [[ -z $2 ]] || touch "$dir/$host/options/no-docker"
-  [[ -z $3 ]] || touch "$dir/$host/options/no-java"
-  [[ -z $5 ]] || touch "$dir/$host/options/systemd"
-  if [[ -n $4 ]]; then
-    truncate -s "$4" "$dir/$host/skep.img"
-    mkfs.ext4 -q -m 0 "$dir/$host/skep.img"
-  fi
+  link_engine "$host"
+  create_disks "$host" "$small_disk"
   mv "$seed.new" "$seed" # from here on the host exists
 }
 
 power_on() { # HOST: returns at once, await_ready waits
   local host=$1 pid
   power_off "$host"
+  wait_for 20 disks_are_free "$host" || die "a process still has a file of $host open"
   spawn "$dir/$host/pid" "$dir/$host/boot.log" \
     unshare --mount --uts --ipc --net --pid --fork --kill-child \
     "$here/host-init" "$dir/$host" "$(hostname_of "$host")" "$(address_of "$host")/24" "$dir" \
@@ -217,23 +230,31 @@ power_on() { # HOST: returns at once, await_ready waits
   ip link add eth0 netns "$pid" address "02:77:00:00:00:$(printf %02x "${host#h}")" \
     type veth peer name "$host" netns "$(<"$dir/switch.pid")"
   in_switch ip link set "$host" master br0 up
-  [[ ! -e $dir/$host/options/apart ]] || in_switch bridge link set dev "$host" isolated on
+  ! has_option "$host" apart || in_switch bridge link set dev "$host" isolated on
 }
 
 power_off() { # HOST: link first, as no FIN or RST leaves a machine that loses power
-  local host=$1 init=
+  local host=$1 init=''
   in_switch ip link set "$host" down &>/dev/null || true
   if is_up "$host"; then
     init=$(init_pid "$host" || true)
     # Who waits for a frozen disk cannot be killed.
     [[ ! -e $dir/$host/skep.img ]] || in_host "$host" fsfreeze -u /var/lib/skep 2>/dev/null || true
+    # Before the kill, because the unmount that follows it would write everything.
+    shut_down_disks "$host" "$init" || echo "lab: $host keeps what it has not synced" >&2
   fi
   end "$dir/$host/pid" "$dir/$host"
   if [[ -n $init ]]; then
     wait_for 20 is_gone "$init" || die "$host did not die within 20 s"
   fi
+  thaw_cgroups "/$name/$host"
   in_switch ip link del "$host" &>/dev/null || true
   remove_cgroups "/$name/$host"
+}
+
+# A process that cgroup v1 has frozen dies only once it is thawed.
+thaw_cgroups() { # PATH
+  find "/sys/fs/cgroup/freezer$1" -name freezer.state -exec tee {} + <<<THAWED &>/dev/null || true
 }
 
 remove_cgroups() { # PATH, in every hierarchy (v1) or the one (v2)
@@ -252,7 +273,9 @@ engine_answers() { # HOST
 }
 
 boot_failed() { # HOST MESSAGE
-  tail -n 20 "$dir/$1/boot.log" "$dir/$1/up/var/log/dockerd.log" >&2 2>/dev/null || true
+  tail -n 20 "$dir/$1/boot.log" >&2 || true
+  ! is_up "$1" ||
+    in_host "$1" sh -c 'tail -n 20 /var/log/dockerd.log || journalctl -n 20 -u docker' >&2 || true
   die "$1 $2"
 }
 
@@ -263,6 +286,6 @@ await_ready() { # HOST
   wait_for "$boot_seconds" has_booted_or_died "$host" && is_up "$host" ||
     boot_failed "$host" "did not boot within $boot_seconds s"
   wait_for 10 answers_ssh "$(address_of "$host")" || boot_failed "$host" "has no sshd"
-  [[ -e $dir/$host/options/no-docker ]] || wait_for "$boot_seconds" engine_answers "$host" ||
+  has_option "$host" no-docker || wait_for "$boot_seconds" engine_answers "$host" ||
     boot_failed "$host" "has no Docker Engine after $boot_seconds s"
 }

@@ -2,7 +2,7 @@
 # an ACME CA (pebble) behind it. `host-init` does the part inside a host.
 # shellcheck shell=bash disable=SC2154
 
-is_rough() { [[ -e $dir/$1/options/rough ]]; }
+is_rough() { has_option "$1" rough; }
 
 public_address_of() { # HOST
   if is_rough "$1"; then echo "$net.$((110 + ${1#h}))"; else address_of "$1"; fi
@@ -32,7 +32,6 @@ ensure_test_root() (
 
 make_rough() { # HOST, before its first boot
   local seed=$dir/$1/seed
-  touch "$dir/$1/options/rough"
   ensure_test_root
   install -D -m 0644 "$dir/tls/root.pem" "$seed/usr/local/share/ca-certificates/skep-lab.crt"
   # The lab's registry stands in for Docker Hub, so `nginx` and `postgres` can be pulled.

@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The copier in its unit, beside the daemon's hardened one: no freeze outlives whoever made it,
 /// and a move keeps what only root can keep.
@@ -51,12 +52,16 @@ final class CopierTest {
 
   @TempDir Path home;
 
-  @Test
-  void a_freeze_ends_whatever_is_killed_and_a_move_keeps_all_metadata() {
+  @ParameterizedTest
+  @ValueSource(strings = {"--systemd", "--cgroup2"})
+  void a_freeze_ends_whatever_is_killed_and_a_move_keeps_all_metadata(String kindOfHost) {
     assumeTrue(Files.isExecutable(Path.of("/lib/systemd/systemd")), "needs systemd");
-    var lab = Lab.anew(2, "--systemd");
+    var lab = Lab.anew(2, kindOfHost);
     try {
       var source = lab.host(2);
+      if (kindOfHost.equals("--cgroup2")) {
+        assertThat(source.engine()).matches(Host.Engine::usesCgroup2WithSystemd);
+      }
       var operator = Operator.at(home);
       var hosts = List.of("root@" + lab.host(1).address(), "root@" + source.address());
       operator.skep("bootstrap", "apply", "--yes", hosts.getFirst(), hosts.getLast()).ok();

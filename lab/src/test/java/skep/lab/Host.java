@@ -14,6 +14,13 @@ record Host(String name, String address) {
   private static final Duration EXEC_LIMIT = Duration.ofSeconds(30);
   private static final Duration POWER_LIMIT = Duration.ofSeconds(90);
 
+  record Engine(int majorVersion, boolean usesCgroup2WithSystemd, boolean usesContainerdStore) {
+    /// As `lab up --new-engine` promises.
+    boolean isNew() {
+      return majorVersion >= 28 && usesContainerdStore;
+    }
+  }
+
   /// Runs a command inside the host, as root, for at most 30 s. A process it leaves behind lives on
   /// until it ends or the host dies.
   Result exec(String... command) {
@@ -31,6 +38,7 @@ record Host(String name, String address) {
   }
 
   /// Copies a file of this machine into the host, keeping its mode and making missing directories.
+  /// It survives a power cut.
   void install(Path file, String destination) {
     lab(EXEC_LIMIT, "install", file.toString(), destination).ok();
   }
@@ -45,9 +53,25 @@ record Host(String name, String address) {
     return Path.of(lab(EXEC_LIMIT, "root").ok());
   }
 
-  /// A power cut: everything on it dies at once, and nobody is told. Its disk survives.
+  /// A power cut: everything on it dies at once, nobody is told, and unsynced data is lost. Docker
+  /// does not sync an image before its first container, so call {@link #sync} after a mere pull.
   void kill() {
     lab(POWER_LIMIT, "kill").ok();
+  }
+
+  /// Makes all that has been written so far survive a power cut.
+  void sync() {
+    exec("sync", "-f", "/", "/var/lib/skep").ok();
+  }
+
+  /// What its Docker Engine reports about itself.
+  Engine engine() {
+    var format = "{{.ServerVersion}};{{.CgroupVersion}};{{.CgroupDriver}};{{.DriverStatus}}";
+    var fields = exec("docker", "info", "-f", format).ok().split(";", -1);
+    return new Engine(
+        Integer.parseInt(fields[0].substring(0, fields[0].indexOf('.'))),
+        fields[1].equals("2") && fields[2].equals("systemd"),
+        fields[3].contains("io.containerd.snapshotter"));
   }
 
   /// Boots it again with its disk; returns when sshd and the Docker Engine answer.

@@ -110,6 +110,7 @@ final class LabTest {
     var url = "http://" + victim.address() + ":8082";
     Await.within(SOON, url + " answers", () -> fetches(lab().host(1), url));
     assertThat(victim.exec("pgrep", "-xf", "sleep 4321").exit()).isZero();
+    victim.sync();
 
     victim.kill();
 
@@ -121,6 +122,41 @@ final class LabTest {
         .isEqualTo("exited");
     assertThat(pings(lab().host(1), victim)).isTrue();
     victim.exec("docker", "rm", "doomed").ok();
+  }
+
+  /// A journal commit may have kept the name of an unsynced file, but not its content.
+  @Test
+  void a_power_cut_loses_an_unsynced_file_and_keeps_a_synced_one() {
+    var victim = lab().host(2);
+    var inEach = "for d in /root /var/lib/docker /var/lib/skep; do %s; done";
+    var write =
+        inEach.formatted("echo kept >$d/synced; sync $d/synced $d")
+            + "; "
+            + inEach.formatted("echo lost >$d/unsynced");
+    var read = inEach.formatted("cat $d/synced $d/unsynced");
+    assertThat(victim.exec("sh", "-ec", write + "; " + read).stdout())
+        .isEqualTo("kept\nlost\n".repeat(3));
+
+    victim.kill();
+    victim.start();
+
+    assertThat(victim.exec("sh", "-c", read).stdout()).isEqualTo("kept\n".repeat(3));
+    victim.exec("sh", "-c", inEach.formatted("rm -f $d/synced $d/unsynced")).ok();
+  }
+
+  @Test
+  void a_power_cut_ends_frozen_containers_too() {
+    var victim = lab().host(3);
+    startNginx(victim, "frozen", 8084);
+    victim.exec("docker", "pause", "frozen").ok();
+    victim.sync();
+
+    victim.kill();
+    victim.start();
+
+    assertThat(victim.exec("docker", "inspect", "-f", "{{.State.Status}}", "frozen").ok())
+        .isEqualTo("exited");
+    victim.exec("docker", "rm", "frozen").ok();
   }
 
   @Test

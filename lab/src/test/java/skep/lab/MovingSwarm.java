@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -20,6 +22,9 @@ final class MovingSwarm implements AutoCloseable {
 
   private static final String ACKNOWLEDGED = "/var/tmp/acknowledged";
 
+  /// A power cut can tear the last line of that file, or leave zeros in its place.
+  private static final Pattern ROW = Pattern.compile("\\w{8}(-\\w{4}){3}-\\w{12}(?=\\n|$)");
+
   private static final String WRITE_ROWS =
       """
       sql() { /usr/bin/sqlite3 -cmd '.timeout 9000' /data/db "$1"; }
@@ -27,6 +32,7 @@ final class MovingSwarm implements AutoCloseable {
       while true; do
         row=$(cat /proc/sys/kernel/random/uuid)
         sql "insert into t values ('$row')" && echo "$row" >>/acknowledged/rows
+        /usr/bin/sync /acknowledged/rows
         sleep 0.1
       done
       """;
@@ -51,7 +57,7 @@ final class MovingSwarm implements AutoCloseable {
             host ->
                 skep.shell(
                         host,
-                        "rm -rf %1$s /var/lib/docker/skep-copies; mkdir %1$s; touch %1$s/rows; docker pull -q %2$s"
+                        "rm -rf %1$s /var/lib/docker/skep-copies; mkdir %1$s; touch %1$s/rows; docker pull -q %2$s && sync -f /"
                             .formatted(ACKNOWLEDGED, skep.image("postgres")))
                     .ok());
     skep.form(role, role);
@@ -130,7 +136,7 @@ final class MovingSwarm implements AutoCloseable {
     var sqlite =
         IntStream.of(hosts)
             .mapToObj(host -> skep.shell(host, "cat " + ACKNOWLEDGED + "/rows").ok())
-            .flatMap(String::lines)
+            .flatMap(text -> ROW.matcher(text).results().map(MatchResult::group))
             .toList();
     return new Acknowledged(rows.acknowledged(), sqlite, Instant.now());
   }

@@ -1,7 +1,6 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,23 +29,15 @@ final class PushedImagesTest {
   /// Host 2 keeps the classic store, so images also cross between the stores.
   @Test
   @Tag("slow")
-  void the_containerd_store_works_too() throws IOException {
-    var engine = System.getProperty("skep.engine", "");
-    assumeTrue(!engine.isEmpty(), "needs -Dskep.engine=$(lab/engine-of sid)");
-    var skep = Skep.onFreshHosts();
+  void buildkit_and_the_containerd_store_work_too() throws IOException {
+    var skep = Skep.onNewHosts(3, "--new-engine", "h1,h3");
     try {
-      for (var host : List.of(skep.host(1), skep.host(3))) {
-        host.stopEngine();
-        var script =
-            "cp -a --remove-destination %s/usr/. /usr/ && echo '%s' >/tmp/store.json"
-                    .formatted(engine, "{\"features\": {\"containerd-snapshotter\": true}}")
-                + " && jq -s add /etc/docker/daemon.json /tmp/store.json >/tmp/daemon.json"
-                + " && mv /tmp/daemon.json /etc/docker/";
-        host.exec("sh", "-c", script).ok();
-        host.startEngine();
-        assertThat(host.exec("docker", "info").ok()).contains("io.containerd.snapshotter.v1");
-      }
+      assertThat(skep.lab().hosts())
+          .extracting(host -> host.engine().isNew())
+          .containsExactly(true, false, true);
+      BuildKit.installFor(home);
       run(skep);
+      BuildKit.assertHasBuiltOn(skep.host(3));
     } finally {
       Skep.scrap(skep.lab());
     }

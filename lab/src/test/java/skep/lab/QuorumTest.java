@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three managers and a worker; two managers are killed, stopped or cut off. Nothing hangs and
 /// nothing is hidden: not that the quorum is lost, not how old an answer is, not what can be done.
-/// Each test leaves three managers.
+/// A power cut of all three loses nothing. Each test leaves three managers.
 @Tag("lab")
 final class QuorumTest {
   private static final Duration NOTICED = Duration.ofSeconds(15);
@@ -43,7 +44,7 @@ final class QuorumTest {
     everyNodeWrites();
     skep().startDaemon(2);
     awaitState(2, 0, "HEALTHY  3/3 managers, can lose 1");
-    assertThat(skep().shell(LEFT, "grep 'quorum ' /var/log/skep.log").ok())
+    assertThat(skep().shell(LEFT, "grep -a 'quorum ' /var/log/skep.log").ok())
         .contains("quorum NO QUORUM 1/3: docker-node0")
         .contains("unreachable (last seen ");
   }
@@ -63,6 +64,23 @@ final class QuorumTest {
     awaitState(LEFT, 0, "HEALTHY  3/3 managers, can lose 1");
     awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
     everyNodeWrites();
+  }
+
+  @Test
+  void acknowledged_writes_survive_a_power_cut_of_all_managers() {
+    awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
+    var names = IntStream.range(0, 20).mapToObj(number -> "written-" + number).toList();
+    var client = skep().socket(LEFT);
+    names.forEach(name -> client.create(name, 0, skep().image("nginx")));
+
+    IntStream.rangeClosed(1, 3).forEach(manager -> skep().host(manager).kill());
+    IntStream.rangeClosed(1, 3).forEach(manager -> skep().host(manager).start());
+    IntStream.rangeClosed(1, 3).parallel().forEach(skep()::startDaemon);
+
+    awaitState(LEFT, 0, "HEALTHY  3/3 managers, can lose 1");
+    assertThat(skep().typed(LEFT, "service ls --format {{.Name}}").ok().lines())
+        .containsExactlyInAnyOrderElementsOf(names);
+    names.forEach(skep().socket(LEFT)::remove);
   }
 
   private static void everyNodeTells() {

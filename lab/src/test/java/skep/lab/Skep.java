@@ -58,6 +58,13 @@ record Skep(Lab lab) {
     return skep;
   }
 
+  /// On hosts that these options of `lab up` have shaped. The test has to {@link #scrap} them.
+  static Skep onNewHosts(int count, String... options) {
+    Lab.anew(count, options);
+    INSTALLED.clear();
+    return onFreshHosts(count);
+  }
+
   /// Deletes the hosts of a test that has made them unfit for others: the next one gets new ones.
   static void scrap(Lab lab) {
     lab.close();
@@ -208,6 +215,7 @@ record Skep(Lab lab) {
                 + "docker volume ls -q | xargs -r docker volume rm; "
                 + "find /var/lib/skep -mindepth 1 -delete; rm -rf /run/skep /var/log/skep.log")
         .ok();
+    host.sync();
   }
 
   /// The fat jar that the reactor has just built. Skips the test if there is none.

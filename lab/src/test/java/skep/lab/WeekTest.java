@@ -81,6 +81,7 @@ final class WeekTest {
       printf '[Unit]\\nDefaultDependencies=no\\nRequires=shutdown.target\\nAfter=shutdown.target\\n' \
         >/run/systemd/system/lab-down.target
       systemctl start lab-down.target
+      sync -f /
       """;
 
   private static final List<String> NOTICES = new CopyOnWriteArrayList<>();

@@ -1,0 +1,35 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/// BuildKit is part of the Engine, but `docker build` uses it only through the plugin `buildx`.
+final class BuildKit {
+  private BuildKit() {}
+
+  /// Gives the plugin to the operator who has this home. It comes from the path, or from where
+  /// `.ci/run` puts it.
+  static void installFor(Path home) throws IOException {
+    var cache =
+        System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
+    var path = System.getenv("PATH") + ":" + cache + "/skep/tools/docker-buildx/bin";
+    var plugins =
+        Stream.of(path.split(":", -1))
+            .filter(directory -> Files.isExecutable(Path.of(directory, "docker-buildx")))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("needs docker-buildx: see lab/README.md"));
+    Files.writeString(
+        Files.createDirectories(home.resolve(".docker")).resolve("config.json"),
+        "{\"cliPluginsExtraDirs\": [\"%s\"]}".formatted(plugins));
+  }
+
+  /// The legacy builder leaves nothing in the build cache.
+  static void assertHasBuiltOn(Host host) {
+    assertThat(host.exec("docker", "system", "df", "--format", "{{.Type}}={{.TotalCount}}").ok())
+        .containsPattern("Build Cache=[1-9]");
+  }
+}
