@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -14,17 +15,28 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The README's commands with the packaged program, on hosts like rented servers (`lab up
 /// --rough`). Only addresses are replaced: the lab's registry stands in for Docker Hub, and pebble
-/// for Let's Encrypt.
+/// for Let's Encrypt. No command may warn.
+///
+/// All hosts have cgroup v2. The operator builds with BuildKit. The third server has this machine's
+/// Engine, so images also cross from the containerd store to the classic one.
 @Tag("lab")
 final class RoughHostsTest {
   private static final Duration SOON = Duration.ofSeconds(60);
+
+  private static final Pattern WARNING = Pattern.compile("(?i)\\bwarn(ings?)?\\b");
 
   @TempDir Path home;
   private Lab lab;
 
   @BeforeEach
-  void rent_hosts() {
-    lab = Lab.anew(4, "--rough");
+  void rent_hosts() throws IOException {
+    lab = Lab.anew(4, "--rough", "--new-engine", "h1,h2,h4");
+    assertThat(lab.hosts())
+        .extracting(Host::engine)
+        .allMatch(Host.Engine::usesCgroup2WithSystemd)
+        .extracting(Host.Engine::isNew)
+        .containsExactly(true, true, false, true);
+    BuildKit.installFor(home);
   }
 
   @AfterEach
@@ -36,9 +48,11 @@ final class RoughHostsTest {
 
   @Test
   void the_commands_of_the_readme_work() throws Exception {
+    prepareExample();
     bootstrap();
-    runFirstService();
     deployApplication();
+    runFirstService();
+    backUpDatabase();
     readTenMegabytesFromAnotherNode();
     try (var receiver = HttpsReceiver.start(lab)) {
       getCertificateAndNotice(receiver);
@@ -50,6 +64,21 @@ final class RoughHostsTest {
       assertThat(host.exec("ip", "route", "get", "10.0.1.50").ok()).contains("dev eth0");
       assertThat(host.exec("ufw", "status", "verbose").ok()).contains("deny (incoming)");
     }
+    assertEachManagerAnswers();
+  }
+
+  private void assertEachManagerAnswers() {
+    for (var host : servers()) {
+      var nodes = host.ssh("skep node ls --format {{.Status}}");
+      assertThat(nodes).as(host.name()).isEqualTo(new Result(0, "Ready\n".repeat(3), ""));
+    }
+  }
+
+  /// Before the bootstrap, so that `skep up` follows that at once.
+  private void prepareExample() {
+    var images = List.of("./example-images", laptopEngine(), lab.registry());
+    Result.of(Operator.LIMIT, images).ok();
+    type("cp -r " + Path.of("../examples").toAbsolutePath() + " .").ok();
   }
 
   private void bootstrap() throws IOException {
@@ -73,13 +102,12 @@ final class RoughHostsTest {
 
   /// The example goes up, is changed and rolled back, and keeps its rows.
   private void deployApplication() throws IOException {
-    var images = List.of("./example-images", laptopEngine(), lab.registry());
-    Result.of(Operator.LIMIT, images).ok();
-    type("cp -r " + Path.of("../examples").toAbsolutePath() + " .").ok();
     var up = String.join("; ", Readme.block("## An application", "sh"));
 
     var url = type(up).ok().lines().toList().getLast();
     assertThat(url).isEqualTo("http://" + lab.host(1).publicAddress() + ":8081");
+    BuildKit.assertHasBuiltOn(lab.host(4));
+    assertEachManagerAnswers();
     type("curl -d text=hello " + url).ok();
     for (var host : servers()) {
       assertThat(type("curl -i http://" + host.publicAddress() + ":8081").ok())
@@ -97,6 +125,28 @@ final class RoughHostsTest {
         .contains("X-Guestbook: first", "<h1>Guestbook", "<li>hello");
     assertThat(type("curl http://" + lab.registry() + "/v2/_catalog").ok())
         .doesNotContain("guestbook");
+  }
+
+  /// A backup freezes the database through the cgroup that systemd made for it, and thaws it again.
+  private void backUpDatabase() {
+    var node = type("skep service ps --format '{{.Node}}' guestbook_db").ok();
+    var host = lab.host(Integer.parseInt(node.replace("docker-node", "")));
+    var container = host.exec("docker", "ps", "-q", "--no-trunc", "-f", "name=guestbook_db").ok();
+    var events = "/sys/fs/cgroup/system.slice/docker-" + container + ".scope/cgroup.events";
+    var watch = "until grep -qx 'frozen 1' %s; do sleep 0.01; done; touch /run/was-frozen";
+    host.exec("setsid", "-f", "sh", "-c", watch.formatted(events)).ok();
+
+    // The watcher can miss a short freeze.
+    Await.within(
+        SOON,
+        "a backup freezes the database",
+        () -> {
+          type("rm -f db.tar; skep volume backup --max-pause 1m guestbook_data db.tar").ok();
+          return host.exec("test", "-e", "/run/was-frozen").exit() == 0;
+        });
+
+    assertThat(host.exec("cat", events).ok()).contains("frozen 0");
+    assertThat(type("tar -tf db.tar").ok()).contains("guestbook_data/PG_VERSION");
   }
 
   private List<Host> servers() {
@@ -143,8 +193,16 @@ final class RoughHostsTest {
     return output.toString();
   }
 
-  /// Runs a line in the operator's shell, with the hosts' public addresses for the README's.
+  /// Runs a line, and fails if it warns.
   private Result type(String line) {
+    var result = inOperatorsShell(line);
+    System.out.printf("$ %s%n%s%s", line, result.stdout(), result.stderr());
+    assertThat(result.stdout() + result.stderr()).as(line).doesNotContainPattern(WARNING);
+    return result;
+  }
+
+  /// The hosts' public addresses replace the README's.
+  private Result inOperatorsShell(String line) {
     var script = "cd; curl() { command curl -fsS -m 10 --noproxy '*' \"$@\"; }; " + line;
     for (int number = 1; number <= 3; number++) {
       script = script.replace("192.0.2.1" + number, lab.host(number).publicAddress());
