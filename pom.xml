@@ -30,8 +30,9 @@
     <avaje.jsonb.version>3.11</avaje.jsonb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <docker.java.version>3.7.1</docker.java.version>
+    <jackson.version>2.21.9</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jetty.version>12.1.10</jetty.version>
+    <jetty.version>12.1.15</jetty.version>
     <jsch.version>2.28.8</jsch.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jline.version>3.30.16</jline.version>
@@ -57,26 +58,26 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- the versions that docker-java brings -->
+      <!-- newer than the Jackson that docker-java brings, which has known vulnerabilities -->
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-annotations</artifactId>
-        <version>2.20</version>
+        <version>2.21</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
-        <version>2.20.1</version>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
-        <version>2.20.1</version>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-toml</artifactId>
-        <version>2.20.1</version>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.docker-java</groupId>
