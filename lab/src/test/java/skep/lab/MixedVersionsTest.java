@@ -101,8 +101,12 @@ class MixedVersionsTest {
     assertThat(ask("GET", "/services/web", "")).contains(SETTINGS);
   }
 
+  static List<Release> releasesWithoutVolumes() {
+    return Release.all().stream().filter(release -> release.level() <= 1).toList();
+  }
+
   @ParameterizedTest
-  @MethodSource("skep.lab.Release#all")
+  @MethodSource("releasesWithoutVolumes")
   void a_feature_waits_for_the_last_old_manager_and_keeps_old_ones_out_from_then_on(
       Release release) {
     var now = Skep.jar();
@@ -127,7 +131,7 @@ class MixedVersionsTest {
     upgraded.start(now);
   }
 
-  /// Asks for something that no release can store. Empty: it is done.
+  /// Creates a volume, and returns the error; empty if there was none.
   private String refusal() {
     var result = skep.typed(node("a").number, "volume create data");
     return result.exit() == 0 ? "" : result.stderr();

@@ -1,0 +1,160 @@
+package skep;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.lang.reflect.Member;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import skep.model.ModelJson;
+
+/// Other programs use this module, so a public signature that a release had stays.
+///
+/// `released.txt` has a line for each type, and below it an indented line for each of its members.
+/// `-Dskep.release=true` adds the present signatures to it, and never removes one.
+class PublicApiTest {
+  private static final Path RELEASED = Path.of("src/test/resources/public-api/released.txt");
+  private static final Path ADDED = RELEASED.resolveSibling("added.txt");
+  private static final Pattern JSON_ADAPTER =
+      Pattern.compile(".*Json(Adapter|Component)(\\$.*)?|.*package-info");
+
+  private static final SortedMap<String, SortedSet<String>> PRESENT = new TreeMap<>();
+
+  @BeforeAll
+  static void readClasses() throws Exception {
+    var root = Path.of(ModelJson.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    try (var files = Files.walk(root)) {
+      for (var file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+        var name = root.relativize(file).toString().replace(".class", "").replace('/', '.');
+        if (!JSON_ADAPTER.matcher(name).matches()) {
+          var type = Class.forName(name, false, ModelJson.class.getClassLoader());
+          if (isPublic(type)) {
+            PRESENT.put(name, signatures(type));
+          }
+        }
+      }
+    }
+    if (Boolean.getBoolean("skep.release")) {
+      release();
+    }
+  }
+
+  @Test
+  void every_released_signature_is_still_there() throws IOException {
+    var released = released();
+    assertThat(released).hasSizeGreaterThan(400);
+    var gone = new ArrayList<String>();
+    released.forEach(
+        (type, members) -> {
+          var present = PRESENT.get(type);
+          if (present == null) {
+            gone.add(type);
+          } else {
+            members.stream()
+                .filter(member -> !present.contains(member))
+                .forEach(member -> gone.add(type + ": " + member));
+          }
+        });
+    assertThat(gone).as("released signatures that are gone").isEmpty();
+  }
+
+  @Test
+  void a_new_public_type_is_offered_on_purpose() throws IOException {
+    var added = new TreeSet<>(PRESENT.keySet());
+    added.removeAll(released().keySet());
+    assertThat(added)
+        .as("list a new type in %s if other programs need it; else move it out of `api`", ADDED)
+        .containsExactlyInAnyOrderElementsOf(Files.readAllLines(ADDED));
+  }
+
+  private static boolean isPublic(Class<?> type) {
+    return isVisible(type.getModifiers())
+        && (type.getEnclosingClass() == null || isPublic(type.getEnclosingClass()));
+  }
+
+  private static boolean isVisible(int modifiers) {
+    return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
+  }
+
+  private static SortedSet<String> signatures(Class<?> type) {
+    var lines = new TreeSet<String>();
+    Stream.concat(
+            Stream.ofNullable(type.getGenericSuperclass()),
+            Arrays.stream(type.getGenericInterfaces()))
+        .filter(parent -> !parent.equals(Object.class))
+        .forEach(parent -> lines.add("extends " + name(parent)));
+    offered(type.getDeclaredFields())
+        .forEach(field -> lines.add(prefix(field, field.getGenericType())));
+    offered(type.getDeclaredConstructors())
+        .forEach(constructor -> lines.add("new" + list(constructor.getGenericParameterTypes())));
+    offered(type.getDeclaredMethods())
+        .forEach(
+            method ->
+                lines.add(
+                    prefix(method, method.getGenericReturnType())
+                        + list(method.getGenericParameterTypes())));
+    // Every object has these, whether its class declares them or not.
+    lines.removeAll(List.of("String toString()", "int hashCode()", "boolean equals(Object)"));
+    return lines;
+  }
+
+  private static <M extends Member> Stream<M> offered(M[] members) {
+    return Arrays.stream(members)
+        .filter(each -> isVisible(each.getModifiers()) && !each.isSynthetic());
+  }
+
+  private static String prefix(Member member, Type type) {
+    var modifier = Modifier.isStatic(member.getModifiers()) ? "static " : "";
+    return modifier + name(type) + " " + member.getName();
+  }
+
+  private static String list(Type[] types) {
+    return Arrays.stream(types).map(PublicApiTest::name).collect(joining(", ", "(", ")"));
+  }
+
+  private static String name(Type type) {
+    return type.getTypeName().replaceAll("\\bjava\\.(lang|util|time)\\.", "");
+  }
+
+  private static SortedMap<String, SortedSet<String>> released() throws IOException {
+    var types = new TreeMap<String, SortedSet<String>>();
+    var members = new TreeSet<String>();
+    for (var line : Files.readAllLines(RELEASED)) {
+      if (line.startsWith(" ")) {
+        members.add(line.strip());
+      } else {
+        members = new TreeSet<>();
+        types.put(line, members);
+      }
+    }
+    return types;
+  }
+
+  private static void release() throws IOException {
+    var types = released();
+    PRESENT.forEach(
+        (type, members) -> types.computeIfAbsent(type, _ -> new TreeSet<>()).addAll(members));
+    var lines = new ArrayList<String>();
+    types.forEach(
+        (type, members) -> {
+          lines.add(type);
+          members.forEach(member -> lines.add("  " + member));
+        });
+    Files.write(RELEASED, lines);
+    Files.writeString(ADDED, "");
+  }
+}
