@@ -54,6 +54,10 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- tests with one of these tags do not run; see the profiles `lab` and `slow` -->
     <skep.excluded.tags>lab,slow</skep.excluded.tags>
+    <!-- test JVMs that run at once -->
+    <skep.test.forks>2</skep.test.forks>
+    <!-- C1 only: most tests end before C2 has paid for its work -->
+    <skep.test.jit>-XX:TieredStopAtLevel=1</skep.test.jit>
   </properties>
 
   <dependencyManagement>
@@ -489,7 +493,9 @@
         <configuration>
           <!-- -Dskep.seed=N and -Dskep.rewrite=true on Maven's command line reach the tests as they are:
                Surefire hands on every property given there -->
-          <argLine>-XX:+UseSerialGC -Xmx1g --enable-native-access=ALL-UNNAMED
+          <forkCount>${skep.test.forks}</forkCount>
+          <argLine>-XX:+UseSerialGC ${skep.test.jit} -Xmx1g --enable-native-access=ALL-UNNAMED
+            -Dskep.fork=${surefire.forkNumber}
             "-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties"</argLine>
           <environmentVariables>
             <!-- no test falls back to the real download of a Java runtime -->
@@ -510,7 +516,7 @@
   </build>
 
   <profiles>
-    <!-- adds the tests that need root or real hosts -->
+    <!-- adds the tests that need root or real hosts, or that wait in real time -->
     <profile>
       <id>lab</id>
       <properties>
@@ -522,6 +528,9 @@
       <id>slow</id>
       <properties>
         <skep.excluded.tags />
+        <!-- benchmarks need an idle machine and the whole JIT -->
+        <skep.test.forks>1</skep.test.forks>
+        <skep.test.jit />
         <surefire.includes>**/*Test.java,**/*Benchmark.java</surefire.includes>
       </properties>
     </profile>

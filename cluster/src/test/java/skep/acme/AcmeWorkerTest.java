@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ import skep.reconcile.World;
 import skep.text.Value;
 
 /// The protocol, against Let's Encrypt's own authority for tests.
+@Tag("lab")
 class AcmeWorkerTest {
   private static final String HOST = "app.example.com";
 

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.agent.Ingress;
@@ -35,6 +36,7 @@ import skep.node.address.HostPort;
 import skep.node.state.NodeSettings;
 
 /// One daemon: its start, its end, and what is in its way.
+@Tag("lab")
 final class DaemonTest {
   @TempDir private Path directory;
 

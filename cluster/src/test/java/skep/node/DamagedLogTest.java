@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.api.SampleSwarm;
@@ -24,6 +25,7 @@ import skep.model.Node.ManagerStatus;
 import skep.view.GroupView;
 
 /// Managers whose log is damaged while their daemon does not run.
+@Tag("lab")
 final class DamagedLogTest extends NodesTest {
 
   /// Finding 1 of the issue "Trust".

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.agent.Ingress;
@@ -47,6 +48,7 @@ import skep.text.JsonText;
 /// Docker's own clients against daemons in this process: the docker program, the Python library and
 /// docker-java form a swarm each and change services in it. A client that is not installed is
 /// skipped.
+@Tag("lab")
 final class DockerClientsTest {
   private static final String PYTHON = "/usr/bin/python3";
 

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.Await;
@@ -50,6 +51,7 @@ import skep.seal.UnlockKey;
 import skep.store.ClusterState;
 
 /// Certificates, roots and locks of whole swarms in this process, with real sockets and disks.
+@Tag("lab")
 final class KeysInSwarmTest {
 
   private final TreeMap<Integer, Daemon> daemons = new TreeMap<>();

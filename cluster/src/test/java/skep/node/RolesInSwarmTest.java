@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import skep.api.SampleSwarm;
@@ -25,6 +26,7 @@ import skep.view.GroupView;
 /// Real daemons in one process, three managers and two workers, change their roles while a service
 /// runs on all of them. Each test leaves the swarm with three managers.
 @Timeout(180)
+@Tag("lab")
 class RolesInSwarmTest {
   private static final int NODES = 5;
   private static Optional<Demo> demo = Optional.empty();

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.api.SampleSwarm;
@@ -29,6 +30,7 @@ import skep.model.Node.NodeState;
 import skep.node.state.EpochFile;
 
 /// Two managers and a worker in this process, and all that can be done when a manager is lost.
+@Tag("lab")
 final class WaysOutTest extends NodesTest {
   @BeforeEach
   void form() throws Exception {

@@ -43,6 +43,7 @@ import skep.model.Epoch;
 import skep.raft.JGroupsTransport.JGroupsConfig;
 
 /// Real managers in one JVM: JGroups on loopback with mutual TLS, logs on disk.
+@Tag("lab")
 class RaftGroupTest {
   private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
 

@@ -16,8 +16,12 @@ import java.util.concurrent.locks.LockSupport;
 final class Client {
   private static final int TIMEOUT_MILLIS = 5000;
 
+  /// The build's two test JVMs take pairs of ports in turn.
   private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(20_000 + (int) (ProcessHandle.current().pid() % 100) * 100);
+      new AtomicInteger(
+          20_000
+              + (int) (ProcessHandle.current().pid() % 80) * 100
+              + 2 * Integer.getInteger("skep.fork", 0));
 
   private Client() {}
 
@@ -50,11 +54,10 @@ final class Client {
     }
   }
 
-  /// A port that nobody has, and that the system gives to nobody who asks for any: those begin at
-  /// 32768.
+  /// A free port below the ephemeral ones, which begin at 32768. The next port is the caller's too.
   static int freePort() throws IOException {
     while (true) {
-      int port = NEXT_PORT.getAndIncrement();
+      int port = NEXT_PORT.getAndAdd(4);
       try (var _ = new ServerSocket(port)) {
         return port;
       } catch (BindException _) {

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import skep.text.JsonText;
 
 /// Runs every command that has `--dry-run` or `--format` against a swarm in this process, whose
 /// simulated Engines contact no registry. `bootstrap` needs hosts with SSH and is left to the lab.
+@Tag("lab")
 final class DryRunAndFormatTest {
   /// Commands, their arguments and, where this swarm must refuse, the exit code and the error. A
   /// command without a row runs without arguments.

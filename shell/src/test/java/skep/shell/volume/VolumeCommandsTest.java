@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import skep.node.Demo;
 import skep.shell.Run;
 
 /// What users see of volumes, in a swarm of five nodes in this process.
+@Tag("lab")
 final class VolumeCommandsTest {
   private static Optional<Demo> demo = Optional.empty();
 

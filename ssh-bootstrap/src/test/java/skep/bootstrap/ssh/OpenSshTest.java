@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 
 /// Against OpenSSH's own server, client and tools.
 @Timeout(60)
+@Tag("lab")
 class OpenSshTest {
   private static final String USER = System.getProperty("user.name");
   private static final SshTarget.Trust NEW_IS_SHOWN =

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 
 /// One configuration for each setup: `ssh` logs in to a real sshd with it, and then skep does.
 @Timeout(90)
+@Tag("lab")
 class SshSetupsTest implements Secrets {
   @TempDir Path directory;
   private Sshd sshd;
