@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import skep.text.Value;
 
 /// One value of a compose file, with its place. Immutable.
-public sealed interface ComposeNode {
+sealed interface ComposeNode {
 
   /// Where the value's key or its list item begins.
   Place place();
