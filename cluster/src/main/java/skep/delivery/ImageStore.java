@@ -41,20 +41,27 @@ final class ImageStore {
   /// Loads and exports take disk time from running tasks, so one runs at a time.
   private final Lock copying = new ReentrantLock();
 
-  ImageStore(EngineImages engine, LayerCache cache, LayerSizes sizes) {
+  private final ImageLoader loader;
+
+  /// @param pending see {@link ImageLoader}
+  ImageStore(EngineImages engine, LayerCache cache, LayerSizes sizes, Path pending) {
+    this.loader = new ImageLoader(engine, pending, copying);
     this.engine = engine;
     this.cache = cache;
     this.sizes = sizes;
   }
 
-  /// The engine's tags of each pushed image, by id.
+  /// The engine's tags of each pushed image that is on disk, by id.
   SortedMap<String, List<String>> held() throws IOException {
     var held = new TreeMap<String, List<String>>();
-    for (var image : engine.list()) {
+    var images = engine.list();
+    var pending = loader.pendingTag();
+    for (var image : images) {
       for (var tag : image.tags()) {
         engine
             .localTags()
             .idIn(tag)
+            .filter(_ -> !tag.equals(pending))
             .ifPresent(id -> held.computeIfAbsent(id, _ -> new ArrayList<>()).add(tag));
       }
     }
@@ -65,7 +72,11 @@ final class ImageStore {
   boolean has(String reference) throws IOException {
     var tag = engine.localTags().of(reference);
     if (engine.find(tag).isPresent()) {
-      return true;
+      if (!loader.pendingTag().equals(tag)) {
+        return true;
+      }
+      loader.settle();
+      return has(reference);
     }
     var others = held().get(id(reference));
     if (others != null) {
@@ -92,6 +103,9 @@ final class ImageStore {
       throw new IOException("the node sent another image");
     }
     boolean isContainerd = engine.isContainerdStore();
+    if (!loader.pendingTag().isEmpty()) {
+      loader.settle(); // or the layers of an interrupted load would count as present
+    }
     var local = localImages();
     var present = isContainerd ? storedBlobs(local) : sharedBase(local, config.layers());
     var files = new LinkedHashMap<String, Path>();
@@ -127,19 +141,7 @@ final class ImageStore {
         sizes.of(layer).ifPresent(size -> known.put(layer, size));
       }
     }
-    lock(copying);
-    try {
-      engine.load(out -> ArchiveWriter.write(out, tag, config, files, known));
-      if (!engine.layers(tag).equals(config.layers())) {
-        throw new IOException("the Docker Engine did not load all layers of " + tag);
-      }
-    } catch (IOException e) {
-      // The containerd store tags an image before it unpacks it.
-      engine.remove(tag);
-      throw e;
-    } finally {
-      copying.unlock();
-    }
+    loader.load(tag, config.layers(), out -> ArchiveWriter.write(out, tag, config, files, known));
     cache.put(id(reference) + ".json", out -> out.write(config.bytes()));
   }
 

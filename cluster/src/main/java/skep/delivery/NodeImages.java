@@ -93,7 +93,12 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     this.directory = directory;
     this.leader = leader;
     this.cache = new LayerCache(directory.resolve("cache"), clock);
-    this.store = new ImageStore(engine, cache, new LayerSizes(directory.resolve("layer-sizes")));
+    this.store =
+        new ImageStore(
+            engine,
+            cache,
+            new LayerSizes(directory.resolve("layer-sizes")),
+            directory.resolve("loading"));
     this.pulled = new PulledImages(engine, directory.resolve("pulled"));
     this.fetcher = new ImageFetcher(leader, transfers, store);
     this.sweeper = new ImageSweeper(engine, clock);

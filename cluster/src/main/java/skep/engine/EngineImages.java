@@ -86,7 +86,7 @@ public interface EngineImages {
   /// Diff ids, base first; none if the image is gone.
   List<String> layers(String id) throws IOException;
 
-  /// `docker load`
+  /// `docker load`. On return the image is on disk, unless the engine runs on another host.
   void load(ArchiveSource archive) throws IOException;
 
   /// `docker save`

@@ -4,10 +4,12 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,12 +28,14 @@ final class DockerImageStore implements EngineImages {
   private final DockerClient client;
   private final EngineHttp http;
   private final LocalTags tags;
+  private final ImageDisks disks;
   private volatile Optional<ImageSupply> supply = Optional.empty();
 
   DockerImageStore(DockerClient client, DockerClientConfig config, String clusterId) {
     this.client = client;
     this.http = new EngineHttp(config, Optional.of(COPY_TIMEOUT));
     this.tags = new LocalTags(clusterId);
+    this.disks = new ImageDisks(Path.of("/"), "unix".equals(config.getDockerHost().getScheme()));
   }
 
   @Override
@@ -62,7 +66,11 @@ final class DockerImageStore implements EngineImages {
 
   @Override
   public boolean isContainerdStore() throws IOException {
-    return call(() -> Fields.list(client.infoCmd().exec().getDriverStatuses())).stream()
+    return isContainerdStore(call(() -> client.infoCmd().exec()));
+  }
+
+  private static boolean isContainerdStore(Info info) {
+    return Fields.list(info.getDriverStatuses()).stream()
         .anyMatch(status -> status.contains("io.containerd.snapshotter.v1"));
   }
 
@@ -124,6 +132,8 @@ final class DockerImageStore implements EngineImages {
         throw new IOException("docker load: " + (error + text).strip());
       }
     }
+    var info = call(() -> client.infoCmd().exec());
+    disks.sync(Fields.text(info.getDockerRootDir()), isContainerdStore(info));
   }
 
   @Override
