@@ -162,7 +162,10 @@ class LauncherTest {
             jar.toString());
 
     assertThat(run("sh", environment, "version").exit()).isEqualTo(JAVA);
-    assertThat(directory.resolve("options")).content().startsWith("-XX:AOTCache=" + cache);
+    assertThat(directory.resolve("options"))
+        .content()
+        .startsWith("-XX:AOTCache=" + cache)
+        .contains("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
   }
 
   /// The stub in `JAVA_HOME` stands for Java of this version. Whatever runs in its place fails.

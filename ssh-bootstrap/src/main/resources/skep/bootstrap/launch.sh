@@ -268,11 +268,17 @@ stamps=$(stat -L -c %i-%s-%Z "$jar" "$java" 2>/dev/null) ||
 key=
 for stamp in $stamps; do key=$key$stamp-; done
 archive=$archives/${key}skep$rehearsal.aot
+# The JVM would also cache machine code for this CPU, and run it unchecked on one with fewer features,
+# as after a server was resized or restored.
+any_cpu="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
 if [ -z "$key" ] || [ "${SKEP_AOT:-1}" = 0 ]; then
   exec "$java" "$@"
 elif [ -O "$archive" ] && [ -O "$archives" ]; then
-  # an archive that is no good is left aside; logged on stdout unless logging is off
-  exec "$java" -XX:AOTCache="$archive" -Xlog:disable "$@"
+  # The JVM ignores a cache that it finds invalid, and logs that on stdout unless logging is off. A crash
+  # deletes the cache, which may be its cause.
+  export SKEP_AOT_FILE="$archive"
+  # shellcheck disable=SC2016 # the JVM's shell expands it
+  exec "$java" -XX:AOTCache="$archive" $any_cpu -XX:OnError='rm -f "$SKEP_AOT_FILE"' -Xlog:disable "$@"
 fi
 
 # make_archive: learns from a rehearsal that needs no daemon and changes nothing. Takes seconds, so in
@@ -283,9 +289,9 @@ make_archive() {
   find "$archives" -maxdepth 1 -name '*.aot.tmp' -mmin +60 -exec rm -rf {} +
   find "$archives" -maxdepth 1 -name '*.aot' -atime +30 -exec rm -f {} +
   mkdir "$archive.tmp" || return 0
-  if nice -n 19 "$java" -XX:AOTCacheOutput="$archive.tmp/aot" $options \
+  if nice -n 19 "$java" -XX:AOTCacheOutput="$archive.tmp/aot" $any_cpu $options \
     --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main __train $rehearsal &&
-    [ -s "$archive.tmp/aot" ]; then
+    [ -s "$archive.tmp/aot" ] && sync "$archive.tmp/aot"; then
     mv "$archive.tmp/aot" "$archive"
     rm -rf "$archive.tmp"
   fi
