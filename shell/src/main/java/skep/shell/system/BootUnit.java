@@ -103,8 +103,10 @@ public record BootUnit(Path root, Systemctl systemctl) {
     systemctl.run("daemon-reload");
   }
 
+  /// Releases up to level 18 wrote no comment, but named the manual page.
   private static boolean isOfSkep(String unit) {
-    return unit.contains("\nDocumentation=man:skep(1)\n")
+    return (unit.startsWith("# Installed by skep,")
+            || unit.contains("\nDocumentation=man:skep(1)\n"))
         && unit.contains("\nExecStart=/usr/local/bin/skep daemon\n");
   }
 

@@ -138,6 +138,18 @@ class DaemonServiceTest {
   }
 
   @Test
+  void a_unit_of_level_18_is_renewed() throws Exception {
+    var unit = root.resolve("etc/systemd/system/skep.service");
+    Files.writeString(
+        unit,
+        "[Unit]\nDocumentation=man:skep(1)\n[Service]\nExecStart=/usr/local/bin/skep daemon\n");
+
+    unit().install();
+
+    assertThat(unit).hasContent(FactsScript.resource("skep.service"));
+  }
+
+  @Test
   void a_unit_that_is_there_is_kept() throws IOException {
     var unit = root.resolve("etc/systemd/system/skep.service");
     Files.writeString(unit, "[Service]\nExecStart=/opt/my/skep daemon\n");

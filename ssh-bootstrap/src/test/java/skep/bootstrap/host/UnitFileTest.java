@@ -52,9 +52,21 @@ class UnitFileTest {
 
   @Test
   void systemd_knows_every_word_of_it() throws IOException, InterruptedException {
-    var complaints = analyzed("verify", "--man=no").lines();
+    var complaints = analyzed("verify").lines();
 
     assertThat(complaints.filter(line -> line.contains("skep.service"))).isEmpty();
+  }
+
+  @Test
+  void a_stopped_daemon_has_not_failed() {
+    assertThat(FactsScript.resource("skep.service").lines()).contains("SuccessExitStatus=143");
+  }
+
+  /// Bootstrap installs none, and `systemd-analyze verify` fails for a missing one.
+  @Test
+  void no_manual_page_is_named() {
+    assertThat(FactsScript.resource("skep.service") + FactsScript.resource("skep-netns.service"))
+        .doesNotContain("man:");
   }
 
   /// 10 is a service that may do everything.
