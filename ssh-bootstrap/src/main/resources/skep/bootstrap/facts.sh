@@ -81,17 +81,27 @@ elif [ -S /run/docker.sock ]; then say docker.hidden yes; fi
 
 hash() { [ -r "$1" ] && sha256sum "$1" | cut -d' ' -f1; }
 say skep.current "$(readlink /opt/skep/current 2>/dev/null)"
-for d in /opt/skep/versions/*/; do [ -e "$d/.complete" ] && { d=${d%/}; say skep.version "${d##*/}"; }; done
-for d in /opt/skep/runtimes/*/; do [ -e "$d/.complete" ] && { d=${d%/}; say skep.runtime "${d##*/}"; }; done
+# installed KIND NAME_IN_USE: verifies that one and the newest. A step that needs another verifies it.
+installed() {
+  { echo "$2"; ls -t "/opt/skep/$1s" 2>/dev/null | head -n 1; } | sort -u | while read -r name; do
+    d=/opt/skep/$1s/$name
+    [ -n "$name" ] && [ -d "$d" ] || continue
+    if "is_intact_$1" "$d"; then say "skep.$1" "$name"; else say "skep.damaged" "$name"; fi
+  done
+}
+current=$(readlink /opt/skep/current 2>/dev/null)
+installed version "${current#versions/}"
+installed runtime "${current#*-}"
 say skep.launcher "$(hash /usr/local/bin/skep)"
 say skep.supervisor "$(hash /opt/skep/supervise)"
 say skep.unit "$(hash /etc/systemd/system/skep.service)"
+say skep.netnsunit "$(hash /etc/systemd/system/skep-netns.service)"
 say skep.initscript "$(hash /etc/init.d/skep)"
 if have docker; then # its contexts are in directories named by the hash of `skep`
   context=yes
   for u in root ${SUDO_USER:-}; do
     eval "home=~$u"
-    [ -e "$home/.docker/contexts/meta/034bfc5a1c16d7fa094bd823438870cc22deb6f9b991838a69af16231bdc6b72/meta.json" ] || context=
+    [ -s "$home/.docker/contexts/meta/034bfc5a1c16d7fa094bd823438870cc22deb6f9b991838a69af16231bdc6b72/meta.json" ] || context=
   done
   say skep.context "$context"
 elif have dockerd; then say skep.context yes; fi

@@ -22,12 +22,13 @@ import skep.bootstrap.host.HostFacts.Sudo;
 
 /// The script that inspects a host, and the parser of its output.
 public final class FactsScript {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private FactsScript() {}
 
   public static Script script(boolean isRoot) {
-    return new Script(resource("facts.sh") + resource("firewall-facts.sh"), isRoot, LIMIT);
+    var text = resource("intact.sh") + resource("facts.sh") + resource("firewall-facts.sh");
+    return new Script(text, isRoot, LIMIT);
   }
 
   /// Reads a resource file of the program.

@@ -8,6 +8,12 @@ import java.time.Duration;
 /// @param isRoot whether it must run as root
 /// @param limit of its run time
 public record Script(String text, boolean isRoot, Duration limit) {
+  /// A command that writes out the file systems that steps and packages change. Not a plain `sync`,
+  /// which would wait for every disk and network share of the host.
+  public static final String SYNC =
+      "(for d in /etc /opt/skep /usr /usr/local/bin /var/lib /var/lib/skep; do"
+          + " [ ! -d $d ] || sync -f $d || exit 1; done)";
+
   private static final Duration SHORT = Duration.ofSeconds(30);
   private static final String STEP_LOCK = "/run/skep-bootstrap.step";
 

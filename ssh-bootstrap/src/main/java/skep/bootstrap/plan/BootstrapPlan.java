@@ -204,7 +204,7 @@ public record BootstrapPlan(List<Stage> stages) {
             "runtime.bring",
             (Runtimes.Source.TEMURIN.provides(runtime) ? "download and bring Java " : "bring Java ")
                 + runtime.id(),
-            "is not there",
+            absence(runtime.id()),
             UploadScripts.runtime(runtime.id()));
       }
       if (!has("version", directory)) {
@@ -214,7 +214,7 @@ public record BootstrapPlan(List<Stage> stages) {
         step(
             "version.bring",
             "bring skep " + release.version() + (isHostJava ? ", to run on " + home : ""),
-            "is not there",
+            absence(directory),
             isHostJava
                 ? UploadScripts.jarOnHostJava(VERSIONS + directory, home)
                 : UploadScripts.jar(VERSIONS + directory, runtime.id()));
@@ -227,7 +227,11 @@ public record BootstrapPlan(List<Stage> stages) {
             "is not there",
             HostScripts.dockerContext());
       }
-      version(directory);
+      version(directory, has("damaged", directory) || has("damaged", runtime.id()));
+    }
+
+    private String absence(String name) {
+      return has("damaged", name) ? "is damaged" : "is not there";
     }
 
     /// Only with a new version, so that a host that cannot get them does not change in every run.
@@ -255,12 +259,15 @@ public record BootstrapPlan(List<Stage> stages) {
       }
     }
 
-    private void version(String directory) {
+    /// @param isRepaired whether its files are replaced, so that a daemon has the damaged ones open
+    private void version(String directory, boolean isRepaired) {
       var skep = facts.skep();
       boolean isMember = skep.membership().filter(SwarmMembership::isMember).isPresent();
       boolean isActive = skep.file("current").equals("versions/" + directory);
       boolean isSupervised = skep.file("supervised").equals("yes");
-      boolean isRunningIt = skep.file("jar").equals(VERSIONS + directory + "/skep.jar");
+      boolean isRunningIt =
+          !isRepaired && skep.file("jar").equals(VERSIONS + directory + "/skep.jar");
+      var other = isRepaired ? "runs from damaged files" : "runs another version";
       if (!isActive && !isMember) {
         step(
             "version.activate",
@@ -275,7 +282,7 @@ public record BootstrapPlan(List<Stage> stages) {
                 host,
                 "version.roll",
                 "restart as skep " + release.version(),
-                isRunningIt ? "was started by hand" : "runs another version",
+                isRunningIt ? "was started by hand" : other,
                 new Work.Roll(HostScripts.activate(directory), HostScripts.restart()),
                 HostScripts.undo("service.start")));
       } else if (!isMember && !(skep.isRunning() && isRunningIt && isSupervised)) {
@@ -292,6 +299,10 @@ public record BootstrapPlan(List<Stage> stages) {
       boolean isThere =
           facts.platform().isSystemd()
               ? facts.skep().file("unit").equals(HostScripts.hash(HostScripts.unit()))
+                  && facts
+                      .skep()
+                      .file("netnsunit")
+                      .equals(HostScripts.hash(HostScripts.namespaceUnit()))
                   && facts.skep().file("enabled").equals("yes")
               : facts.skep().file("supervisor").equals(HostScripts.hash(HostScripts.supervisor()))
                   && facts

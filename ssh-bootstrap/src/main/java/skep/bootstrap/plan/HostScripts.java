@@ -67,10 +67,27 @@ final class HostScripts {
       fi
       """;
 
+  /// Waits for the daemon's socket. On failure, prints the end of its log as one line, without
+  /// stack frames and the repetitions of a restart loop.
   private static final String ANSWERS =
       """
+      since=$(($(date +%s) - 10))
       for _ in $(seq 1200); do [ -S /run/skep/skep.sock ] && break; sleep 0.1; done
-      [ -S /run/skep/skep.sock ] || { tail -n 3 /var/log/skep.log >&2 2>/dev/null; exit 1; }
+      if [ ! -S /run/skep/skep.sock ]; then
+        if [ -d /run/systemd/system ]; then
+          log='journalctl -u skep'
+          end() { journalctl -q --no-pager -o cat -n 200 --since "@$since" "$@" 2>/dev/null; }
+          text=$(end -t skep)
+          [ -n "$text" ] || text=$(end -u skep.service)
+        else
+          log=/var/log/skep.log
+          text=$(tail -n 200 $log 2>/dev/null)
+        fi
+        text=$(printf '%s\\n' "$text" | grep -Ev '^[[:space:]]+(at |[.]{3} )|^#?[[:space:]]*$' | tail -n 12 |
+          awk '!seen[$0]++ { printf "%s%s", separator, substr($0, 1, 300); separator = " | " }')
+        printf 'no socket after 2 minutes; %s ends with: %s\\n' "$log" "${text:-nothing}" >&2
+        exit 1
+      fi
       """;
 
   private HostScripts() {}
@@ -101,12 +118,15 @@ final class HostScripts {
             + """
             command -v docker >/dev/null || exit 0
             for u in root ${SUDO_USER:-}; do
+              eval "meta=~$u/.docker/contexts/meta/%s/meta.json"
+              [ -s "$meta" ] || rm -f "$meta" 2>/dev/null || true # emptied by a power cut
               %s >/dev/null ||
                 docker_of "$u" context create skep --description "the swarm, and this host's containers" \\
                   --docker host=unix:///run/skep/skep.sock >/dev/null
+              [ ! -r "$meta" ] || sync -f "$meta"
             done
             """
-                .formatted(CONTEXT_HOST);
+                .formatted(hash("skep"), CONTEXT_HOST);
     return new Work.Shell(isThere, create, isThere, SHORT_LIMIT);
   }
 
@@ -149,14 +169,16 @@ final class HostScripts {
     return FactsScript.resource(platform.init().equals("openrc") ? "skep.openrc" : "skep.init");
   }
 
-  /// Writes a file atomically.
+  /// Writes a file atomically and durably.
   static String write(String path, String mode, String text) {
     return """
     mkdir -p "$(dirname %1$s)"
     cat >%1$s.new <<'SKEP_END_OF_FILE'
     %3$sSKEP_END_OF_FILE
     chmod %2$s %1$s.new
+    sync %1$s.new
     mv -f %1$s.new %1$s
+    sync "$(dirname %1$s)"
     """
         .formatted(path, mode, text.endsWith("\n") ? text : text + "\n");
   }
@@ -173,7 +195,7 @@ final class HostScripts {
   /// An existing command of the same name is kept, and restored by `reset`.
   static Work.Shell launcherFile() {
     var keep =
-        "if [ -e %1$s ] && [ ! -e /opt/skep/skep.before ] && ! grep -q skep.Main %1$s; then cp -p %1$s /opt/skep/skep.before; fi\n"
+        "if [ -s %1$s ] && [ ! -e /opt/skep/skep.before ] && ! grep -q skep.Main %1$s; then cp -p %1$s /opt/skep/skep.before; sync -f /opt/skep; fi\n"
             .formatted(LAUNCHER);
     var plain = file(LAUNCHER, "0755", launcher());
     return new Work.Shell(plain.probe(), keep + plain.action(), plain.verify(), plain.limit());
@@ -209,7 +231,10 @@ final class HostScripts {
   }
 
   static String activate(String directory) {
-    return "ln -sfn versions/%1$s /opt/skep/current.new && mv -Tf /opt/skep/current.new /opt/skep/current"
+    return """
+        ln -sfn versions/%1$s /opt/skep/current.new && sync -f /opt/skep &&
+          mv -Tf /opt/skep/current.new /opt/skep/current && sync /opt/skep || exit 1
+        """
         .formatted(directory);
   }
 

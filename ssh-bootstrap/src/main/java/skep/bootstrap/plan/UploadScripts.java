@@ -1,9 +1,10 @@
 package skep.bootstrap.plan;
 
+import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.Script;
 
 /// Scripts that install an uploaded jar or runtime. Each fills the directory `$new`, which gets its
-/// final name only when it is complete.
+/// final name only when it is complete and on disk. A damaged directory of that name is replaced.
 final class UploadScripts {
   /// Published archives have one directory around the runtime; those made here have none.
   private static final String UNPACK =
@@ -20,20 +21,24 @@ final class UploadScripts {
       chmod -R u=rwX,go=rX "$new"
       """;
 
+  private static final String CHECKS = FactsScript.resource("intact.sh");
+
   private UploadScripts() {}
 
   static Work.Bring runtime(String id) {
-    return bring(
-        Work.Cargo.runtime(id), "/opt/skep/runtimes/" + id, UNPACK + startCheck("\"$new\""));
+    var directory = "/opt/skep/runtimes/" + id;
+    return new Work.Bring(
+        Work.Cargo.runtime(id),
+        CHECKS + "is_intact_runtime " + directory,
+        CHECKS + install(directory, UNPACK + startCheck("\"$new\""), "checksums \"$new\""));
   }
 
   static Work.Bring jar(String directory, String runtimeId) {
-    return bring(Work.Cargo.JAR, directory, copyJar("../../runtimes/" + runtimeId));
+    return version(directory, copyJar("../../runtimes/" + runtimeId));
   }
 
   static Work.Bring jarOnHostJava(String directory, String javaHome) {
-    return bring(
-        Work.Cargo.JAR, directory, startCheck(Script.quoted(javaHome)) + copyJar(javaHome));
+    return version(directory, startCheck(Script.quoted(javaHome)) + copyJar(javaHome));
   }
 
   private static String copyJar(String javaHome) {
@@ -56,20 +61,28 @@ final class UploadScripts {
         .formatted(home, Runtimes.MODULES, Work.Bring.JAVA_DOES_NOT_START);
   }
 
-  private static Work.Bring bring(Work.Cargo cargo, String target, String fill) {
+  private static Work.Bring version(String directory, String fill) {
     return new Work.Bring(
-        cargo,
-        "[ -e %s/.complete ]".formatted(target),
-        """
+        Work.Cargo.JAR, CHECKS + "is_intact_version " + directory, install(directory, fill, ":"));
+  }
+
+  /// @param marker a command that prints the content of `.complete`
+  private static String install(String target, String fill, String marker) {
+    return """
         umask 022
         new=%1$s.new
         trap 'rm -rf "$new" "$file"' EXIT
         rm -rf "$new"
         mkdir -p "$new"
         chmod 0755 /opt/skep
-        %2$stouch "$new/.complete"
+        %2$srm -f "$file"
+        sync -f "$new"
+        %3$s >"$new/.complete"
+        sync "$new/.complete" "$new"
+        rm -rf %1$s
         mv -T "$new" %1$s
+        sync -f %1$s
         """
-            .formatted(target, fill));
+        .formatted(target, fill, marker);
   }
 }

@@ -84,12 +84,13 @@ final class StepRunner {
     context.journal().write(context.journal().line(step.host(), step.id(), state));
   }
 
-  /// A command that appends to the host's journal.
+  /// A command that appends to the host's journal, durably: `reset` undoes only what is in there.
   private String noted(BootstrapStep step, String state) {
     return "mkdir -p -m 0700 /var/lib/skep; printf '%s\\n' "
         + Script.quoted(context.journal().line(step.host(), step.id(), state))
         + " >>"
-        + JOURNAL;
+        + JOURNAL
+        + "; sync %s /var/lib/skep".formatted(JOURNAL);
   }
 
   private void note(RemoteHost host, BootstrapStep step, String state) throws HostException {
@@ -107,6 +108,7 @@ final class StepRunner {
         ) >/tmp/skep-step.$$ 2>&1; rc=$?
         if [ $rc = 0 ]; then ( %s
         ) >>/tmp/skep-step.$$ 2>&1; rc=$?; fi
+        if [ $rc = 0 ]; then %s >>/tmp/skep-step.$$ 2>&1; rc=$?; fi
         if [ $rc = 0 ]; then %s; else %s; tail -n 3 /tmp/skep-step.$$ >&2; fi
         rm -f /tmp/skep-step.$$
         exit $rc
@@ -117,6 +119,7 @@ final class StepRunner {
                 noted(step, "begin"),
                 work.action(),
                 work.verify(),
+                Script.SYNC,
                 noted(step, "done"),
                 noted(step, "failed"));
     var outcome = host.run(Script.asRoot(script).within(work.limit()).alone());

@@ -72,7 +72,8 @@ public final class UndoRunner {
 
   private void run(String name, RemoteHost host, BootstrapPlan.Undo undo) throws HostException {
     tell(name, "undo " + undo.id(), "begin");
-    var outcome = host.run(Script.asRoot(undo.script()).within(LIMIT));
+    var script = "(\n%s\n) && %s".formatted(undo.script(), Script.SYNC);
+    var outcome = host.run(Script.asRoot(script).within(LIMIT));
     if (!outcome.isOk()) {
       throw new HostException(
           Reason.FAILED,
