@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import skep.base.AtomicFile;
 import skep.engine.EngineImages;
 import skep.engine.EngineImages.ArchiveSource;
-import skep.seal.PrivateFiles;
 
 /// Loads images into the engine. The engine lists an image before its files are on disk, so a file
 /// names the image until they are. After a crash or a power cut, that image is removed.
@@ -21,7 +21,7 @@ record ImageLoader(EngineImages engine, Path pending, Lock lock) {
     ImageStore.lock(lock);
     try {
       removePending();
-      PrivateFiles.write(pending, tag);
+      AtomicFile.at(pending).write(tag);
       try {
         engine.load(archive);
         if (!engine.layers(tag).equals(layers)) {
@@ -32,7 +32,7 @@ record ImageLoader(EngineImages engine, Path pending, Lock lock) {
         removePending();
         throw e;
       }
-      PrivateFiles.write(pending, "");
+      AtomicFile.at(pending).write("");
     } finally {
       lock.unlock();
     }
@@ -57,7 +57,7 @@ record ImageLoader(EngineImages engine, Path pending, Lock lock) {
     var tag = pendingTag();
     if (!tag.isEmpty()) {
       engine.remove(tag);
-      PrivateFiles.write(pending, "");
+      AtomicFile.at(pending).write("");
     }
   }
 }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 
 /// The file systems that have an Engine's images. An Engine does not sync the layers that it loads,
 /// so after a power cut it would list an image whose files are empty.
@@ -22,8 +22,8 @@ record ImageDisks(Path host, boolean isLocal) {
   void sync(String dataRoot, boolean isContainerdStore) throws IOException {
     var command = command(dataRoot, isContainerdStore);
     if (!command.isEmpty()) {
-      var result = HostCommand.runFor(TIMEOUT, command);
-      if (!result.isDone()) {
+      var result = Subprocess.of(command).timeout(TIMEOUT).run();
+      if (!result.isOk()) {
         throw new IOException("cannot write the image to disk: " + result.why());
       }
     }
