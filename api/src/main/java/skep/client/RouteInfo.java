@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.StatusTexts;
 
 /// One HTTP route with its tasks, and its traffic on each node (`GET /skep/routes`).
 ///
@@ -108,10 +109,10 @@ public record RouteInfo(
       @Json.Property("BytesIn") long bytesIn,
       @Json.Property("BytesOut") long bytesOut) {
     /// How {@link #text} begins for a node whose proxy process is down.
-    public static final String NO_PROXY = "the proxy does not run";
+    public static final String NO_PROXY = StatusTexts.NO_PROXY;
 
     /// The {@link #text} of a node that is not connected to the leader.
-    public static final String NO_SESSION = "the node has no session";
+    public static final String NO_SESSION = StatusTexts.NO_SESSION;
 
     public RequestsOfNode {
       answers = JsonDefaults.list(answers);

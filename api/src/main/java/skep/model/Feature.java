@@ -45,9 +45,10 @@ public record Feature(String name, int level) {
   public static final Feature HISTORY = new Feature("the history of changes", 16);
   public static final Feature VOLUME_COPIES = new Feature("a move or standby copy of a volume", 17);
   public static final Feature VOLUME_BACKUPS = new Feature("a backup of a volume", 18);
+  public static final Feature TASK_CAUSES = new Feature("the cause in a task's status", 19);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 18;
+  public static final int LEVEL = 19;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -269,6 +269,8 @@ public record Task(
   /// @param timestamp of the observation, by the observer's clock
   /// @param message current activity
   /// @param err why the task failed or waits; empty otherwise
+  /// @param storedCause see [#cause] (skep's field). Earlier versions drop it, and the texts then
+  ///   stand in for it, so it does not raise the log's level
   @Json
   @RecordBuilder
   public record TaskStatus(
@@ -277,9 +279,11 @@ public record Task(
       @Json.Property("Message") String message,
       @Json.Property("Err") String err,
       @Json.Property("ContainerStatus") Optional<ContainerStatus> containerStatus,
-      @Json.Property("PortStatus") Optional<PortStatus> portStatus)
+      @Json.Property("PortStatus") Optional<PortStatus> portStatus,
+      @Json.Property("SkepCause") Optional<TaskCause> storedCause)
       implements TaskStatusBuilder.With {
 
+    @Json.Creator
     public TaskStatus {
       timestamp = Fields.or(timestamp, Instant.EPOCH);
       state = Fields.or(state, TaskState.NEW);
@@ -287,6 +291,41 @@ public record Task(
       err = Fields.text(err);
       containerStatus = Fields.option(containerStatus);
       portStatus = Fields.option(portStatus);
+      storedCause = Fields.option(storedCause);
+    }
+
+    /// Without a stored cause.
+    public TaskStatus(
+        Instant timestamp,
+        TaskState state,
+        String message,
+        String err,
+        Optional<ContainerStatus> containerStatus,
+        Optional<PortStatus> portStatus) {
+      this(timestamp, state, message, err, containerStatus, portStatus, Optional.empty());
+    }
+
+    /// Why the task waits or has failed. Translated from the texts if the status has no cause, or
+    /// one that this version does not know.
+    public TaskCause cause() {
+      return storedCause.filter(TaskCause::isKnown).orElseGet(() -> StatusTexts.causeOf(this));
+    }
+
+    /// The status as versions below [Feature#TASK_CAUSES] know it.
+    public TaskStatus withoutCause() {
+      return withStoredCause(Optional.empty());
+    }
+
+    /// Drops the stored cause, which belongs to the old text.
+    @Override
+    public TaskStatus withMessage(String message) {
+      return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus);
+    }
+
+    /// Drops the stored cause, which belongs to the old text.
+    @Override
+    public TaskStatus withErr(String err) {
+      return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus);
     }
 
     public static TaskStatus of(Instant timestamp, TaskState state, String message) {

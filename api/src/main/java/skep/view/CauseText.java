@@ -1,6 +1,7 @@
 package skep.view;
 
 import java.util.regex.Pattern;
+import skep.model.TaskCause.Kind;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Short cause of a service's state, for one line of a list. `skep service why` says the rest.
@@ -22,7 +23,7 @@ public final class CauseText {
   public static String of(ServiceHealth row, TaskHealth task) {
     var error = task.error();
     if (task.isWaiting() || task.isHeld()) {
-      return waiting(row, error);
+      return waiting(row, task);
     }
     int failures = task.task().attempt() + (task.isFailed() ? 1 : 0);
     var exit = EXIT.matcher(error);
@@ -35,14 +36,10 @@ public final class CauseText {
   }
 
   /// What the service asks of a node is clearer than the number of nodes that do not have it.
-  private static String waiting(ServiceHealth row, String error) {
-    var why = NO_NODE.matcher(error);
-    if (!why.matches()) {
-      return error;
-    }
+  private static String waiting(ServiceHealth row, TaskHealth task) {
     var constraints = row.service().spec().taskTemplate().placement().constraints();
-    return why.group(1).startsWith("scheduling constraints") && !constraints.isEmpty()
+    return task.cause() == Kind.CONSTRAINTS && !constraints.isEmpty()
         ? "no node fits " + String.join(", ", constraints)
-        : "no node is free: " + why.group(1);
+        : NO_NODE.matcher(task.error()).replaceFirst("no node is free: $1");
   }
 }

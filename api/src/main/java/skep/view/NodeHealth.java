@@ -7,6 +7,7 @@ import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.StatusTexts;
 
 /// Health of a node.
 ///
@@ -23,7 +24,7 @@ public record NodeHealth(Node node, String role, int running, int others) {
       "skep bootstrap apply, or on %s: sudo skep install --service; sudo systemctl restart skep";
 
   /// Status message of a node that said goodbye, because it left or its host shut down.
-  public static final String GOODBYE = "node left the swarm";
+  public static final String GOODBYE = StatusTexts.NODE_LEFT;
 
   public static final Comparator<NodeHealth> BY_NAME =
       Comparator.comparing(NodeHealth::name, NaturalOrder.ORDER)
@@ -32,7 +33,7 @@ public record NodeHealth(Node node, String role, int running, int others) {
   /// The status message of a node that is Down, for people. The message is Docker's, also when the
   /// host only restarts.
   public static String cause(String message) {
-    return message.equals(GOODBYE) ? "it was shut down or has left the swarm" : message;
+    return StatusTexts.hasNodeLeft(message) ? "it was shut down or has left the swarm" : message;
   }
 
   /// Whether the node takes no tasks with overlay networks: its systemd unit is of an earlier skep,

@@ -10,6 +10,7 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.Kind;
 
 /// Health of a task, with the names that people see.
 ///
@@ -23,9 +24,6 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
   /// The error of a task that exited with 0 because it was stopped.
   public static final String INTERRUPTED =
       "container was stopped from outside, for example by a restart of Docker or the host";
-
-  /// After a power cut Docker gives this exit code to all containers that were running.
-  private static final String POWER_CUT = "task: non-zero exit (255)";
 
   /// How a node's message about an image begins.
   private static final String DOWNLOADING = "preparing: downloading";
@@ -98,7 +96,11 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
   /// Whether the task seems to have ended with its host or its Docker Engine. Programs exit with
   /// 255 too, so that counts only if the task before did not fail.
   public boolean isInterrupted() {
-    return error().equals(INTERRUPTED) || (error().equals(POWER_CUT) && task.attempt() == 0);
+    return cause() == Kind.INTERRUPTED || (cause() == Kind.MAYBE_POWER_CUT && task.attempt() == 0);
+  }
+
+  Kind cause() {
+    return task.status().cause().kind();
   }
 
   /// The state for people, in capitals if it needs attention.
@@ -143,8 +145,7 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
 
   /// Whether the task waits for a volume, or for the only node that can run it.
   public boolean isHeld() {
-    return isStranded()
-        || (isWaiting() && task.isLive() && task.status().err().startsWith("volume "));
+    return isStranded() || (isWaiting() && task.isLive() && cause() == Kind.VOLUME_BLOCKED);
   }
 
   /// How far its node is with the image: `downloading 12.3 of 45 MB (27%)`; empty when it downloads

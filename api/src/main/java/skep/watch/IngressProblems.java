@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.IngressPort;
 import skep.client.RouteInfo;
-import skep.client.RouteInfo.RequestsOfNode;
 import skep.model.Certificate;
 import skep.model.Node;
+import skep.model.StatusTexts;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
 import skep.view.QuorumText;
@@ -35,7 +35,7 @@ record IngressProblems(
   /// What one node reports about the port or route of a service.
   private record Fault(String nodeId, String node, String text, String service, boolean isError) {
     boolean isProxyDown() {
-      return text.startsWith(RequestsOfNode.NO_PROXY);
+      return StatusTexts.isProxyDown(text);
     }
   }
 
@@ -64,7 +64,7 @@ record IngressProblems(
           route.state().equals(RouteInfo.BLOCKED) || route.state().equals(RouteInfo.PARTLY_BLOCKED);
       for (var node : route.nodes()) {
         // A ready node is without a session for a moment after each election.
-        if (!node.text().isEmpty() && !node.text().equals(RequestsOfNode.NO_SESSION)) {
+        if (!node.text().isEmpty() && !StatusTexts.hasNoSession(node.text())) {
           faults.add(
               new Fault(node.nodeId(), node.node(), node.text(), route.service(), isBlocked));
         }
@@ -107,7 +107,7 @@ record IngressProblems(
     var failed =
         port.nodes().stream()
             .filter(node -> node.state().equals("failed") && !isAbsent(node.nodeId()))
-            .filter(node -> !node.text().startsWith(RequestsOfNode.NO_PROXY))
+            .filter(node -> !StatusTexts.isProxyDown(node.text()))
             .toList();
     if (failed.isEmpty()) {
       return Optional.empty();

@@ -16,6 +16,7 @@ import skep.model.Certificate;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.TaskCause;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
@@ -222,11 +223,13 @@ public final class ProblemList {
   }
 
   private static List<String> awaitedServices(ServiceHealth health) {
-    return health.state() != ServiceState.PENDING
-        ? List.of()
-        : health.service().spec().dependsOn().keySet().stream()
-            .filter(name -> health.reason().contains("waits for " + name + " "))
-            .toList();
+    return health
+        .trouble()
+        .filter(_ -> health.state() == ServiceState.PENDING)
+        .map(row -> row.task().status().cause())
+        .filter(cause -> cause.kind() == TaskCause.Kind.DEPENDENCY)
+        .map(TaskCause::subjects)
+        .orElse(List.of());
   }
 
   /// A service that itself only waits for another does not count: services may wait in a circle.

@@ -7,11 +7,14 @@ import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Phase;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.Kind;
+import skep.store.TaskReason;
 import skep.view.TaskHealth;
 
 /// Chooses the next step for one task. Pure and level-triggered: the step depends on the current
@@ -22,7 +25,12 @@ import skep.view.TaskHealth;
 /// is desired), STARTING, RUNNING (once healthy, if it has a health check), and then COMPLETE,
 /// SHUTDOWN, FAILED, or REJECTED if it failed before STARTING. The state never moves back.
 public final class AgentReconciler {
-  private static final String GONE = "container was removed by someone else";
+  private static final TaskReason GONE =
+      TaskReason.of(Kind.OTHER, "container was removed by someone else");
+  private static final TaskReason NOT_RUNNING =
+      TaskReason.of(Kind.OTHER, "container is no longer running");
+  private static final TaskReason INTERRUPTED =
+      TaskReason.of(Kind.INTERRUPTED, TaskHealth.INTERRUPTED);
 
   private AgentReconciler() {}
 
@@ -50,7 +58,7 @@ public final class AgentReconciler {
       return shutDown(task, seen, now);
     }
     boolean isBeforeStart = state == TaskState.PREPARING || state == TaskState.STARTING;
-    if (isBeforeStart && !seen.status().err().equals(seen.volumeProblem())) {
+    if (isBeforeStart && !seen.status().err().equals(seen.volumeProblem().text())) {
       return end(state, seen.status().message(), seen.volumeProblem(), seen, now);
     }
     return switch (state) {
@@ -128,16 +136,17 @@ public final class AgentReconciler {
   }
 
   private static TaskStep failed(Observation seen, Observation.Failure failure, Instant now) {
+    var kind = StatusTexts.ofEngine(failure.error());
     return switch (failure.operation()) {
       case EngineOperation.Start _ ->
           end(
               TaskState.FAILED,
               "starting",
-              "starting container failed: " + failure.error(),
+              TaskReason.of(kind, "starting container failed: " + failure.error()),
               seen,
               now);
       case EngineOperation.Pull _, EngineOperation.Create _ ->
-          end(TaskState.REJECTED, "preparing", failure.error(), seen, now);
+          end(TaskState.REJECTED, "preparing", TaskReason.of(kind, failure.error()), seen, now);
       case EngineOperation.Stop _, EngineOperation.Remove _, EngineOperation.Inspect _ ->
           TaskStep.WAIT;
     };
@@ -170,7 +179,7 @@ public final class AgentReconciler {
       case CREATED ->
           isStarting
               ? start(container, seen, now)
-              : end(TaskState.FAILED, "started", "container is no longer running", seen, now);
+              : end(TaskState.FAILED, "started", NOT_RUNNING, seen, now);
       case RUNNING ->
           switch (container.health()) {
             case UNHEALTHY -> stop(task, container);
@@ -218,7 +227,7 @@ public final class AgentReconciler {
   private static TaskStep exited(Observation seen, TaskContainer container, Instant now) {
     if (container.exitCode() == 0 && !seen.isUnhealthy() && container.error().isEmpty()) {
       return container.isInterrupted()
-          ? end(TaskState.FAILED, "started", TaskHealth.INTERRUPTED, seen, now)
+          ? end(TaskState.FAILED, "started", INTERRUPTED, seen, now)
           : to(TaskState.COMPLETE, "finished", seen, now);
     }
     var cause = seen.isUnhealthy() ? unhealthy(container) : container.error();
@@ -226,7 +235,21 @@ public final class AgentReconciler {
         "task: non-zero exit (%d)%s"
             .formatted(container.exitCode(), cause.isEmpty() ? "" : ": " + cause);
     boolean isStarting = seen.status().state() == TaskState.STARTING;
-    return end(TaskState.FAILED, isStarting ? "starting" : "started", error, seen, now);
+    return end(
+        TaskState.FAILED,
+        isStarting ? "starting" : "started",
+        TaskReason.of(exitKind(seen, container), error),
+        seen,
+        now);
+  }
+
+  private static Kind exitKind(Observation seen, TaskContainer container) {
+    if (seen.isUnhealthy()) {
+      return Kind.UNHEALTHY;
+    } else if (!container.error().isEmpty()) {
+      return StatusTexts.ofEngine(container.error());
+    }
+    return container.exitCode() == 255 ? Kind.MAYBE_POWER_CUT : Kind.EXITED;
   }
 
   private static TaskStep stop(Task task, TaskContainer container) {
@@ -246,11 +269,11 @@ public final class AgentReconciler {
   }
 
   private static TaskStep to(TaskState state, String message, Observation seen, Instant now) {
-    return end(state, message, "", seen, now);
+    return end(state, message, TaskReason.NONE, seen, now);
   }
 
   private static TaskStep end(
-      TaskState state, String message, String error, Observation seen, Instant now) {
+      TaskState state, String message, TaskReason reason, Observation seen, Instant now) {
     var container =
         seen.container()
             .map(
@@ -259,7 +282,7 @@ public final class AgentReconciler {
                         found.containerId(), found.pid(), found.exitCode(), found.image()));
     Optional<PortStatus> ports =
         seen.container().filter(found -> !found.ports().isEmpty()).map(AgentReconciler::portStatus);
-    return TaskStep.report(new TaskStatus(now, state, message, error, container, ports));
+    return TaskStep.report(reason.in(new TaskStatus(now, state, message, "", container, ports)));
   }
 
   /// The next action for one task: report a status, call the engine, or wait (both empty). Never

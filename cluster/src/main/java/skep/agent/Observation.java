@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 import skep.engine.TaskContainer;
 import skep.model.Task.TaskStatus;
+import skep.store.TaskReason;
 
 /// The agent's knowledge of one task at one moment, besides the assigned task itself.
 ///
@@ -18,7 +19,7 @@ import skep.model.Task.TaskStatus;
 /// @param isEngineReachable false: nothing can be done or learned
 /// @param busyMount a volume or host path of the task that a stopping container still writes
 /// @param busyPort a host port of the task that another task's container still has
-/// @param volumeProblem why the last check of its volumes failed; empty if it did not
+/// @param volumeProblem why the last check of its volumes and files failed, if it did
 @RecordBuilder
 public record Observation(
     TaskStatus status,
@@ -31,7 +32,7 @@ public record Observation(
     boolean isEngineReachable,
     Optional<String> busyMount,
     Optional<String> busyPort,
-    String volumeProblem)
+    TaskReason volumeProblem)
     implements ObservationBuilder.With {
 
   /// The engine refused a call.
@@ -52,7 +53,7 @@ public record Observation(
         true,
         Optional.empty(),
         Optional.empty(),
-        "");
+        TaskReason.NONE);
   }
 
   /// With the container as the engine describes it now.

@@ -25,7 +25,9 @@ import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.Kind;
 import skep.overlay.Overlay;
+import skep.store.TaskReason;
 
 /// Carries out the steps that {@link AgentReconciler} chooses, with one engine call per task at a
 /// time and a limit for all tasks. Everything except the engine's callbacks runs on the loop.
@@ -388,7 +390,7 @@ final class TaskRunner {
                     : CompletableFuture.completedFuture(problem))
         .thenCompose(
             problem -> {
-              task.see(task.seen().withVolumeProblem(problem.orElse("")));
+              task.see(task.seen().withVolumeProblem(problem.orElse(TaskReason.NONE)));
               return problem.isEmpty() && !task.isLeaving()
                   ? calls.call(operation, task.fileData(), _ -> {})
                   : CompletableFuture.completedFuture(
@@ -397,14 +399,15 @@ final class TaskRunner {
   }
 
   /// Completes on the loop.
-  private CompletableFuture<Optional<String>> prepareFiles(
+  private CompletableFuture<Optional<TaskReason>> prepareFiles(
       AssignedTask task, EngineOperation operation) {
     var prepared =
         task.assigned()
             .filter(_ -> !task.isLeaving())
             .map(assigned -> files.prepare(assigned, operation instanceof EngineOperation.Start))
             .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-    return prepared.isDone() ? prepared : prepared.thenApplyAsync(problem -> problem, loop);
+    var onLoop = prepared.isDone() ? prepared : prepared.thenApplyAsync(problem -> problem, loop);
+    return onLoop.thenApply(problem -> problem.map(text -> TaskReason.of(Kind.DATA_PENDING, text)));
   }
 
   /// Whether a container may be running that writes one of these volumes.
@@ -416,7 +419,7 @@ final class TaskRunner {
   /// Checks again the tasks that wait for one of these volumes.
   void retryWaitingFor(List<String> names) {
     for (var task : List.copyOf(tasks.values())) {
-      if (!task.seen().volumeProblem().isEmpty()
+      if (!task.seen().volumeProblem().equals(TaskReason.NONE)
           && !Collections.disjoint(names, task.mounts().volumes().keySet())) {
         task.retryNow();
         advance(task);

@@ -3,10 +3,12 @@ package skep.agent;
 import java.util.Map;
 import java.util.Optional;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.TaskCause.Kind;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeClaim;
+import skep.store.TaskReason;
 
 /// Compares what the leader expects of a volume with what the engine has. Pure.
 ///
@@ -32,7 +34,7 @@ record VolumeCheck(VolumeClaim claim, Optional<VolumeCopy> copy) {
   }
 
   /// Why no container may use the volume.
-  Optional<String> problem() {
+  Optional<TaskReason> problem() {
     if (copy.isEmpty()) {
       return claim.state() == HomeState.NEW ? Optional.empty() : problem("is missing on this node");
     }
@@ -45,9 +47,9 @@ record VolumeCheck(VolumeClaim claim, Optional<VolumeCopy> copy) {
             : "on this node was replaced by another of the same name");
   }
 
-  private Optional<String> problem(String what) {
-    return Optional.of(
-        "volume %1$s %2$s; see `skep volume inspect %1$s`".formatted(claim.name(), what));
+  private Optional<TaskReason> problem(String what) {
+    var text = "volume %1$s %2$s; see `skep volume inspect %1$s`".formatted(claim.name(), what);
+    return Optional.of(TaskReason.of(Kind.VOLUME_BLOCKED, text, claim.name()));
   }
 
   private Optional<Marker> marker() {

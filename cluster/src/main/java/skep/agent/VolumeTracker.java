@@ -21,6 +21,7 @@ import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.VolumeClaim;
 import skep.session.AgentMessage;
+import skep.store.TaskReason;
 
 /// Marks the volumes whose home this node is, reports all volumes to the leader, and checks them
 /// for tasks. One scan of the engine runs at a time, so reports are in order. Owned by the loop.
@@ -105,7 +106,7 @@ final class VolumeTracker {
 
   /// Why a container must not use these volumes, by a new scan. Fails as UNREACHABLE if the check
   /// must be repeated.
-  CompletableFuture<Optional<String>> check(Collection<String> names) {
+  CompletableFuture<Optional<TaskReason>> check(Collection<String> names) {
     var expected = markers(names);
     if (expected.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());

@@ -14,12 +14,14 @@ import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.Kind;
 import skep.orchestrator.Dependencies;
 import skep.orchestrator.Plan;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.Draft;
+import skep.store.TaskReason;
 
 /// Allocates published ports to services, and moves their new tasks from NEW to PENDING. A task
 /// whose service lacks a port or waits for another service stays NEW and says so.
@@ -41,10 +43,10 @@ public final class Allocator implements Reconciler {
                   found -> {
                     var missing = endpoint(draft, found, addresses, inputs.now(), plan);
                     return missing.isEmpty()
-                        ? Dependencies.awaited(inputs.state(), found).orElse("")
-                        : missing;
+                        ? Dependencies.awaited(inputs.state(), found).orElse(TaskReason.NONE)
+                        : TaskReason.of(Kind.ALLOCATION, missing);
                   })
-              .orElse("");
+              .orElse(TaskReason.NONE);
       for (var task : inputs.state().tasksOfService(id).values()) {
         if (task.state() == TaskState.NEW && task.isLive() && !plan.isFull(id, inputs.now())) {
           tasks(task, lacking, inputs, addresses, plan);
@@ -114,26 +116,26 @@ public final class Allocator implements Reconciler {
   }
 
   private static void tasks(
-      Task task, String missing, Inputs inputs, NetworkAddresses addresses, PlanBuilder plan) {
+      Task task, TaskReason missing, Inputs inputs, NetworkAddresses addresses, PlanBuilder plan) {
     var lacking = missing;
     var networks = task.networks();
-    if (lacking.isEmpty() && networks.isEmpty()) {
+    if (lacking.equals(TaskReason.NONE) && networks.isEmpty()) {
       try {
         networks = addresses.attachments(task);
       } catch (NoneFree e) {
-        lacking = String.valueOf(e.getMessage());
+        lacking = TaskReason.of(Kind.ALLOCATION, String.valueOf(e.getMessage()));
       }
     }
-    if (lacking.isEmpty()) {
+    if (lacking.equals(TaskReason.NONE)) {
       plan.put(
           task.name() + " -> pending",
           task.withNetworks(networks)
               .withStatus(TaskStatus.of(inputs.now(), TaskState.PENDING, MESSAGE))
               .withUpdatedAt(inputs.now()));
-    } else if (!task.status().err().equals(lacking)) {
+    } else if (!task.status().err().equals(lacking.text())) {
       plan.put(
-          task.name() + " waits: " + lacking,
-          task.withStatus(TaskStatus.of(inputs.now(), TaskState.NEW, "created").withErr(lacking))
+          task.name() + " waits: " + lacking.text(),
+          task.withStatus(lacking.in(TaskStatus.of(inputs.now(), TaskState.NEW, "created")))
               .withUpdatedAt(inputs.now()));
     }
   }

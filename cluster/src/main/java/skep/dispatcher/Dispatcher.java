@@ -28,10 +28,10 @@ import skep.model.NodeDescription.TlsInfo;
 import skep.model.RetiredCopy;
 import skep.model.RootKey;
 import skep.model.Standby;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.VolumeMove;
-import skep.orchestrator.LostContact;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.FromAgent;
 import skep.session.AgentMessage.Trust;
@@ -159,7 +159,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       case AgentMessage.Goodbye _ -> {
         sessions.remove(nodeId);
         tables.closed(nodeId);
-        leader.nodeSeen(nodeId, NodeState.DOWN, LostContact.NODE_LEFT, "");
+        leader.nodeSeen(nodeId, NodeState.DOWN, StatusTexts.NODE_LEFT, "");
         link.close();
       }
       case AgentMessage.IngressServed version -> tables.served(nodeId, version);

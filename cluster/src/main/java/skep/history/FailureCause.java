@@ -1,14 +1,12 @@
 package skep.history;
 
 import java.util.Comparator;
-import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.model.ContainerSpec;
 import skep.model.Limits;
 import skep.model.Task;
-import skep.view.TaskHealth;
+import skep.model.TaskCause.Kind;
 
 /// Why a task failed, for the history. An Engine's error may quote the task's command, a variable
 /// or the options of a mount, and an entry outlives the task.
@@ -31,8 +29,7 @@ final class FailureCause {
     for (var value : values.toList()) {
       cause = cause.replace(value, "***");
     }
-    if (!cause.equals(TaskHealth.INTERRUPTED)
-        && TaskHealth.of(List.of(task), _ -> Optional.empty()).getFirst().isInterrupted()) {
+    if (task.status().cause().kind() == Kind.MAYBE_POWER_CUT && task.attempt() == 0) {
       cause += ", probably from a power cut";
     }
     cause = CREDENTIAL.matcher(cause).replaceAll("$1$2***");

@@ -104,7 +104,8 @@ final class Observations {
         Limits.shortened(said.message(), Limits.TASK_TEXT_MAX),
         Limits.shortened(said.err(), Limits.TASK_TEXT_MAX),
         said.containerStatus().map(this::known),
-        said.portStatus());
+        said.portStatus(),
+        said.storedCause().filter(cause -> ModelJson.bytes(cause).length <= Limits.TASK_TEXT_MAX));
   }
 
   /// Without the image until all managers know that field.
@@ -120,7 +121,9 @@ final class Observations {
     if (before.compareTo(TaskState.ASSIGNED) < 0 || before.isTerminal()) {
       return false;
     }
-    return after.compareTo(before) > 0 || (after == before && !status.equals(task.status()));
+    // Either side may lack the cause, which changes only with the texts.
+    return after.compareTo(before) > 0
+        || (after == before && !status.withoutCause().equals(task.status().withoutCause()));
   }
 
   void node(String nodeId, NodeState state, String message, String address) {

@@ -4,9 +4,11 @@ import java.util.Optional;
 import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.Kind;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
+import skep.store.TaskReason;
 
 /// Holds back the first tasks of services until the services that they depend on are ready. A
 /// service that was released stays so while any task of its stack runs: a dead database must not
@@ -32,17 +34,20 @@ public final class Dependencies implements Reconciler {
     boolean isReleased = unmet.isEmpty() || (service.isReleased() && runs(state, service.stack()));
     if (isReleased != service.isReleased()) {
       plan.put(
-          service.name() + (isReleased ? " -> released" : " -> held   " + unmet.orElse("")),
+          service.name()
+              + (isReleased
+                  ? " -> released"
+                  : " -> held   " + unmet.map(TaskReason::text).orElse("")),
           service.withIsReleased(isReleased).withUpdatedAt(inputs.now()));
     }
   }
 
   /// What the new tasks of a service wait for, `waits for shop_db to be healthy`; empty: nothing.
-  public static Optional<String> awaited(ClusterState state, Service service) {
+  public static Optional<TaskReason> awaited(ClusterState state, Service service) {
     return service.isReleased() ? Optional.empty() : unmet(state, service);
   }
 
-  private static Optional<String> unmet(ClusterState state, Service service) {
+  private static Optional<TaskReason> unmet(ClusterState state, Service service) {
     for (var dependency : service.spec().dependsOn().entrySet()) {
       var name = dependency.getKey();
       var condition = dependency.getValue();
@@ -51,7 +56,9 @@ public final class Dependencies implements Reconciler {
       if (other.isPresent()
           && other.get().schedule().isEmpty()
           && !isMet(state, other.get(), condition)) {
-        return Optional.of("waits for %s to %s".formatted(name, verb(condition)));
+        return Optional.of(
+            TaskReason.of(
+                Kind.DEPENDENCY, "waits for %s to %s".formatted(name, verb(condition)), name));
       }
     }
     return Optional.empty();

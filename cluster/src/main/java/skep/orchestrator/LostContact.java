@@ -7,19 +7,19 @@ import skep.data.volumes.VolumeTexts;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.Kind;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
-import skep.view.NodeHealth;
+import skep.store.TaskReason;
 
 /// A running task that no other node could take stays assigned while its node is Down, so that its
 /// container survives a loss of contact. This reconciler says so in the task's status.
 public final class LostContact implements Reconciler {
-  /// Status message of a node that said goodbye; its containers are gone.
-  public static final String NODE_LEFT = NodeHealth.GOODBYE;
 
   /// Status message of a kept task, until its node has had the time to report on it.
   private static final String MESSAGE = "contact with its node was lost";
@@ -36,7 +36,7 @@ public final class LostContact implements Reconciler {
         state.service(task.serviceId()).filter(known -> !known.isOutdated(task, state::node));
     if (task.state() != TaskState.RUNNING
         || service.isEmpty()
-        || node.status().message().equals(NODE_LEFT)) {
+        || StatusTexts.hasNodeLeft(node.status().message())) {
       return false;
     }
     var mode = service.get().spec().mode();
@@ -79,18 +79,20 @@ public final class LostContact implements Reconciler {
                 .isPresent();
     return endedWithNode
         ? task.withDesiredState(TaskState.SHUTDOWN)
-            .withStatus(status.withState(TaskState.SHUTDOWN).withMessage(ENDED).withErr(""))
+            .withStatus(
+                TaskReason.of(Kind.ENDED_WITH_NODE, "")
+                    .in(status.withState(TaskState.SHUTDOWN).withMessage(ENDED)))
         : task.withStatus(status);
   }
 
   /// Whether the task's status is this reconciler's. A restarted agent may report it back.
   static boolean isNoted(Task task) {
-    return task.status().message().equals(MESSAGE);
+    return task.status().cause().kind() == Kind.CONTACT_LOST;
   }
 
   /// Whether the task ended with its node, so that its successor needs no restart delay.
   static boolean hasEndedWithNode(Task task) {
-    return task.status().message().equals(ENDED);
+    return task.status().cause().kind() == Kind.ENDED_WITH_NODE;
   }
 
   /// Whether a node that came back at `since` has had the time to report; if not, schedules a
@@ -125,17 +127,18 @@ public final class LostContact implements Reconciler {
     if (node.status().state() == NodeState.DOWN
         && task.isLive()
         && keeps(inputs.state(), task, node)) {
-      status = status.withMessage(MESSAGE).withErr(reason(inputs.state(), task, node));
+      status = reason(inputs.state(), task, node).in(status.withMessage(MESSAGE));
     } else if (!isNoted(task)) {
       return;
     } else if (!status.err().isEmpty()) {
-      status = status.withErr("");
+      status = TaskReason.of(Kind.CONTACT_LOST, "").in(status);
       plan.wakeAt(task.serviceId(), inputs.now().plus(REPORT_TIME));
     } else if (VolumeFacts.isReady(node)
         && isReportDue(task.updatedAt(), task.serviceId(), inputs.now(), plan)) {
       status = status.withMessage("started");
     }
-    if (!status.equals(task.status())) {
+    // The stored status may lack the cause, which changes only with the texts.
+    if (!status.withoutCause().equals(task.status().withoutCause())) {
       plan.put(
           task.name()
               + (status.err().isEmpty()
@@ -145,18 +148,20 @@ public final class LostContact implements Reconciler {
     }
   }
 
-  private static String reason(ClusterState state, Task task, Node node) {
+  private static TaskReason reason(ClusterState state, Task task, Node node) {
     var facts = new VolumeFacts(state);
-    return facts.needs(task).stream()
-        .findFirst()
-        .map(
-            user -> {
-              var text = VolumeTexts.unavailable(user.volume(), node);
-              return facts
-                  .homeOf(user)
-                  .map(home -> VolumeTexts.orPromotion(facts, user.volume(), home, text))
-                  .orElse(text);
-            })
-        .orElse("node %s is down, and no other node can take this task".formatted(node.name()));
+    var needs = facts.needs(task);
+    if (needs.isEmpty()) {
+      return TaskReason.of(
+          Kind.CONTACT_LOST,
+          "node %s is down, and no other node can take this task".formatted(node.name()));
+    }
+    var volume = needs.getFirst().volume();
+    var down = VolumeTexts.unavailable(volume, node);
+    var reason =
+        facts
+            .homeOf(needs.getFirst())
+            .map(home -> VolumeTexts.orPromotion(facts, volume, home, down));
+    return TaskReason.of(Kind.CONTACT_LOST, reason.orElse(down).text(), volume);
   }
 }

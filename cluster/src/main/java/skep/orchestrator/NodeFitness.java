@@ -50,7 +50,7 @@ final class NodeFitness {
     var facts = new VolumeFacts(state);
     var move = new CopyFacts(facts).hold(task);
     if (move.isPresent()) {
-      return move.map(VolumeTexts::moving);
+      return move.map(held -> VolumeTexts.moving(held).text());
     }
     for (var user : facts.needs(task)) {
       var home = facts.homeOf(user);

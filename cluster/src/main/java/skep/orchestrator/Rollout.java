@@ -7,6 +7,7 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.Kind;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.spec.DataMounts;
@@ -98,7 +99,7 @@ final class Rollout {
   }
 
   private static boolean isHeldByVolume(Task task) {
-    return task.status().err().startsWith("volume ");
+    return task.status().cause().kind() == Kind.VOLUME_BLOCKED;
   }
 
   /// Whether `old` has the template's volumes already, and shares none with other slots.

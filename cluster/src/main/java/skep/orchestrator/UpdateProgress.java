@@ -7,6 +7,7 @@ import skep.model.ClusterObject.Version;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
@@ -100,7 +101,7 @@ final class UpdateProgress {
         .withPreviousSpec(Optional.empty())
         .withSpecVersion(new Version(inputs.state().revision() + 1))
         .withUpdateStatus(
-            Optional.of(UpdateStatus.rollingBack(inputs.now(), "update rolled back" + why)));
+            Optional.of(UpdateStatus.rollingBack(inputs.now(), StatusTexts.ROLLED_BACK + why)));
   }
 
   private boolean isOutdated(Service service, Slot slot) {

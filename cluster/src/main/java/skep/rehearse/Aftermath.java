@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import skep.data.volumes.VolumeFacts;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -15,6 +16,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.Kind;
 import skep.orchestrator.Dirty;
 import skep.reconcile.Pass;
 import skep.scheduler.Scheduler;
@@ -90,7 +92,8 @@ final class Aftermath {
 
   /// Only live tasks take room, so no report of an agent can make any.
   private static boolean isRefused(Task task) {
-    return task.status().err().startsWith("no suitable node");
+    var kind = task.status().cause().kind();
+    return kind == Kind.NO_NODE || kind == Kind.CONSTRAINTS;
   }
 
   private Dirty agentsAct(Set<String> serviceIds) {
@@ -148,6 +151,18 @@ final class Aftermath {
       }
     }
     return slots;
+  }
+
+  /// Whether a task of the service does not run, and some node lacks the resources or ports for it.
+  boolean lacksRoom(Service service) {
+    return state.tasksOfService(service.id()).values().stream()
+        .filter(task -> task.isLive() && node(task).isEmpty())
+        .collect(
+            Collectors.toMap(
+                task -> task.specVersion().index(), task -> task, (one, _) -> one, TreeMap::new))
+        .values()
+        .stream()
+        .anyMatch(task -> Scheduler.lacksRoom(state, task));
   }
 
   /// Why slots of the service do not run.

@@ -127,7 +127,8 @@ final class PlacementFacts {
         task.withSpec(taskSpec(task.spec()))
             .withStatus(
                 TaskStatus.of(status.timestamp(), status.state(), status.message())
-                    .withErr(isSchedulers ? status.err() : ""));
+                    .withErr(isSchedulers ? status.err() : "")
+                    .withStoredCause(status.storedCause()));
     return state
         .service(task.serviceId())
         .map(

@@ -158,7 +158,9 @@ public final class Rehearser {
     var after = aftermath(outage, List.of(outage.ids()));
     var affected = affected(outage);
     var services = shortages(affected, List.of(after), quorum.isHeld());
-    if (outage.nodes().size() > 1 && services.stream().anyMatch(Rehearser::lacksResources)) {
+    if (outage.nodes().size() > 1
+        && !services.isEmpty()
+        && affected.stream().anyMatch(after::lacksRoom)) {
       // Hosts are noticed a moment apart, and the tasks of the first one take the room.
       var inTurn = outage.ids().stream().map(List::of).toList();
       var orders = List.of(after, aftermath(outage, inTurn), aftermath(outage, inTurn.reversed()));
@@ -194,11 +196,6 @@ public final class Rehearser {
       }
     }
     return after;
-  }
-
-  private static boolean lacksResources(ShortService service) {
-    return service.reason().contains("insufficient resources")
-        || service.reason().contains("port already in use");
   }
 
   private List<ShortService> shortages(

@@ -14,6 +14,7 @@ import skep.data.volumes.HomeSearch.Undecided;
 import skep.data.volumes.LastNodes;
 import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeGroup;
+import skep.data.volumes.VolumeTexts;
 import skep.data.volumes.VolumeUser;
 import skep.data.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
@@ -25,6 +26,7 @@ import skep.model.SlotNodes;
 import skep.model.SlotNodes.SlotNode;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.Kind;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.Volume;
 import skep.model.Volume.Home;
@@ -34,6 +36,7 @@ import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.spec.DataMounts;
 import skep.store.Draft;
+import skep.store.TaskReason;
 
 /// Places the tasks whose data decides their node, one by one and before all others. A task with a
 /// home goes there or waits. One that left data on its last node returns there if it can. Used for
@@ -119,7 +122,7 @@ final class DataPlacement {
     }
     var delay = FirstHomeDelay.of(facts, group, inputs.now());
     if (delay.isPresent()) {
-      hold(task, delay.get().reason());
+      hold(task, VolumeTexts.pending(delay.get().reason()));
       plan.wakeAt(task.serviceId(), delay.get().until());
       return;
     }
@@ -164,7 +167,7 @@ final class DataPlacement {
 
   /// The orchestrator orders the tasks of a slot only while their node answers, and knows nothing
   /// of a service that was removed and created again.
-  private Optional<String> earlierWriter(Task task, String nodeId) {
+  private Optional<TaskReason> earlierWriter(Task task, String nodeId) {
     for (var user : facts.needs(task)) {
       var writer =
           facts
@@ -180,8 +183,9 @@ final class DataPlacement {
               .findFirst();
       if (writer.isPresent()) {
         return Optional.of(
-            "waiting for the earlier task %s on %s to release volume %s"
-                .formatted(writer.get().name(), facts.nodeName(nodeId), user.volume()));
+            VolumeTexts.pending(
+                "waiting for the earlier task %s on %s to release volume %s"
+                    .formatted(writer.get().name(), facts.nodeName(nodeId), user.volume())));
       }
     }
     return Optional.empty();
@@ -234,21 +238,21 @@ final class DataPlacement {
         .findFirst();
   }
 
-  private String refusal(VolumeGroup group, List<Service> peers, List<NodeFilter> filters) {
+  private TaskReason refusal(VolumeGroup group, List<Service> peers, List<NodeFilter> filters) {
     if (group.nodeId().isPresent()) {
       var load = table.load(group.nodeId().get()).orElseThrow();
       var filter = filters.stream().filter(each -> !each.check(load)).findFirst().orElseThrow();
-      return "volume %s is on %s, which cannot take the task (%s)"
-          .formatted(
-              group.located().getFirst().user().volume(), load.node().name(), filter.explain(1));
+      return VolumeTexts.unsuitable(
+          group.located().getFirst().user().volume(), load.node(), filter.explain(1));
     }
-    var text = Scheduler.explanation(table, filters);
+    var reason = Scheduler.explanation(table, filters);
+    var names = String.join(", ", peers.stream().map(Service::name).toList());
     return peers.isEmpty()
-        ? text
-        : text
-            + "; it shares a volume with "
-            + String.join(", ", peers.stream().map(Service::name).toList())
-            + ", so one node must suit them all";
+        ? reason
+        : TaskReason.of(
+            Kind.NO_NODE,
+            "%s; it shares a volume with %s, so one node must suit them all"
+                .formatted(reason.text(), names));
   }
 
   /// A service may have found its data only in this pass.
@@ -313,7 +317,10 @@ final class DataPlacement {
       var awaited =
           facts.mounts(task).stream().filter(user -> last.isEmpty() && isHomeDue(user)).findFirst();
       if (awaited.isPresent()) {
-        hold(task, "waiting for volume %s to get its home".formatted(awaited.get().volume()));
+        hold(
+            task,
+            VolumeTexts.pending(
+                "waiting for volume %s to get its home".formatted(awaited.get().volume())));
       } else if (!tryNode(task, last.flatMap(known -> returnTo(task, known)), last)) {
         left.add(task);
       }
@@ -364,7 +371,10 @@ final class DataPlacement {
       suitable(node.id(), filters(task, List.of())).ifPresent(load -> assign(task, load, last));
     } else {
       // Its daemon restarts; otherwise it is Down in a few seconds.
-      hold(task, "waiting for %s, which has its data, to reconnect".formatted(node.name()));
+      hold(
+          task,
+          VolumeTexts.pending(
+              "waiting for %s, which has its data, to reconnect".formatted(node.name())));
     }
     return isHandled(task);
   }
@@ -404,7 +414,7 @@ final class DataPlacement {
                 other ->
                     other.specVersion().equals(task.specVersion())
                         && other.nodeId().equals(Optional.of(node.id())))
-            .anyMatch(other -> other.status().err().contains("bind source path does not exist"));
+            .anyMatch(other -> other.status().cause().kind() == Kind.BIND_SOURCE_MISSING);
   }
 
   private static List<String> binds(Task task) {
@@ -437,7 +447,7 @@ final class DataPlacement {
     }
   }
 
-  private void hold(Task task, String reason) {
+  private void hold(Task task, TaskReason reason) {
     handled.add(task.id());
     if (task.state() == TaskState.PENDING) {
       Scheduler.explain(task, reason, inputs, plan);

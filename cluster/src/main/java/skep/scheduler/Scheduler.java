@@ -9,10 +9,12 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import skep.model.Node;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.Kind;
 import skep.model.TaskSpec.PlacementPreference;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.orchestrator.Plan;
@@ -21,6 +23,7 @@ import skep.orchestrator.Reconciler;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
 import skep.store.NodeReservations;
+import skep.store.TaskReason;
 
 /// Assigns pending tasks to nodes, or writes into their status why no node is suitable. Tasks of
 /// one service and spec version are equal, except in slots that keep failing, so each node is
@@ -95,6 +98,18 @@ public final class Scheduler implements Reconciler {
 
   /// Why none of the nodes that are not Down takes a task like this one.
   public static String refusal(ClusterState state, Task task) {
+    return askLiveNodes(state, task).reason().text();
+  }
+
+  /// Whether a node that is not Down refuses a task like this one for its resources or ports.
+  public static boolean lacksRoom(ClusterState state, Task task) {
+    return askLiveNodes(state, task).refusals().stream()
+        .map(Explanation.Refusal::filter)
+        .anyMatch(
+            by -> by instanceof NodeFilter.Reservations || by instanceof NodeFilter.HostPorts);
+  }
+
+  private static Explanation askLiveNodes(ClusterState state, Task task) {
     var table = new SchedulerNodes(state);
     table.count(state.tasksOfService(task.serviceId()).values());
     var explanation = new Explanation(NodeFilter.of(state, task));
@@ -103,7 +118,7 @@ public final class Scheduler implements Reconciler {
         explanation.ask(table.load(index));
       }
     }
-    return explanation.text();
+    return explanation;
   }
 
   /// Pending tasks by service, then spec version, in slot order.
@@ -161,10 +176,10 @@ public final class Scheduler implements Reconciler {
           task.name() + " -> " + load.node().name(), assigned(task, load.node(), inputs.now()));
     }
     if (next < group.size()) {
-      var err = explanation(table, filters);
+      var reason = explanation(table, filters);
       for (var task : group.subList(next, group.size())) {
         if (!plan.isFull(task.serviceId(), inputs.now())) {
-          explain(task, err, inputs, plan);
+          explain(task, reason, inputs, plan);
         }
       }
     }
@@ -186,12 +201,12 @@ public final class Scheduler implements Reconciler {
   }
 
   /// Why no node passes the filters.
-  static String explanation(SchedulerNodes table, List<NodeFilter> filters) {
+  static TaskReason explanation(SchedulerNodes table, List<NodeFilter> filters) {
     var explanation = new Explanation(filters);
     for (int index = 0; index < table.size(); index++) {
       explanation.ask(table.load(index));
     }
-    return explanation.text();
+    return explanation.reason();
   }
 
   /// Tasks that were created for a node (global services) only have to pass its filters.
@@ -248,7 +263,7 @@ public final class Scheduler implements Reconciler {
   private static Optional<Task> confirm(Task task, NodeLoad load, Inputs inputs, PlanBuilder plan) {
     var explanation = new Explanation(NodeFilter.of(inputs.state(), task));
     if (!explanation.ask(load)) {
-      explain(task, explanation.text(), inputs, plan);
+      explain(task, explanation.reason(), inputs, plan);
       return Optional.empty();
     }
     var confirmed =
@@ -265,17 +280,17 @@ public final class Scheduler implements Reconciler {
         .withUpdatedAt(now);
   }
 
-  static void explain(Task task, String err, Inputs inputs, PlanBuilder plan) {
-    if (!task.status().err().equals(err)) {
+  static void explain(Task task, TaskReason reason, Inputs inputs, PlanBuilder plan) {
+    if (!task.status().err().equals(reason.text())) {
       var pending = TaskStatus.of(inputs.now(), TaskState.PENDING, task.status().message());
       plan.put(
-          task.name() + " -> waits   " + err,
-          task.withStatus(pending.withErr(err)).withUpdatedAt(inputs.now()));
+          task.name() + " -> waits   " + reason.text(),
+          task.withStatus(reason.in(pending)).withUpdatedAt(inputs.now()));
     }
   }
 
-  /// Text that explains why no node is suitable, in Swarm's words. Each node counts for the first
-  /// filter that refused it; the most frequent reason comes first.
+  /// Explains why no node is suitable, in Swarm's words. Each node counts for the first filter that
+  /// refused it; the most frequent reason comes first.
   static final class Explanation {
     private final List<NodeFilter> filters;
     private final int[] refused;
@@ -298,21 +313,27 @@ public final class Scheduler implements Reconciler {
       return true;
     }
 
-    String text() {
-      record Reason(int nodes, String text) {}
-      var reasons = new ArrayList<Reason>();
-      for (int i = 0; i < refused.length; i++) {
-        if (refused[i] > 0) {
-          reasons.add(new Reason(refused[i], filters.get(i).explain(refused[i])));
-        }
+    record Refusal(NodeFilter filter, int nodes) {}
+
+    List<Refusal> refusals() {
+      return IntStream.range(0, refused.length)
+          .filter(i -> refused[i] > 0)
+          .mapToObj(i -> new Refusal(filters.get(i), refused[i]))
+          .sorted(Comparator.comparingInt(Refusal::nodes).reversed())
+          .toList();
+    }
+
+    TaskReason reason() {
+      var all = refusals();
+      if (all.isEmpty()) {
+        return TaskReason.of(Kind.NO_NODE, "no suitable node");
       }
-      if (reasons.isEmpty()) {
-        return "no suitable node";
-      }
-      reasons.sort(Comparator.comparingInt(Reason::nodes).reversed());
-      return "no suitable node ("
-          + String.join("; ", reasons.stream().map(Reason::text).toList())
-          + ")";
+      var texts = all.stream().map(each -> each.filter().explain(each.nodes())).toList();
+      return TaskReason.of(
+          all.getFirst().filter() instanceof NodeFilter.Constraints
+              ? Kind.CONSTRAINTS
+              : Kind.NO_NODE,
+          "no suitable node (" + String.join("; ", texts) + ")");
     }
   }
 

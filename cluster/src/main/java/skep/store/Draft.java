@@ -8,6 +8,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.Feature;
+import skep.model.Task;
 import skep.store.ClusterState.RequestOutcome;
 
 /// A batch under construction: each step sees the state with all earlier steps applied. Not
@@ -59,7 +60,7 @@ public final class Draft {
         switch (action) {
           case StoreAction.Put(var object) -> {
             level = Math.max(level, object.feature().level());
-            yield new StoreAction.Put(object.withVersion(nextVersion()));
+            yield new StoreAction.Put(storable(object).withVersion(nextVersion()));
           }
           case StoreAction.Remove remove -> remove;
         };
@@ -67,6 +68,15 @@ public final class Draft {
     actions.put(key, versioned);
     steps.add(key);
     state = state.with(versioned);
+  }
+
+  /// A task's cause is left out until all managers know that field. It does not raise the level.
+  private ClusterObject storable(ClusterObject object) {
+    return object instanceof Task task
+            && task.status().storedCause().isPresent()
+            && !state.managersWithout(Feature.TASK_CAUSES).isEmpty()
+        ? task.withStatus(task.status().withoutCause())
+        : object;
   }
 
   /// Like {@link #add}, but after all other actions.

@@ -18,6 +18,7 @@ import skep.engine.TaskContainer.Phase;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.reconcile.CauseChecks;
 
 /// Draws the whole decision as tables: a row per observed state, a column per container.
 class AgentReconcilerTest {
@@ -44,6 +45,7 @@ class AgentReconcilerTest {
   }
 
   private static String draw(TaskStep step) {
+    step.report().ifPresent(CauseChecks::checkProduced);
     return step.report()
         .map(status -> status.state().name())
         .or(
@@ -350,6 +352,7 @@ class AgentReconcilerTest {
 
   private static String said(Observation seen) {
     var status = next(seen).report().orElseThrow();
+    CauseChecks.checkProduced(status);
     return "%s %s: %s".formatted(status.state(), status.message(), status.err());
   }
 

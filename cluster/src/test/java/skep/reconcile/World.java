@@ -135,6 +135,8 @@ public final class World {
     dirty = Dirty.nothing();
     var draft = new Draft(state);
     var plan = Pass.run(draft, looked, now, () -> "t" + ++tasksMade);
+    CauseChecks.checkProduced(state, plan);
+    CauseChecks.checkRewording(state, looked, now);
     wakeAt.keySet().removeAll(looked.services());
     wakeAt.putAll(plan.wakeAt());
     commit(draft);

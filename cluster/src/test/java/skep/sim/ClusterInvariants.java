@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.model.Feature;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.TaskTransitions;
+import skep.reconcile.CauseChecks;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
@@ -23,6 +25,9 @@ final class ClusterInvariants {
       if (action instanceof StoreAction.Put(Task task)) {
         services.add(task.serviceId());
         none(TaskTransitions.violations(task));
+        if (after.managersWithout(Feature.TASK_CAUSES).isEmpty()) {
+          CauseChecks.checkProduced(task.status());
+        }
         before.task(task.id()).ifPresent(old -> none(TaskTransitions.violations(old, task)));
       }
     }

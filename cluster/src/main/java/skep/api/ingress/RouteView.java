@@ -27,6 +27,7 @@ import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.routing.IngressRouter;
 import skep.store.ClusterState;
@@ -149,10 +150,8 @@ public record RouteView(ClusterState state, IngressFacts facts) {
   }
 
   private static String stateOfProxies(List<RequestsOfNode> nodes) {
-    var connected =
-        nodes.stream().filter(node -> !node.text().equals(RequestsOfNode.NO_SESSION)).toList();
-    long down =
-        connected.stream().filter(node -> node.text().startsWith(RequestsOfNode.NO_PROXY)).count();
+    var connected = nodes.stream().filter(node -> !StatusTexts.hasNoSession(node.text())).toList();
+    long down = connected.stream().filter(node -> StatusTexts.isProxyDown(node.text())).count();
     if (down == 0) {
       return RouteInfo.SERVING;
     }

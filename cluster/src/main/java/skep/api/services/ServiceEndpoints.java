@@ -154,7 +154,7 @@ public final class ServiceEndpoints {
     var tasks = state.tasksOfService(service.id()).values();
     var health =
         ServiceHealth.of(service, TaskHealth.of(tasks, state::node), state::node, reads.now());
-    var word = health.word().toLowerCase(Locale.ROOT);
+    var word = health.state().name().toLowerCase(Locale.ROOT);
     if (service.spec().mode().isJob()) {
       // As in Swarm: the tasks that may run at a time, or those that still have to complete.
       long desired =

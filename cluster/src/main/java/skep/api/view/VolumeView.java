@@ -14,6 +14,7 @@ import skep.manager.requests.ControlException;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.TaskCause.Kind;
 import skep.model.Volume;
 import skep.model.Volume.Home;
 import skep.model.Volume.Marker;
@@ -32,8 +33,6 @@ import skep.view.NaturalOrder;
 
 /// The volumes of one state as clients see them, without sizes. Not thread-safe.
 public final class VolumeView {
-  /// How the reason for a wait begins when somebody has to act.
-  private static final String NEEDS_ACTION = "volume ";
 
   private final ClusterState state;
   private final VolumeFacts facts;
@@ -172,20 +171,25 @@ public final class VolumeView {
     }
     var ifReady = home.isInDoubt() ? VolumeState.WAITING : VolumeState.MISSING;
     return VolumeGroup.obstacle(facts, name, home)
-        .filter(reason -> reason.startsWith(NEEDS_ACTION))
+        .filter(reason -> reason.cause().kind() == Kind.VOLUME_BLOCKED)
         .map(
             reason ->
                 new Problem(
-                    nodeState.equals(CopyInfo.READY) ? ifReady : VolumeState.UNAVAILABLE, reason));
+                    nodeState.equals(CopyInfo.READY) ? ifReady : VolumeState.UNAVAILABLE,
+                    reason.text()));
   }
 
   private static Optional<Problem> waitingTask(String name, List<Task> tasks) {
     return tasks.stream()
-        .map(task -> task.status().err())
+        .map(Task::status)
         .filter(
-            reason -> reason.startsWith(NEEDS_ACTION) && reason.contains("volume " + name + " "))
+            status ->
+                switch (status.cause().kind()) {
+                  case VOLUME_BLOCKED, CONTACT_LOST -> status.cause().subjects().contains(name);
+                  default -> false;
+                })
         .findFirst()
-        .map(reason -> new Problem(VolumeState.WAITING, reason));
+        .map(status -> new Problem(VolumeState.WAITING, status.err()));
   }
 
   /// @param isAvailable whether the current data is available; if not, an old copy may be the last

@@ -19,6 +19,7 @@ import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.spec.DataMounts.Scope;
 import skep.store.ClusterState;
+import skep.store.TaskReason;
 
 /// Finds the data that one service expects in one volume. In order: its stored home, the node where
 /// it runs, the home of the volume's other users, and the copies that nodes report.
@@ -36,7 +37,7 @@ public final class HomeSearch {
   public record Nowhere() implements Location {}
 
   /// @param reason for the task's status, with the ways out
-  public record Undecided(String reason) implements Location {}
+  public record Undecided(TaskReason reason) implements Location {}
 
   private final VolumeFacts facts;
   private final ClusterState state;

@@ -16,6 +16,7 @@ import skep.model.Node.Availability;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.store.ClusterState;
+import skep.store.TaskReason;
 
 /// Volumes that must be on one node: those of one task and, through each volume that is still to be
 /// created, those of the services that share it.
@@ -24,7 +25,7 @@ import skep.store.ClusterState;
 /// @param fresh users of volumes that are still to be created
 /// @param undecided why the place of some data is not known
 public record VolumeGroup(
-    List<Located> located, List<VolumeUser> fresh, Optional<String> undecided) {
+    List<Located> located, List<VolumeUser> fresh, Optional<TaskReason> undecided) {
   /// A user and the home of its data.
   public record Located(VolumeUser user, Home home) {}
 
@@ -37,7 +38,7 @@ public record VolumeGroup(
   public static VolumeGroup of(VolumeFacts facts, List<VolumeUser> needs) {
     var located = new ArrayList<Located>();
     var fresh = new ArrayList<VolumeUser>();
-    var reasons = new ArrayList<String>();
+    var reasons = new ArrayList<TaskReason>();
     var seen = new TreeSet<String>();
     var constraints = new LinkedHashSet<>(needs.getFirst().constraints());
     var queue = new ArrayDeque<>(needs);
@@ -83,7 +84,7 @@ public record VolumeGroup(
   }
 
   /// Why the group cannot run however long it waits, with the ways out.
-  public Optional<String> conflict(ClusterState state) {
+  public Optional<TaskReason> conflict(ClusterState state) {
     if (located.isEmpty()) {
       return Optional.empty();
     }
@@ -104,7 +105,7 @@ public record VolumeGroup(
   }
 
   /// Why no task of the group may start now, with the ways out.
-  public Optional<String> obstacle(VolumeFacts facts) {
+  public Optional<TaskReason> obstacle(VolumeFacts facts) {
     return Stream.concat(located.stream().map(Located::user), fresh.stream())
         .flatMap(user -> new CopyFacts(facts).hold(user).stream())
         .findFirst()
@@ -119,11 +120,11 @@ public record VolumeGroup(
   }
 
   /// Why no task may start at this home now, with the ways out.
-  public static Optional<String> obstacle(VolumeFacts facts, String name, Home home) {
-    return reason(facts, name, home).map(text -> VolumeTexts.orPromotion(facts, name, home, text));
+  public static Optional<TaskReason> obstacle(VolumeFacts facts, String name, Home home) {
+    return reason(facts, name, home).map(why -> VolumeTexts.orPromotion(facts, name, home, why));
   }
 
-  private static Optional<String> reason(VolumeFacts facts, String name, Home home) {
+  private static Optional<TaskReason> reason(VolumeFacts facts, String name, Home home) {
     var found = facts.state().node(home.nodeId());
     if (found.isEmpty()) {
       return Optional.of(VolumeTexts.removed(name, home.nodeName()));

@@ -23,6 +23,7 @@ import skep.model.Volume.VolumeSpec;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.store.Draft;
+import skep.store.TaskReason;
 
 /// Refuses changes of services and nodes that would separate a task from its data.
 final class VolumeGuards {
@@ -186,7 +187,7 @@ final class VolumeGuards {
   private static Optional<String> conflict(VolumeFacts facts, List<VolumeUser> needs) {
     return needs.isEmpty()
         ? Optional.empty()
-        : VolumeGroup.of(facts, needs).conflict(facts.state());
+        : VolumeGroup.of(facts, needs).conflict(facts.state()).map(TaskReason::text);
   }
 
   static ClusterState with(ClusterState state, ClusterObject object) {

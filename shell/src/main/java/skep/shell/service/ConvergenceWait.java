@@ -13,6 +13,7 @@ import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
@@ -45,9 +46,6 @@ public final class ConvergenceWait {
           "--timeout",
           "duration",
           "Longest wait; then exit code 5, the work goes on (default 2m0s)");
-
-  /// How the message of a rollback begins that nobody asked for.
-  private static final String TAKEN_BACK = "update rolled back";
 
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
@@ -177,7 +175,7 @@ public final class ConvergenceWait {
     if (isRollback && update.get().isActive() && !saidRollback) {
       screen.say("rollback: " + message);
       saidRollback = true;
-      takenBack = Optional.of(message).filter(why -> why.startsWith(TAKEN_BACK));
+      takenBack = Optional.of(message).filter(StatusTexts::isAutomaticRollback);
     }
     var path = ApiPath.of("tasks").filter("service", id).filter("_up-to-date", "true");
     var nodes = session.list(Node.class, ApiPath.of("nodes"));

@@ -121,7 +121,7 @@ public final class StackDeploy {
     var word = service.serviceStatus().map(ServiceStatus::state).orElse("");
     return Stream.of(ServiceState.values())
         .filter(state -> state != ServiceState.RUNNING || !service.spec().mode().isJob())
-        .anyMatch(state -> state.isSettled() && state.word().equalsIgnoreCase(word));
+        .anyMatch(state -> state.isSettled() && state.name().equalsIgnoreCase(word));
   }
 
   public static ApiPath servicesOf(String stack) {

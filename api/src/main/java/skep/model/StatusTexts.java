@@ -1,0 +1,106 @@
+package skep.model;
+
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.Kind;
+
+/// The only place where a decision reads the sentence of a status. It translates what the Engine
+/// says, and what versions of skep say that send no [TaskCause].
+///
+/// The texts here are those of released versions, and never change. The constants are for statuses
+/// that have no typed cause, whose producers must use them.
+public final class StatusTexts {
+  /// Docker's message for a node that said goodbye.
+  public static final String NODE_LEFT = "node left the swarm";
+
+  /// How Docker's message begins for a rollback that follows a failed update.
+  public static final String ROLLED_BACK = "update rolled back";
+
+  /// How the text about a node begins whose proxy process is down.
+  public static final String NO_PROXY = "the proxy does not run";
+
+  /// The text about a node that is not connected to the leader.
+  public static final String NO_SESSION = "the node has no session";
+
+  private static final Pattern VOLUMES =
+      Pattern.compile("^volume (\\S+)(?: is on [^,;]+ and volume (\\S+) on )?");
+  private static final Pattern DEPENDENCY = Pattern.compile("^waits for (\\S+) ");
+  private static final Pattern EXIT =
+      Pattern.compile("^task: non-zero exit \\((-?\\d+)\\)(?:$|(: dockerexec: unhealthy))");
+
+  private StatusTexts() {}
+
+  public static boolean hasNodeLeft(String nodeMessage) {
+    return nodeMessage.equals(NODE_LEFT);
+  }
+
+  public static boolean isAutomaticRollback(String updateMessage) {
+    return updateMessage.startsWith(ROLLED_BACK);
+  }
+
+  public static boolean isProxyDown(String text) {
+    return text.startsWith(NO_PROXY);
+  }
+
+  public static boolean hasNoSession(String text) {
+    return text.equals(NO_SESSION);
+  }
+
+  /// What an error of the Engine or of a registry means.
+  public static Kind ofEngine(String error) {
+    return error.contains("bind source path does not exist")
+        ? Kind.BIND_SOURCE_MISSING
+        : Kind.OTHER;
+  }
+
+  static TaskCause causeOf(TaskStatus status) {
+    var err = status.err().strip();
+    if (status.message().equals("contact with its node was lost")) {
+      return TaskCause.of(Kind.CONTACT_LOST, groups(VOLUMES, err));
+    } else if (status.message().equals("ended while its node was down")) {
+      return TaskCause.of(Kind.ENDED_WITH_NODE);
+    } else if (err.isEmpty()) {
+      return TaskCause.of(Kind.NONE);
+    }
+    return status.state().isTerminal() ? TaskCause.of(failure(err)) : waiting(status.state(), err);
+  }
+
+  private static TaskCause waiting(TaskState state, String err) {
+    if (err.startsWith("volume ")) {
+      return TaskCause.of(Kind.VOLUME_BLOCKED, groups(VOLUMES, err));
+    } else if (err.startsWith("waits for ")) {
+      return TaskCause.of(Kind.DEPENDENCY, groups(DEPENDENCY, err));
+    } else if (err.startsWith("waiting for ") || err.startsWith("project files ")) {
+      return TaskCause.of(Kind.DATA_PENDING);
+    } else if (err.startsWith("no suitable node (scheduling constraints") && err.endsWith(")")) {
+      return TaskCause.of(Kind.CONSTRAINTS);
+    } else if (err.startsWith("no suitable node")) {
+      return TaskCause.of(Kind.NO_NODE);
+    }
+    return TaskCause.of(state == TaskState.NEW ? Kind.ALLOCATION : Kind.OTHER);
+  }
+
+  private static Kind failure(String err) {
+    var exit = EXIT.matcher(err);
+    if (!exit.find()) {
+      return err.startsWith("container was stopped from outside")
+          ? Kind.INTERRUPTED
+          : ofEngine(err);
+    } else if (exit.group(2) != null) {
+      return Kind.UNHEALTHY;
+    }
+    return exit.group(1).equals("255") ? Kind.MAYBE_POWER_CUT : Kind.EXITED;
+  }
+
+  private static String[] groups(Pattern pattern, String text) {
+    return pattern
+        .matcher(text)
+        .results()
+        .flatMap(found -> IntStream.rangeClosed(1, found.groupCount()).mapToObj(found::group))
+        .filter(Objects::nonNull)
+        .toArray(String[]::new);
+  }
+}

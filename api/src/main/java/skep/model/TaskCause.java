@@ -1,0 +1,72 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import java.util.Locale;
+
+/// Why a task waits or has failed. Decisions read this; the status's texts are for people.
+///
+/// @param name of the [Kind]. It is stored as text, so that a later version can add kinds
+/// @param subjects names of the services or volumes that the kind refers to
+@Json
+public record TaskCause(
+    @Json.Property("Kind") String name, @Json.Property("Subjects") List<String> subjects) {
+
+  public TaskCause {
+    name = Fields.text(name);
+    subjects = Fields.list(subjects);
+  }
+
+  public static TaskCause of(Kind kind, String... subjects) {
+    return new TaskCause(kind.wire, List.of(subjects));
+  }
+
+  /// [Kind#OTHER] if this version does not know the name.
+  public Kind kind() {
+    return Kind.ALL.stream().filter(kind -> kind.wire.equals(name)).findAny().orElse(Kind.OTHER);
+  }
+
+  boolean isKnown() {
+    return kind().wire.equals(name);
+  }
+
+  /// The causes that skep tells apart.
+  public enum Kind {
+    /// The task neither waits nor has failed.
+    NONE,
+    /// Waits for the service in the subjects.
+    DEPENDENCY,
+    /// Waits for a published port or a network address.
+    ALLOCATION,
+    /// No node is suitable, and most are excluded by its constraints.
+    CONSTRAINTS,
+    /// No node is suitable, for other reasons.
+    NO_NODE,
+    /// Waits for its volumes or files. The wait ends by itself.
+    DATA_PENDING,
+    /// Cannot use the volumes in the subjects until somebody acts.
+    VOLUME_BLOCKED,
+    /// Stays on a node that is Down, or that has not yet had the time to report since. The subject,
+    /// if any, is the volume that keeps it there.
+    CONTACT_LOST,
+    /// Ended while its node was Down.
+    ENDED_WITH_NODE,
+    /// The host path of a bind mount does not exist.
+    BIND_SOURCE_MISSING,
+    /// Exited with 0 because it was stopped from outside.
+    INTERRUPTED,
+    /// Exited with 255, which Docker reports for all running containers after a power cut. A
+    /// program may exit with that code too.
+    MAYBE_POWER_CUT,
+    /// Exited with another code than 0 or 255.
+    EXITED,
+    /// Was stopped because its health check failed.
+    UNHEALTHY,
+    /// Any other error.
+    OTHER;
+
+    private static final List<Kind> ALL = List.of(values());
+
+    private final String wire = name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,114 @@
+package skep.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import skep.api.json.DockerJson;
+import skep.model.Feature;
+import skep.model.Node.NodeRole;
+import skep.model.Node.NodeState;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskCause;
+import skep.model.TaskCause.Kind;
+import skep.session.AgentMessage.Observed;
+import skep.store.Draft;
+import skep.store.TaskReason;
+
+/// Causes in swarms of mixed versions. `DataWorld.run` fails if a task is rewritten without end.
+class TaskCausesTest {
+  private static final int OLD = Feature.TASK_CAUSES.level() - 1;
+  private static final TaskCause LOST = TaskCause.of(Kind.CONTACT_LOST, "data");
+
+  private final DataWorld data = new DataWorld();
+
+  private void given(int managerLevel) {
+    data.change("n3", node -> node.withSpec(node.spec().withRole(NodeRole.MANAGER)));
+    data.level(managerLevel, "n3");
+    data.deploy(
+        DataWorld.on("n1", DataWorld.spec("db", 1, "data")),
+        DataWorld.where("node.labels.a==b", DataWorld.spec("web", 1)));
+    data.run();
+  }
+
+  private Task task(String service) {
+    return data.live(service).getFirst();
+  }
+
+  /// @return whether the report changes the store
+  private boolean report(TaskStatus status) {
+    var draft = new Draft(data.world.state());
+    new Observations(draft, data.world.now()).task("n1", new Observed(task("db").id(), status));
+    data.world.commit(draft);
+    return !draft.batch().isEmpty();
+  }
+
+  @Test
+  void with_an_older_manager_nothing_is_stored_and_its_upgrade_changes_no_task() {
+    given(OLD);
+    data.set("n1", NodeState.DOWN);
+
+    var tasks = data.world.state().tasks();
+    assertThat(tasks.values()).allMatch(task -> task.status().storedCause().isEmpty());
+    assertThat(task("db").status().cause()).isEqualTo(LOST);
+    assertThat(task("web").status().cause().kind()).isEqualTo(Kind.CONSTRAINTS);
+
+    data.level(Feature.LEVEL, "n3");
+    data.run();
+
+    assertThat(data.world.state().tasks()).isEqualTo(tasks);
+  }
+
+  @Test
+  void stored_causes_keep_out_no_older_manager_or_worker() {
+    data.level(OLD, "n1");
+    given(Feature.LEVEL);
+    data.set("n1", NodeState.DOWN);
+
+    var tasks = data.world.state().tasks();
+    assertThat(task("db").status().storedCause()).contains(LOST);
+    assertThat(data.world.state().level()).isLessThanOrEqualTo(OLD);
+
+    data.level(OLD, "n3");
+    data.run();
+    assertThat(data.world.state().tasks()).isEqualTo(tasks);
+
+    data.set("n1", NodeState.READY);
+    assertThat(task("db").status().cause().kind()).isEqualTo(Kind.NONE);
+  }
+
+  @Test
+  void a_repeated_report_is_written_once_although_its_cause_is_not_stored() {
+    given(OLD);
+    var status = TaskReason.of(Kind.OTHER, "odd").in(task("db").status());
+
+    assertThat(report(status)).isTrue();
+    assertThat(task("db").status().storedCause()).isEmpty();
+    assertThat(report(status)).isFalse();
+  }
+
+  @Test
+  void an_agents_cause_is_stored_unless_it_is_too_large() {
+    given(Feature.LEVEL);
+    var running = task("db").status();
+
+    report(TaskReason.of(Kind.OTHER, "large", "x".repeat(1 << 20)).in(running));
+    assertThat(task("db").status().err()).isEqualTo("large");
+    assertThat(task("db").status().storedCause()).isEmpty();
+
+    var id = task("db").id();
+    report(TaskReason.of(Kind.EXITED, "reworded").in(running.withState(TaskState.FAILED)));
+    assertThat(data.world.state().task(id).flatMap(task -> task.status().storedCause()))
+        .isEqualTo(Optional.of(TaskCause.of(Kind.EXITED)));
+  }
+
+  @Test
+  void only_skeps_clients_get_the_cause() {
+    given(Feature.LEVEL);
+
+    assertThat(DockerJson.write(task("web"))).contains("\"SkepCause\":{\"Kind\":\"constraints\"");
+    assertThat(DockerJson.writeForDocker(task("web"))).doesNotContain("SkepCause");
+  }
+}
