@@ -31,7 +31,7 @@ public final class SampleGroup {
 
   /// @param answers whether the others hear it
   public static GroupView.Member member(String id, boolean isVoter, boolean answers) {
-    var heard = Optional.of(Duration.ZERO).filter(_ -> answers);
-    return new GroupView.Member(id, isVoter, answers, heard, heard, Optional.empty());
+    var sinceContact = Optional.of(Duration.ZERO).filter(_ -> answers);
+    return new GroupView.Member(id, isVoter, answers, sinceContact, sinceContact, Optional.empty());
   }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// An authority refused a request.
+/// A CA refused a request.
 final class AcmeException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -14,8 +14,8 @@ final class AcmeException extends IOException {
   private final transient Optional<Duration> retryAfter;
 
   /// @param type of the problem, such as `rateLimited`
-  /// @param detail in the authority's words
-  /// @param retryAfter how long the authority wants no further request; empty: it does not say
+  /// @param detail in the CA's words
+  /// @param retryAfter how long to wait before the next request; empty if the CA does not say
   AcmeException(String type, String detail, Optional<Duration> retryAfter) {
     super(detail);
     this.type = type.startsWith(PREFIX) ? type.substring(PREFIX.length()) : type;

@@ -35,16 +35,16 @@ import skep.pem.Pem;
 import skep.store.ClusterState;
 import skep.text.Value;
 
-/// Gets certificates from the swarm's ACME authority, or from its own one. Each step ends with a
+/// Gets certificates from the swarm's ACME CA, or from its own one. Each step ends with a
 /// certificate to be stored: with its progress, or with what went wrong and when to try again.
 /// Thread-safe.
 public final class AcmeWorker implements CertificateWorker {
   private static final System.Logger LOG = System.getLogger(AcmeWorker.class.getName());
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(90);
 
   /// From a router that does not let its own network in, nobody answers although the host is
-  /// reachable: after so many checks the authority itself has to try.
+  /// reachable: after so many checks the CA itself has to try.
   private static final int SILENT_CHECKS = 3;
 
   private static final Duration ACCOUNT_PAUSE = Duration.ofMinutes(10);
@@ -138,7 +138,7 @@ public final class AcmeWorker implements CertificateWorker {
         client.changeEmail(config.email());
         return account.withEmail(config.email(), clock.instant());
       } catch (IOException | CaException e) {
-        LOG.log(Level.WARNING, () -> "the authority has not taken --acme-email: " + reason(e));
+        LOG.log(Level.WARNING, () -> "the CA did not accept --acme-email: " + reason(e));
         return account.withNextTry(clock.instant().plus(ACCOUNT_PAUSE));
       }
     }
@@ -159,7 +159,7 @@ public final class AcmeWorker implements CertificateWorker {
       return AcmeSchedule.afterFailure(withProblem(certificate, problem), clock.instant());
     }
 
-    /// The authority said no: the order is over.
+    /// The CA refused, which ends the order.
     private Certificate refused(Certificate certificate, AcmeException refusal) {
       var ended =
           withProblem(certificate, String.valueOf(refusal.getMessage()))
@@ -174,7 +174,7 @@ public final class AcmeWorker implements CertificateWorker {
 
     private Certificate issued(Certificate certificate) throws CaException {
       var now = clock.instant();
-      var authority =
+      var ca =
           state.all(WebAuthority.KIND).values().stream()
               .findFirst()
               .orElseGet(
@@ -183,14 +183,14 @@ public final class AcmeWorker implements CertificateWorker {
                     results.add(made);
                     return made;
                   });
-      return holding(certificate, keys.issue(authority, host, now))
+      return holding(certificate, keys.issue(ca, host, now))
           .withSource(CertificateSource.LOCAL)
           .withDirectory(Optional.empty());
     }
 
     /// The certificate with new content; nothing is in the way any more.
     private Certificate holding(Certificate certificate, WebCertificate content) {
-      var life = Duration.between(content.notBefore(), content.notAfter());
+      var validity = Duration.between(content.notBefore(), content.notAfter());
       return withoutProblem(certificate)
           .withHosts(content.hosts())
           .withChainPem(content.chainPem())
@@ -199,7 +199,7 @@ public final class AcmeWorker implements CertificateWorker {
           .withRenewalId(content.renewalId())
           .withNotBefore(Optional.of(content.notBefore()))
           .withNotAfter(Optional.of(content.notAfter()))
-          .withRenewAt(Optional.of(content.notBefore().plus(life.multipliedBy(2).dividedBy(3))))
+          .withRenewAt(Optional.of(content.notBefore().plus(validity.multipliedBy(2).dividedBy(3))))
           .withOrder(Optional.empty());
     }
 
@@ -272,8 +272,8 @@ public final class AcmeWorker implements CertificateWorker {
       }
     }
 
-    /// The URL of an order for the host that the authority has and the log has missed. Let's
-    /// Encrypt lists no orders. It answers a repeated order with the first one.
+    /// The URL of an order for the host that the CA has and the log has missed. Let's Encrypt lists
+    /// no orders. It answers a repeated order with the first one.
     private Optional<String> openOrder(AcmeClient client) throws InterruptedException {
       try {
         for (var url : client.orders().reversed().stream().limit(RECENT_ORDERS).toList()) {
@@ -288,7 +288,7 @@ public final class AcmeWorker implements CertificateWorker {
           }
         }
       } catch (IOException e) { // A second order is better than no certificate.
-        LOG.log(Level.INFO, () -> "the authority does not list its orders: " + reason(e));
+        LOG.log(Level.INFO, () -> "the CA does not list its orders: " + reason(e));
       }
       return Optional.empty();
     }
@@ -298,7 +298,7 @@ public final class AcmeWorker implements CertificateWorker {
       try {
         return client.post(client.url("newOrder"), wanted);
       } catch (AcmeException refused) {
-        // Of another authority, or replaced already.
+        // The certificate is from another CA, or was already replaced.
         if (refused.is("rateLimited") || !wanted.get("replaces").isPresent()) {
           throw refused;
         }
@@ -316,7 +316,7 @@ public final class AcmeWorker implements CertificateWorker {
         }
       }
       throw new AcmeException(
-          "unsupported", "the authority does not offer " + type + " for " + host, Optional.empty());
+          "unsupported", "the CA does not offer " + type + " for " + host, Optional.empty());
     }
 
     private Certificate asked(Certificate certificate)
@@ -333,14 +333,14 @@ public final class AcmeWorker implements CertificateWorker {
       }
     }
 
-    /// Waits for the authority's verdict.
+    /// Waits for the CA's verdict.
     private Certificate collected(Certificate certificate, Order order, AcmeClient client)
         throws IOException, InterruptedException, CaException {
       var key = keys.pair(order.keyPem());
-      var deadline = clock.instant().plus(PATIENCE);
+      var deadline = clock.instant().plus(ORDER_TIMEOUT);
       while (true) {
-        var answer = client.read(order.url());
-        var document = answer.json();
+        var response = client.read(order.url());
+        var document = response.json();
         switch (document.get("status").text()) {
           case "ready" -> {
             var request = AcmeClient.base64(keys.request(key, List.of(host)));
@@ -359,13 +359,13 @@ public final class AcmeWorker implements CertificateWorker {
         }
         if (clock.instant().isAfter(deadline)) {
           throw new IOException(
-              "the order is still " + document.get("status").text() + "; it is looked at again");
+              "the order is still " + document.get("status").text() + "; it will be checked again");
         }
-        Thread.sleep(AcmeSchedule.orderPoll(answer.retryAfter()));
+        Thread.sleep(AcmeSchedule.orderPoll(response.retryAfter()));
       }
     }
 
-    /// Why an order failed, in the authority's words.
+    /// Why an order failed, in the CA's words.
     private AcmeException verdict(AcmeClient client, Value order)
         throws IOException, InterruptedException {
       for (var url : order.get("authorizations").texts()) {
@@ -379,7 +379,7 @@ public final class AcmeWorker implements CertificateWorker {
       var detail = order.at("error.detail").text();
       return new AcmeException(
           order.at("error.type").text(),
-          detail.isEmpty() ? "the authority refused the order" : detail,
+          detail.isEmpty() ? "the CA refused the order" : detail,
           Optional.empty());
     }
 
@@ -390,7 +390,7 @@ public final class AcmeWorker implements CertificateWorker {
       }
     }
 
-    /// The certificate with the time that the authority suggests for its renewal (RFC 9773).
+    /// The certificate with the time that the CA suggests for its renewal (RFC 9773).
     private Certificate withAdvice(Certificate certificate, AcmeClient client)
         throws InterruptedException {
       var next = certificate.withAdviceAt(nextAdvice(Optional.empty()));
@@ -410,7 +410,7 @@ public final class AcmeWorker implements CertificateWorker {
         return isKnown
             ? next
             : next.withRenewAt(Optional.of(start.plusSeconds(random.nextLong(span))));
-      } catch (IOException | RuntimeException e) { // without advice, 2/3 of the life is the time
+      } catch (IOException | RuntimeException e) { // by default, renew after 2/3 of the validity
         LOG.log(Level.INFO, () -> "no renewal advice for " + host + ": " + e.getMessage());
         return next;
       }
@@ -420,7 +420,7 @@ public final class AcmeWorker implements CertificateWorker {
       return Optional.of(clock.instant().plus(AcmeSchedule.renewalInfoPoll(retryAfter)));
     }
 
-    /// A client with the swarm's account; the first use of an authority makes one.
+    /// A client with the swarm's account; the first use of a CA makes one.
     private AcmeClient client() throws IOException, InterruptedException, CaException {
       var known = CertificateReconciler.usableAccount(state);
       KeyPair key = known.isPresent() ? keys.pair(known.get().keyPem()) : keys.generate();
@@ -462,7 +462,7 @@ public final class AcmeWorker implements CertificateWorker {
     private AcmeClient client(Order order) throws IOException, InterruptedException, CaException {
       if (!order.directory().equals(config.directory())) {
         throw new AcmeException(
-            "changed", "the swarm's authority has changed since the order", Optional.empty());
+            "changed", "the swarm's CA has changed since the order", Optional.empty());
       }
       return client();
     }

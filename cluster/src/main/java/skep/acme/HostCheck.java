@@ -31,12 +31,12 @@ import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.tls.HostCertificates;
 import skep.outgoing.OutgoingHttp;
 
-/// Finds out whether a host's name leads to the swarm, before an authority does: failed checks of
-/// an authority are limited to a few an hour. What counts is the answer, not the address, since a
-/// balancer may be in front.
+/// Finds out whether a host's name leads to the swarm, before a CA does: failed checks of a CA are
+/// limited to a few an hour. What counts is the response, not the address, since a balancer may be
+/// in front.
 record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
   private static final int REDIRECTS_MAX = 10;
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// Nodes open port 80 with the first route, which may be the one of this host.
   private static final Duration OPENING = Duration.ofSeconds(2);
@@ -94,7 +94,7 @@ record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
     var foreign = new ArrayList<InetSocketAddress>();
     boolean hasResponse = false;
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var results = threads.invokeAll(probes, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      var results = threads.invokeAll(probes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       for (int i = 0; i < results.size(); i++) {
         if (results.get(i).state() == Future.State.SUCCESS) {
           hasResponse = true;
@@ -106,7 +106,8 @@ record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
     }
     if (!foreign.isEmpty()) {
       return new NameResult.Elsewhere(
-          "DNS of %s leads to %s, which is no node of this swarm".formatted(host, text(foreign)));
+          "DNS of %s leads to %s, which is not a node of this swarm"
+              .formatted(host, text(foreign)));
     }
     return hasResponse
         ? new NameResult.Ours()

@@ -1,4 +1,4 @@
-/// Certificates from authorities that speak ACME (RFC 8555), such as Let's Encrypt.
+/// Certificates from CAs that speak ACME (RFC 8555), such as Let's Encrypt.
 ///
 /// What belongs here: the protocol, and the steps that `certificates` decides. What does not: when
 /// a step is due. Own code, since what is hard about it (one order in the whole swarm, resumed by

@@ -84,8 +84,8 @@ public final class Agent {
 
   /// The agent's ports to the engine, the managers, the ingress and the overlay networks.
   ///
-  /// @param calls takes what a manager asks this node, with the manager's address, where the answer
-  ///   is to go; not to be answered on the agent's loop
+  /// @param calls takes what a manager asks this node, with the manager's address, where the
+  ///   response is to go; not to be answered on the agent's loop
   public record Ports(
       Engine engine,
       SessionConnector connector,
@@ -256,15 +256,15 @@ public final class Agent {
             .describe()
             .thenApply(Optional::of)
             .exceptionally(_ -> Optional.empty())
-            .thenAccept(answer -> loop.execute(() -> described(answer)));
+            .thenAccept(result -> loop.execute(() -> described(result)));
   }
 
-  private void described(Optional<NodeDescription> answer) {
+  private void described(Optional<NodeDescription> result) {
     if (isStopped) {
       return;
     }
     var before = description;
-    description = answer.map(this::withOwnParts).orElse(description);
+    description = result.map(this::withOwnParts).orElse(description);
     if (!isStarted) {
       isStarted = true;
       session.start();
@@ -273,8 +273,9 @@ public final class Agent {
     }
   }
 
-  private NodeDescription withOwnParts(NodeDescription said) {
-    return said.withHostname(said.hostname().isEmpty() ? config.hostname() : said.hostname())
+  private NodeDescription withOwnParts(NodeDescription reported) {
+    return reported
+        .withHostname(reported.hostname().isEmpty() ? config.hostname() : reported.hostname())
         .withDataPath(overlay.dataPath().map(path -> path.at(config.dataPath())))
         .withTlsInfo(tlsInfo)
         .withHeapBytes(config.heapBytes())

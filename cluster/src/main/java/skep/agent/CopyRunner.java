@@ -19,7 +19,7 @@ import skep.model.CopyJob.CopyOutcome;
 import skep.session.AgentMessage;
 
 /// Runs the copy jobs that the leader lists for this node, and reports their outcomes for as long
-/// as they are listed. Jobs go on without a session. Owned by the loop.
+/// as they are listed. Jobs continue without a session. Owned by the loop.
 final class CopyRunner {
   /// With the delay, enough to outlast an election or the start of the engine.
   private static final int ATTEMPTS_MAX = 4;

@@ -42,10 +42,10 @@ public interface Ingress {
   ///   served as requested, sorted by port. Completes on any thread
   CompletableFuture<List<PortFault>> serve(IngressTable table);
 
-  /// Serves HTTPS with these certificates and no others, and answers for them when an authority or
-  /// the leader asks.
+  /// Serves HTTPS with these certificates and no others, and answers for them when a CA or the
+  /// leader asks.
   ///
-  /// @param swarmId that the answers for the leader prove
+  /// @param swarmId that the responses to the leader's probes prove
   /// @return completes when new connections use them. Completes on any thread
   default CompletableFuture<Void> certify(String swarmId, List<Certificate> certificates) {
     return CompletableFuture.completedFuture(null);

@@ -29,8 +29,8 @@ final class IngressSubscriber {
   /// How often counters are reported and failed ports are retried.
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  /// How often it is looked whether tasks that are to stop have answered.
-  private static final Duration ANSWERS_PERIOD = Duration.ofMillis(100);
+  /// How often to check whether draining tasks have finished their responses.
+  private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(100);
 
   private static final AgentMessage.IngressTraffic NOTHING =
       new AgentMessage.IngressTraffic(List.of(), List.of(), List.of());
@@ -42,7 +42,7 @@ final class IngressSubscriber {
   private final TreeMap<String, Certificate> certificates = new TreeMap<>();
   private IngressTable table = IngressTable.EMPTY;
   private List<PortFault> faults = List.of();
-  private AgentMessage.IngressTraffic told = NOTHING;
+  private AgentMessage.IngressTraffic lastTraffic = NOTHING;
   private Optional<AgentMessage.IngressServed> lastServed = Optional.empty();
 
   /// Empty until a manager has sent the nodes. Until then, the rules of the previous daemon stay in
@@ -64,7 +64,7 @@ final class IngressSubscriber {
   }
 
   void start() {
-    timer = Optional.of(loop.schedule(PERIOD, this::look));
+    timer = Optional.of(loop.schedule(PERIOD, this::poll));
   }
 
   void stop() {
@@ -75,7 +75,7 @@ final class IngressSubscriber {
   /// A session has begun; the manager sends a complete table.
   void connected() {
     sessions++;
-    told = NOTHING;
+    lastTraffic = NOTHING;
     keeper.restart();
   }
 
@@ -189,24 +189,24 @@ final class IngressSubscriber {
   }
 
   /// Reports a table, and again whenever fewer tasks are awaited.
-  private void tell(AgentMessage.IngressServed said) {
-    lastServed = Optional.of(said);
-    sender.accept(said);
-    if (!said.awaited().isEmpty()) {
+  private void tell(AgentMessage.IngressServed served) {
+    lastServed = Optional.of(served);
+    sender.accept(served);
+    if (!served.awaited().isEmpty()) {
       int session = sessions;
-      loop.schedule(ANSWERS_PERIOD, () -> lookAtAwaited(said, session));
+      loop.schedule(DRAIN_POLL_INTERVAL, () -> pollAwaited(served, session));
     }
   }
 
-  private void lookAtAwaited(AgentMessage.IngressServed said, int session) {
-    if (session != sessions || !lastServed.equals(Optional.of(said))) {
+  private void pollAwaited(AgentMessage.IngressServed served, int session) {
+    if (session != sessions || !lastServed.equals(Optional.of(served))) {
       return;
     }
     var now = ingress.awaited();
-    if (now.equals(said.awaited())) {
-      loop.schedule(ANSWERS_PERIOD, () -> lookAtAwaited(said, session));
+    if (now.equals(served.awaited())) {
+      loop.schedule(DRAIN_POLL_INTERVAL, () -> pollAwaited(served, session));
     } else {
-      tell(new AgentMessage.IngressServed(said.version(), said.faults(), now));
+      tell(new AgentMessage.IngressServed(served.version(), served.faults(), now));
     }
   }
 
@@ -219,8 +219,8 @@ final class IngressSubscriber {
     faults = found;
   }
 
-  private void look() {
-    timer = Optional.of(loop.schedule(PERIOD, this::look));
+  private void poll() {
+    timer = Optional.of(loop.schedule(PERIOD, this::poll));
     if (!isRefreshing) {
       isRefreshing = true;
       var _ = ingress.refresh().thenRun(() -> loop.execute(this::report));
@@ -234,8 +234,8 @@ final class IngressSubscriber {
     }
     var now =
         new AgentMessage.IngressTraffic(ingress.traffic(), ingress.strangers(), ingress.routes());
-    if (!now.equals(told)) {
-      told = now;
+    if (!now.equals(lastTraffic)) {
+      lastTraffic = now;
       sender.accept(now);
     }
     boolean isRetried = faults.stream().anyMatch(fault -> !fault.kind().equals(PortFault.BLOCKED));

@@ -48,7 +48,7 @@ public record Call(ApiRequest request, String id) {
     return request.header(ApiClient.FOR_DOCKER).isPresent();
   }
 
-  /// An answer with `value` as this client reads it.
+  /// A response with `value` as this client reads it.
   public ApiResponse answer(Object value) {
     return isForDocker()
         ? ApiResponse.rawJson(200, DockerJson.writeForDocker(value))

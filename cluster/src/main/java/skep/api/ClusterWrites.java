@@ -19,7 +19,7 @@ public record ClusterWrites(ManagerAccess manager) {
     return submit(call, new ControlRequest.Remove(kind, call.id()), _ -> ApiResponse.empty(200));
   }
 
-  /// @param done makes the answer from the id of the created object
+  /// @param done makes the response from the id of the created object
   public CompletableFuture<ApiResponse> submit(
       Call call, ControlRequest request, Function<String, ApiResponse> done) {
     return submit(call, request, List.of(), done);
@@ -31,16 +31,16 @@ public record ClusterWrites(ManagerAccess manager) {
       ControlRequest request,
       List<String> warnings,
       Function<String, ApiResponse> done) {
-    var answer =
+    var response =
         call.flag("dryRun")
             ? manager
                 .preview(request)
                 .thenApply(preview -> ApiResponse.json(200, DryRunView.of(preview, warnings)))
             : manager.submit(call, request).thenApply(done);
-    return limited(answer);
+    return limited(response);
   }
 
-  public static <T> CompletableFuture<T> limited(CompletableFuture<T> answer) {
-    return answer.copy().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  public static <T> CompletableFuture<T> limited(CompletableFuture<T> response) {
+    return response.copy().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 }

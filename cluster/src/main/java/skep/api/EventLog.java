@@ -45,10 +45,10 @@ public final class EventLog implements Store.Listener {
   private long nextNumber;
 
   /// `changes` has every change after this revision.
-  private long floor;
+  private long oldestRevision;
 
   /// When changes were last dropped; of the oldest one, the time that it had.
-  private Instant floorTime;
+  private Instant oldestTime;
 
   private long newest;
 
@@ -61,9 +61,9 @@ public final class EventLog implements Store.Listener {
   }
 
   EventLog(ClusterState from, InstantSource clock, int kept) {
-    this.floor = from.revision();
+    this.oldestRevision = from.revision();
     this.newest = from.revision();
-    this.floorTime = clock.instant();
+    this.oldestTime = clock.instant();
     this.clock = clock;
     this.kept = kept;
   }
@@ -73,8 +73,8 @@ public final class EventLog implements Store.Listener {
     newest = after.revision();
     if (batch.isEmpty()) {
       changes.clear();
-      floor = after.revision();
-      floorTime = clock.instant();
+      oldestRevision = after.revision();
+      oldestTime = clock.instant();
       era++;
     }
     for (var action : batch.actions()) {
@@ -90,15 +90,15 @@ public final class EventLog implements Store.Listener {
 
   /// The time before which changes are missing; empty if there are all since the swarm began.
   public synchronized Optional<Instant> start() {
-    var first = changes.isEmpty() ? floorTime : changes.getFirst().time();
-    return floor == 0
+    var first = changes.isEmpty() ? oldestTime : changes.getFirst().time();
+    return oldestRevision == 0
         ? Optional.empty()
-        : Optional.of(first.isBefore(floorTime) ? first : floorTime);
+        : Optional.of(first.isBefore(oldestTime) ? first : oldestTime);
   }
 
   /// Changes after revision `since`; empty when some of them are no longer kept.
   public synchronized Optional<LineSource> since(long since) {
-    if (since < floor) {
+    if (since < oldestRevision) {
       return Optional.empty();
     }
     long first = nextNumber;
@@ -157,8 +157,8 @@ public final class EventLog implements Store.Listener {
             withoutFileData(object.get())));
     if (changes.size() > kept) {
       var dropped = changes.removeFirst();
-      floor = dropped.revision();
-      floorTime = dropped.time();
+      oldestRevision = dropped.revision();
+      oldestTime = dropped.time();
     }
   }
 

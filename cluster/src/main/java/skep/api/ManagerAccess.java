@@ -28,17 +28,17 @@ public interface ManagerAccess {
   GroupView group();
 
   /// This manager's own certificate.
-  CertificateLife certificate();
+  CertificateValidity certificate();
 
   /// @param issued start of its validity
   /// @param expires end of its validity
-  record CertificateLife(Instant issued, Instant expires) {}
+  record CertificateValidity(Instant issued, Instant expires) {}
 
   /// Sends a request to the leader loop; for the leader only. Completes with the id of the created
   /// object, or another text. Fails with {@link skep.manager.requests.ControlException} when
   /// refused, and with {@link skep.manager.StoreException} when the log did not accept it.
   ///
-  /// @param requestId the same for a retry, which gets the first answer again
+  /// @param requestId the same for a retry, which gets the first response again
   /// @param author with one, the history records what the request changes
   CompletableFuture<String> submit(
       String requestId, ControlRequest request, Optional<Author> author);
@@ -93,9 +93,9 @@ public interface ManagerAccess {
   @FunctionalInterface
   interface NodeCalls {
 
-    /// Completes with the node's answer. Fails with {@link skep.manager.requests.ControlException}
-    /// of kind `PRECONDITION` when the node has no session with this manager, or does not begin to
-    /// answer within `limit`.
+    /// Completes with the node's response. Fails with {@link
+    /// skep.manager.requests.ControlException} of kind `PRECONDITION` when the node has no session
+    /// with this manager, or does not begin to answer within `limit`.
     ///
     /// @param request with one of the paths in package `containers`
     CompletableFuture<ApiResponse> call(String nodeId, ApiRequest request, Duration limit);

@@ -14,7 +14,7 @@ public final class Managers {
   private Managers() {}
 
   /// Time limit for a leader to confirm that it still leads.
-  static final Duration BARRIER_PATIENCE = Duration.ofSeconds(2);
+  static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(2);
 
   /// Adds headers with the age of the data to `response`.
   public static ApiResponse marked(
@@ -45,7 +45,7 @@ public final class Managers {
     return manager
         .readBarrier()
         .copy()
-        .orTimeout(BARRIER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(BARRIER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /// `NO QUORUM 1/3`

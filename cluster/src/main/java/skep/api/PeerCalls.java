@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface PeerCalls {
 
-  /// Completes with the answer within about `limit`. Fails with {@link
+  /// Completes with the response within about `limit`. Fails with {@link
   /// skep.manager.requests.ControlException}: of kind `NO_MANAGER` when the request was certainly
   /// not received, `OUTCOME_UNKNOWN` when it may have been.
   ///

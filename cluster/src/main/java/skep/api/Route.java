@@ -40,7 +40,7 @@ public record Route(
     /// The leader only, with a change.
     ///
     /// @param isKnownAgain whether the log recognises the request by its id, so that it can be
-    ///   retried when the answer was lost
+    ///   retried when the response was lost
     record Write(WriteHandler handler, boolean isKnownAgain) implements Answerer {}
   }
 

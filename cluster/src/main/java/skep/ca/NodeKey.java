@@ -52,8 +52,8 @@ public record NodeKey(PublicKey publicKey, PrivateKey privateKey) {
     return Pem.write(privateKey);
   }
 
-  /// A PKCS#10 certificate request for this key. It contains no name: the authority determines the
-  /// holder and ignores a name in the request.
+  /// A PKCS#10 certificate request for this key. It contains no name: the CA determines the holder
+  /// and ignores a name in the request.
   public String csrPem(SecureRandom random) {
     try {
       var builder = new JcaPKCS10CertificationRequestBuilder(new X500Name("CN=skep"), publicKey);

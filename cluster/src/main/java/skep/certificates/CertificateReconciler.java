@@ -26,15 +26,14 @@ import skep.store.ClusterState;
 
 /// Decides what is to be done for the certificates that HTTPS routes need:
 ///
-///     no certificate, or time to renew -> PlaceOrder -> (all nodes know the answer) Ask
+///     no certificate, or time to renew -> PlaceOrder -> (all nodes serve the challenge) Ask
 ///
 /// A host without a route gets none, and its certificate is not renewed.
 public final class CertificateReconciler {
-  /// How long a node that is ready may take to serve the answers for an authority.
-  private static final Duration NODE_PATIENCE = Duration.ofSeconds(30);
+  /// How long a node that is ready may take to serve the challenge responses.
+  private static final Duration NODE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Ends of names that no public authority knows (RFC 6761, RFC 6762, RFC 8375, and what routers
-  /// use).
+  /// Ends of names that no public CA knows (RFC 6761, RFC 6762, RFC 8375, and what routers use).
   private static final List<String> PRIVATE =
       List.of(
           "arpa",
@@ -106,7 +105,7 @@ public final class CertificateReconciler {
     return hosts;
   }
 
-  /// The swarm's settings for its ACME authority.
+  /// The swarm's settings for its ACME CA.
   public static AcmeConfig config(ClusterState state) {
     return state
         .cluster()
@@ -142,14 +141,14 @@ public final class CertificateReconciler {
   /// Whether a certificate may stay until its renewal. One that a user has added or imported may.
   ///
   /// @param wanted where the host's certificates come from
-  /// @param directory of the swarm's authority
+  /// @param directory of the swarm's CA
   static boolean fits(Certificate certificate, CertificateSource wanted, String directory) {
     return wanted == CertificateSource.LOCAL
         || (certificate.source() != CertificateSource.LOCAL
             && certificate.directory().map(directory::equals).orElse(true));
   }
 
-  /// Whether an authority on the Internet can know the host.
+  /// Whether a CA on the Internet can know the host.
   static boolean isPublic(String host) {
     int dot = host.lastIndexOf('.');
     var end = host.substring(dot + 1);
@@ -162,13 +161,13 @@ public final class CertificateReconciler {
       if (waiting.isPresent()) {
         wake(waiting.get());
       } else {
-        goOn(known.get());
+        resume(known.get());
       }
       return;
     }
     var all = state.all(Certificate.KIND).values();
     var directory = config(state).directory();
-    boolean isOfOtherAuthority =
+    boolean isFromOtherCa =
         CertificateChoice.best(all, host, RouteSpec.AUTOMATIC, now)
             .filter(best -> !fits(best, source, directory))
             .isPresent();
@@ -179,7 +178,7 @@ public final class CertificateReconciler {
             .filter(
                 certificate -> !certificate.renewAt().map(at -> !now.isBefore(at)).orElse(false))
             .findFirst();
-    if (usable.isPresent() && !isOfOtherAuthority) {
+    if (usable.isPresent() && !isFromOtherCa) {
       keep(usable.get(), host);
     } else if (waiting.isPresent()) {
       wake(waiting.get());
@@ -190,12 +189,12 @@ public final class CertificateReconciler {
     }
   }
 
-  private void goOn(Certificate certificate) {
-    var patience = certificate.updatedAt().plus(NODE_PATIENCE);
-    if (served >= certificate.version().index() || !now.isBefore(patience)) {
+  private void resume(Certificate certificate) {
+    var deadline = certificate.updatedAt().plus(NODE_TIMEOUT);
+    if (served >= certificate.version().index() || !now.isBefore(deadline)) {
       steps.add(new Ask(certificate));
     } else {
-      wake(patience);
+      wake(deadline);
     }
   }
 

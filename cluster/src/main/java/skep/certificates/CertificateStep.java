@@ -11,7 +11,7 @@ public sealed interface CertificateStep {
   /// The host whose certificate it is about; one step at a time for each.
   String host();
 
-  /// Issue a certificate by the swarm's own authority.
+  /// Issue a certificate from the swarm's own CA.
   ///
   /// @param known what is stored of the host
   record Issue(String host, Optional<Certificate> known) implements CertificateStep {}
@@ -22,7 +22,7 @@ public sealed interface CertificateStep {
   /// @param known what is stored of the host
   record PlaceOrder(String host, Optional<Certificate> known) implements CertificateStep {}
 
-  /// Every node can answer the authority: tell it to look, and fetch the certificate.
+  /// Every node serves the challenge: ask the CA to validate it, and fetch the certificate.
   record Ask(Certificate certificate) implements CertificateStep {
     @Override
     public String host() {
@@ -30,7 +30,7 @@ public sealed interface CertificateStep {
     }
   }
 
-  /// Ask the authority for the best time to renew.
+  /// Ask the CA for the best time to renew.
   record Advise(Certificate certificate) implements CertificateStep {
     @Override
     public String host() {
@@ -38,7 +38,7 @@ public sealed interface CertificateStep {
     }
   }
 
-  /// Give the authority the swarm's e-mail address. The authority stands in place of a host.
+  /// Give the CA the swarm's e-mail address. The CA takes the place of the host.
   record UpdateAccount(AcmeAccount account) implements CertificateStep {
     @Override
     public String host() {

@@ -129,10 +129,10 @@ public final class ContainerCalls implements AutoCloseable {
     };
   }
 
-  /// Waits up to 3 s for the engine's answer.
-  static <T> T await(CompletableFuture<T> answer) throws InterruptedException {
+  /// Waits up to 3 s for the engine's response.
+  static <T> T await(CompletableFuture<T> result) throws InterruptedException {
     try {
-      return answer.get(ENGINE_SECONDS, TimeUnit.SECONDS);
+      return result.get(ENGINE_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof EngineException known
           ? known
@@ -187,10 +187,10 @@ public final class ContainerCalls implements AutoCloseable {
   /// Logs of several tasks on this node, merged by time: one {@link LogLine} each, then an `end`.
   /// Lines that do not match a pattern are dropped here, so that they cost no connection.
   static final class LocalLogs implements LineSource {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration MERGE_DELAY = Duration.ofSeconds(2);
 
     /// Longest wait for one silent container while following.
-    private static final Duration FOLLOWING_PATIENCE = Duration.ofMillis(100);
+    private static final Duration FOLLOW_MERGE_DELAY = Duration.ofMillis(100);
 
     private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -213,7 +213,7 @@ public final class ContainerCalls implements AutoCloseable {
       this.clock = clock;
       this.pattern = pattern;
       this.merge =
-          new TimeMerge<>(LogLine::time, request.isFollowing() ? FOLLOWING_PATIENCE : PATIENCE);
+          new TimeMerge<>(LogLine::time, request.isFollowing() ? FOLLOW_MERGE_DELAY : MERGE_DELAY);
       for (var task : tasks) {
         var lane = merge.lane();
         Thread.ofVirtual().name("skep-log").start(() -> copy(streams, task, request, lane));

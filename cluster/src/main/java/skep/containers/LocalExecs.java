@@ -110,7 +110,7 @@ final class LocalExecs implements AutoCloseable {
   }
 
   /// `POST ?exec=&at=&end=` with base64 input. `at` is the number of bytes sent before, so a retry
-  /// is not written twice. While the command reads nothing, the answer is 429: try again.
+  /// is not written twice. While the command reads nothing, the response is 429: try again.
   ApiResponse input(AgentMessage.Call call) throws InterruptedException {
     var id = call.query().getOrDefault("exec", "");
     var bytes = Base64.getDecoder().decode(call.body());

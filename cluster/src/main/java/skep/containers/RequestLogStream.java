@@ -73,7 +73,7 @@ final class RequestLogStream implements LineSource {
         && route.has(request.host(), request.path());
   }
 
-  /// A reader that waits ends with its next look.
+  /// A waiting reader ends at its next poll.
   @Override
   public void close() {
     isClosed = true;

@@ -18,8 +18,8 @@ import skep.routing.IngressRouter;
 /// Soft state: the log records that a task should stop, but not how far the nodes are. A new leader
 /// asks all nodes again and restarts the deadline. Runs on the dispatcher's loop.
 final class ConnectionDrain {
-  /// Longest wait for the answers to HTTP requests.
-  static final Duration ANSWERS = Duration.ofSeconds(30);
+  /// Longest wait for the responses to HTTP requests.
+  static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   private final TreeMap<String, Hold> holds = new TreeMap<>();
 
@@ -41,7 +41,7 @@ final class ConnectionDrain {
   }
 
   /// Limits for waiting.
-  record Patience(Duration deadline, Duration grace) {}
+  record Timeouts(Duration deadline, Duration grace) {}
 
   /// A task that its node may now stop.
   record Released(String nodeId, String taskId) {}
@@ -83,7 +83,7 @@ final class ConnectionDrain {
   ///
   /// @param served the versions that every node that answers serves at least
   /// @param awaited ids of tasks that still answer HTTP requests
-  List<Released> release(Versions served, Set<String> awaited, Patience patience, long nowNanos) {
+  List<Released> release(Versions served, Set<String> awaited, Timeouts timeouts, long nowNanos) {
     var released = new ArrayList<Released>();
     holds.replaceAll(
         (id, hold) -> {
@@ -92,12 +92,12 @@ final class ConnectionDrain {
           }
           boolean isRemoved =
               served.reach(hold.versions())
-                  || nowNanos - hold.sinceNanos() >= patience.deadline().toNanos();
+                  || nowNanos - hold.sinceNanos() >= timeouts.deadline().toNanos();
           // A node that was Down and is back has not reported its version: start from the
           // beginning.
           Optional<Long> removed =
               isRemoved ? hold.removedNanos().or(() -> Optional.of(nowNanos)) : Optional.empty();
-          var wait = awaited.contains(id) ? ANSWERS : patience.grace();
+          var wait = awaited.contains(id) ? RESPONSE_TIMEOUT : timeouts.grace();
           boolean isOver = removed.filter(at -> nowNanos - at >= wait.toNanos()).isPresent();
           if (isOver) {
             released.add(new Released(hold.nodeId(), id));
@@ -108,7 +108,7 @@ final class ConnectionDrain {
   }
 
   /// When to call [#release] again if no report arrives; empty if no task waits.
-  Optional<Duration> nextLook(Patience patience, long nowNanos) {
+  Optional<Duration> nextCheck(Timeouts timeouts, long nowNanos) {
     return holds.values().stream()
         .filter(hold -> !hold.isReleased())
         .map(
@@ -116,11 +116,11 @@ final class ConnectionDrain {
                 hold.removedNanos()
                     .map(
                         at -> {
-                          long grace = at + patience.grace().toNanos();
-                          // Afterwards it waits for answers, whose end is reported.
-                          return nowNanos - grace < 0 ? grace : at + ANSWERS.toNanos();
+                          long grace = at + timeouts.grace().toNanos();
+                          // Afterwards it waits for responses, whose end is reported.
+                          return nowNanos - grace < 0 ? grace : at + RESPONSE_TIMEOUT.toNanos();
                         })
-                    .orElse(hold.sinceNanos() + patience.deadline().toNanos()))
+                    .orElse(hold.sinceNanos() + timeouts.deadline().toNanos()))
         .min((one, other) -> Long.compare(one - nowNanos, other - nowNanos))
         .map(at -> Duration.ofNanos(Math.max(0, at - nowNanos)));
   }

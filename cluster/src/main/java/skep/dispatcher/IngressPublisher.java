@@ -96,12 +96,12 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     return node.version();
   }
 
-  void traffic(String nodeId, AgentMessage.IngressTraffic said) {
+  void traffic(String nodeId, AgentMessage.IngressTraffic report) {
     var node = nodes.get(nodeId);
     if (node != null) {
       // The first report of a session counts all requests since the proxy started.
       boolean isFirst = node.routes.isEmpty();
-      node.counted(said, loop.nanoTime());
+      node.counted(report, loop.nanoTime());
       if (!isFirst) {
         node.recent.routes().forEach(this::record);
       }
@@ -267,10 +267,10 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
       return version;
     }
 
-    void served(AgentMessage.IngressServed said) {
-      version = said.version();
-      faults = said.faults();
-      awaited = said.awaited();
+    void served(AgentMessage.IngressServed report) {
+      version = report.version();
+      faults = report.faults();
+      awaited = report.awaited();
     }
 
     /// Tasks that are not in that table and still answer the node's requests.
@@ -279,7 +279,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     }
 
     void counted(AgentMessage.IngressTraffic traffic, long nowNanos) {
-      var said = traffic.ports();
+      var ports = traffic.ports();
       strangers = traffic.strangers();
       recent = new RecentRequests(seconds(nowNanos), since(routes, traffic.routes()));
       routes = traffic.routes();
@@ -287,12 +287,12 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
       var accepted = new TreeMap<PublishedPort, Long>();
       counters.forEach(port -> accepted.put(port.port(), port.accepted()));
       rates = new TreeMap<>();
-      for (var port : said) {
+      for (var port : ports) {
         // A port that was reopened counts from 0.
         long more = port.accepted() - accepted.getOrDefault(port.port(), 0L);
         rates.put(port.port(), Math.max(0, more) / seconds);
       }
-      counters = said;
+      counters = ports;
       countedNanos = nowNanos;
     }
 

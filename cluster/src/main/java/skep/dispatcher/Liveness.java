@@ -140,7 +140,7 @@ final class Liveness {
     }
     boolean isCold = isExpectedAfterColdStart(node);
     if (!isCold && node.managerStatus().isPresent()) {
-      return since + nanos(SILENT_PERIODS); // Raft tells whether a manager lives.
+      return since + nanos(SILENT_PERIODS); // Raft reports whether a manager is alive.
     }
     if (arrived.isEmpty()) {
       return since + nanos(MANAGER_START_PERIODS); // Not even the leader's own agent got through.
@@ -166,10 +166,10 @@ final class Liveness {
   private boolean isStartingManager(Node node) {
     boolean mayBeStarting =
         !arrived.contains(node.id()) || node.status().awaitedUntil().isPresent();
-    return mayBeStarting && store.group().member(node).filter(this::isHeard).isPresent();
+    return mayBeStarting && store.group().member(node).filter(this::hasRecentContact).isPresent();
   }
 
-  private boolean isHeard(GroupView.Member member) {
+  private boolean hasRecentContact(GroupView.Member member) {
     return member.id().equals(store.group().self())
         || member.sinceRaft().filter(age -> age.toNanos() < nanos(SILENT_PERIODS)).isPresent();
   }

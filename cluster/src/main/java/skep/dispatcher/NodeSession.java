@@ -26,11 +26,11 @@ import skep.session.SessionLink;
 /// message. Runs on the dispatcher's loop.
 final class NodeSession {
   private final SessionLink link;
-  private final TreeMap<String, TaskState> told = new TreeMap<>();
+  private final TreeMap<String, TaskState> sentStates = new TreeMap<>();
   private final TreeSet<String> touched = new TreeSet<>();
   private final Function<FileReference, Optional<FileSpec>> fileData;
   private long assignmentsSent;
-  private long heardAtNanos;
+  private long lastContactNanos;
   private Optional<Long> engineGoneNanos = Optional.empty();
   private boolean isCalledDown;
   private NodeDescription description;
@@ -52,7 +52,7 @@ final class NodeSession {
     this.fileData = fileData;
     this.link = link;
     this.description = description;
-    this.heardAtNanos = nowNanos;
+    this.lastContactNanos = nowNanos;
   }
 
   SessionLink link() {
@@ -110,11 +110,11 @@ final class NodeSession {
   }
 
   void heard(long nowNanos) {
-    heardAtNanos = nowNanos;
+    lastContactNanos = nowNanos;
   }
 
   long silentNanos(long nowNanos) {
-    return nowNanos - heardAtNanos;
+    return nowNanos - lastContactNanos;
   }
 
   void engineUp() {
@@ -148,13 +148,13 @@ final class NodeSession {
   ///
   /// @param shown a task as the node should see it now
   void sendWhole(Iterable<Task> tasks, UnaryOperator<Task> shown) {
-    told.clear();
+    sentStates.clear();
     touched.clear();
     var all = new ArrayList<Task>();
     for (var bound : tasks) {
       if (isAssigned(bound)) {
         var task = shown.apply(bound);
-        told.put(task.id(), task.desiredState());
+        sentStates.put(task.id(), task.desiredState());
         all.add(task);
       }
     }
@@ -174,12 +174,12 @@ final class NodeSession {
     for (var id : touched) {
       var task = tasks.get(id);
       if (task == null) {
-        if (told.remove(id) != null) {
+        if (sentStates.remove(id) != null) {
           removed.add(id);
         }
       } else if (isAssigned(task)) {
         var now = shown.apply(task);
-        var before = told.put(id, now.desiredState());
+        var before = sentStates.put(id, now.desiredState());
         if (before == null) {
           added.add(now);
         }

@@ -31,7 +31,7 @@ final class NodeTables {
   private final Store store;
   private final BiConsumer<String, String> onReleased;
   private final ConnectionDrain gate = new ConnectionDrain();
-  private Optional<EventLoop.Timer> look = Optional.empty();
+  private Optional<EventLoop.Timer> timer = Optional.empty();
   private boolean isReleasePlanned;
 
   /// @param onReleased told node and task when the node is to hear that the task is to stop
@@ -47,8 +47,8 @@ final class NodeTables {
   void restart() {
     gate.clear();
     all.forEach(table -> table.restart(store.state()));
-    look.ifPresent(EventLoop.Timer::cancel);
-    look = Optional.empty();
+    timer.ifPresent(EventLoop.Timer::cancel);
+    timer = Optional.empty();
   }
 
   /// A node's session begins.
@@ -84,13 +84,13 @@ final class NodeTables {
     all.forEach(table -> table.flush(store.state()));
   }
 
-  void served(String nodeId, AgentMessage.IngressServed said) {
-    ingress.node(nodeId).ifPresent(node -> node.served(said));
+  void served(String nodeId, AgentMessage.IngressServed report) {
+    ingress.node(nodeId).ifPresent(node -> node.served(report));
     release();
   }
 
-  void served(String nodeId, AgentMessage.OverlayServed said) {
-    overlay.served(nodeId, said);
+  void served(String nodeId, AgentMessage.OverlayServed report) {
+    overlay.served(nodeId, report);
     release();
   }
 
@@ -122,18 +122,18 @@ final class NodeTables {
     ingress.nodes.values().forEach(node -> awaited.addAll(node.awaited()));
     var state = store.state();
     var served = new Versions(ingress.servedEverywhere(state), overlay.servedEverywhere(state));
-    var released = gate.release(served, awaited, patience(), loop.nanoTime());
+    var released = gate.release(served, awaited, timeouts(), loop.nanoTime());
     released.forEach(task -> onReleased.accept(task.nodeId(), task.taskId()));
-    planLook();
+    scheduleCheck();
   }
 
-  private void planLook() {
-    look.ifPresent(EventLoop.Timer::cancel);
-    look =
-        gate.nextLook(patience(), loop.nanoTime()).map(wait -> loop.schedule(wait, this::release));
+  private void scheduleCheck() {
+    timer.ifPresent(EventLoop.Timer::cancel);
+    timer =
+        gate.nextCheck(timeouts(), loop.nanoTime()).map(wait -> loop.schedule(wait, this::release));
   }
 
-  private ConnectionDrain.Patience patience() {
+  private ConnectionDrain.Timeouts timeouts() {
     var config =
         store
             .state()
@@ -141,6 +141,6 @@ final class NodeTables {
             .map(Cluster::spec)
             .flatMap(ClusterSpec::ingress)
             .orElse(IngressConfig.DEFAULTS);
-    return new ConnectionDrain.Patience(config.deadline(), config.grace());
+    return new ConnectionDrain.Timeouts(config.deadline(), config.grace());
   }
 }

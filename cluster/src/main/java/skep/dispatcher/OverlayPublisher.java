@@ -22,7 +22,7 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
   /// The table that was sent to a node, and the version that it serves.
   static final class NodeOverlay {
     private final SessionLink link;
-    private OverlayTable told = OverlayTable.EMPTY;
+    private OverlayTable sent = OverlayTable.EMPTY;
     private long served;
     private SortedMap<String, String> problems = new TreeMap<>();
 
@@ -31,16 +31,16 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
     }
 
     void tell(OverlayTable own) {
-      var change = OverlayChange.between(told, own);
+      var change = OverlayChange.between(sent, own);
       // The first table is always sent, even if empty: the node may still have networks to remove.
-      if (!change.isEmpty() || told.version() == 0) {
-        told = own;
+      if (!change.isEmpty() || sent.version() == 0) {
+        sent = own;
         link.send(new OverlayNetworks(change));
       }
     }
 
     boolean isCurrent() {
-      return served >= told.version();
+      return served >= sent.version();
     }
   }
 
@@ -75,11 +75,11 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
             });
   }
 
-  void served(String nodeId, OverlayServed said) {
+  void served(String nodeId, OverlayServed report) {
     var node = nodes.get(nodeId);
     if (node != null) {
-      node.served = said.version();
-      node.problems = said.problems();
+      node.served = report.version();
+      node.problems = report.problems();
     }
   }
 

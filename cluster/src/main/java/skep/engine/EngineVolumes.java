@@ -9,7 +9,7 @@ import skep.client.VolumeUsage;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 
-/// The named volumes of an engine, whoever created them. A missing volume is created with the first
+/// The named volumes of an engine, not only skep's. A missing volume is created with the first
 /// container that mounts it. Calls behave like those of {@link Engine}.
 public interface EngineVolumes {
 

@@ -26,7 +26,7 @@ import skep.store.StoreAction;
 import skep.view.NodeHealth;
 
 /// Records the failures in one pass of the leader. Those of one service share an entry while they
-/// go on, so a pass writes at most one entry for all tasks of a service.
+/// continue, so a pass writes at most one entry for all tasks of a service.
 public final class FailureRecorder {
   /// A failure that follows the last one later than this gets a new entry.
   private static final Duration EPISODE_GAP = Duration.ofMinutes(15);

@@ -209,7 +209,7 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
   static final class LoopWatch {
     private static final System.Logger LOG = System.getLogger(LoopWatch.class.getName());
     private static final Duration PERIOD = Duration.ofSeconds(1);
-    private static final ConcurrentMap<ThreadLoop, Look> LOOPS = new ConcurrentHashMap<>();
+    private static final ConcurrentMap<ThreadLoop, Sample> LOOPS = new ConcurrentHashMap<>();
 
     static {
       Thread.ofPlatform().name("skep-watchdog").daemon(true).start(LoopWatch::watch);
@@ -219,32 +219,32 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
 
     /// @param turns of the loop, see {@link ThreadLoop#turns}
     /// @param times number of checks during this one task
-    private record Look(long turns, int times) {}
+    private record Sample(long turns, int times) {}
 
     static void add(ThreadLoop loop) {
-      LOOPS.put(loop, new Look(0, 0));
+      LOOPS.put(loop, new Sample(0, 0));
     }
 
     private static void watch() {
       while (true) {
         LockSupport.parkNanos(PERIOD.toNanos());
-        LOOPS.replaceAll(LoopWatch::look);
+        LOOPS.replaceAll(LoopWatch::check);
         LOOPS.keySet().removeIf(loop -> loop.hasEnded() || loop.hasFailed());
       }
     }
 
-    private static Look look(ThreadLoop loop, Look before) {
+    private static Sample check(ThreadLoop loop, Sample before) {
       long turns = loop.turns();
       boolean isAtTask = turns % 2 != 0;
       if (!isAtTask || turns != before.turns()) {
-        return new Look(turns, 0);
+        return new Sample(turns, 0);
       }
       int times = before.times() + 1;
       var thread = loop.thread();
       if (times >= loop.taskLimit().toSeconds() && thread != null) {
         standsStill(loop, thread, times);
       }
-      return new Look(turns, times);
+      return new Sample(turns, times);
     }
 
     private static void standsStill(ThreadLoop loop, Thread thread, int seconds) {

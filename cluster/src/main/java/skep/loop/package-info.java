@@ -2,7 +2,7 @@
 /// {@link skep.loop.EventLoop}, so a simulation can run a whole cluster in one thread.
 ///
 /// What belongs here: the port and its real implementation. What does not: any decision. Everything
-/// above the pure floors may import it; it imports nothing of skep.
+/// above the pure layers may import it; it imports nothing of skep.
 @NullMarked
 package skep.loop;
 

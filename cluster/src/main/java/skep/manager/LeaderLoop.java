@@ -71,7 +71,7 @@ public final class LeaderLoop implements Store.Listener {
   private final WriteProbe probe;
   private final ArrayDeque<LeaderInput> queue = new ArrayDeque<>();
 
-  /// Requests that the current pass answers, refused ones included. Each gets an answer, whatever
+  /// Requests that the current pass answers, refused ones included. Each gets a response, whatever
   /// happens to the batch.
   private final List<CompletableFuture<String>> inFlight = new ArrayList<>();
 
@@ -104,7 +104,7 @@ public final class LeaderLoop implements Store.Listener {
   /// Fails with {@link ControlException}: the leader's refusal, NO_LEADER, or OUTCOME_UNKNOWN. In
   /// the last case, the same request may be sent again with the same id.
   ///
-  /// @param requestId chosen by the client; a repeated request gets the first answer again
+  /// @param requestId chosen by the client; a repeated request gets the first response again
   public CompletableFuture<String> submit(String requestId, ControlRequest request) {
     return submit(requestId, request, Optional.empty());
   }
@@ -112,29 +112,29 @@ public final class LeaderLoop implements Store.Listener {
   /// @param author with one, the history records what the request changes
   public CompletableFuture<String> submit(
       String requestId, ControlRequest request, Optional<Author> author) {
-    var answer = new CompletableFuture<String>();
-    add(new Asked(requestId, request, author, answer));
-    return answer;
+    var reply = new CompletableFuture<String>();
+    add(new Asked(requestId, request, author, reply));
+    return reply;
   }
 
   /// The effect of `request`, computed by the same checks and the same pass, without making the
   /// change. Fails like {@link #submit} if the request would be refused.
   public CompletableFuture<Preview> preview(ControlRequest request) {
-    var answer = new CompletableFuture<Preview>();
+    var reply = new CompletableFuture<Preview>();
     loop.execute(
         () -> {
           if (!leadership.isReady()) {
-            answer.completeExceptionally(ControlException.noLeader());
+            reply.completeExceptionally(ControlException.noLeader());
             return;
           }
           try {
-            answer.complete(previewed(request));
+            reply.complete(previewed(request));
           } catch (RuntimeException | StackOverflowError refusal) {
             // Only the draft was changed.
-            answer.completeExceptionally(refusal);
+            reply.completeExceptionally(refusal);
           }
         });
-    return answer;
+    return reply;
   }
 
   private Preview previewed(ControlRequest request) {
@@ -214,7 +214,7 @@ public final class LeaderLoop implements Store.Listener {
 
   /// Fails all waiting requests, after the loop has ended.
   public void abandon() {
-    inFlight.forEach(answer -> answer.completeExceptionally(outcomeUnknown()));
+    inFlight.forEach(reply -> reply.completeExceptionally(outcomeUnknown()));
     queue.forEach(this::refuse);
   }
 
@@ -253,7 +253,7 @@ public final class LeaderLoop implements Store.Listener {
 
   private void refuse(LeaderInput input) {
     if (input instanceof Asked asked) {
-      asked.answer().completeExceptionally(ControlException.noLeader());
+      asked.reply().completeExceptionally(ControlException.noLeader());
     }
   }
 
@@ -345,7 +345,7 @@ public final class LeaderLoop implements Store.Listener {
     switch (input) {
       case Asked asked ->
           asked
-              .answer()
+              .reply()
               .completeExceptionally(
                   new ControlException(
                       ControlException.Kind.INVALID,
@@ -389,7 +389,7 @@ public final class LeaderLoop implements Store.Listener {
     var now = loop.now();
     var before = store.state();
     var draft = new Draft(before);
-    var answers = carryOut(draft, now, inputs);
+    var replies = carryOut(draft, now, inputs);
     int asked = draft.batch().actions().size();
     var requested = draft.state();
     var seen = inputs.stream().filter(input -> !(input instanceof Asked)).toList();
@@ -402,7 +402,7 @@ public final class LeaderLoop implements Store.Listener {
     var batch = draft.batch();
     if (batch.isEmpty()) {
       planned(dirty, plan);
-      answers.forEach(Runnable::run);
+      replies.forEach(Runnable::run);
       taken.forEach(Runnable::run);
       agenda.sleep();
       if (!queue.isEmpty()) {
@@ -420,10 +420,10 @@ public final class LeaderLoop implements Store.Listener {
     observed.addAll(seen);
     for (var input : inputs) {
       if (input instanceof Asked request) {
-        inFlight.add(request.answer());
+        inFlight.add(request.reply());
       }
     }
-    await(written, proposal, answers, taken);
+    await(written, proposal, replies, taken);
   }
 
   private void planned(Dirty dirty, Plan plan) {
@@ -453,35 +453,35 @@ public final class LeaderLoop implements Store.Listener {
   /// Requests come before observations, so that their changes are together, see {@link
   /// PendingBatch}.
   ///
-  /// @return the answers to send when this pass is committed
+  /// @return the responses to send when this pass is committed
   private List<Runnable> carryOut(Draft draft, Instant now, List<LeaderInput> inputs) {
-    var answers = new ArrayList<Runnable>();
+    var replies = new ArrayList<Runnable>();
     for (var input : inputs) {
       if (input instanceof Asked asked) {
-        answers.add(carryOut(draft, now, asked));
+        replies.add(carryOut(draft, now, asked));
       }
     }
-    return answers;
+    return replies;
   }
 
   /// @return the confirmations to send when this pass is committed
   private static List<Runnable> observe(Draft draft, Instant now, List<LeaderInput> inputs) {
-    var told = new ArrayList<Runnable>();
+    var replies = new ArrayList<Runnable>();
     var observations = new Observations(draft, now);
     for (var input : inputs) {
       observations.take(input);
       if (input instanceof Reported(var _, var _, var taken)) {
-        told.add(taken);
+        replies.add(taken);
       }
     }
-    return told;
+    return replies;
   }
 
   private Runnable carryOut(Draft draft, Instant now, Asked asked) {
-    var answer = asked.answer();
+    var reply = asked.reply();
     var known = draft.state().outcomes().get(asked.requestId());
     if (known != null) {
-      return () -> answer.complete(known.result());
+      return () -> reply.complete(known.result());
     }
     var before = draft.state();
     int mark = draft.mark();
@@ -492,15 +492,15 @@ public final class LeaderLoop implements Store.Listener {
           .map(author -> new ChangeRecorder(before, asked.request().operation(), author, now))
           .ifPresent(recorder -> recorder.record(draft, draft.actionsSince(mark)));
       draft.answer(new RequestOutcome(asked.requestId(), result));
-      return () -> answer.complete(result);
+      return () -> reply.complete(result);
     } catch (ControlException refusal) {
-      return () -> answer.completeExceptionally(refusal);
+      return () -> reply.completeExceptionally(refusal);
     }
   }
 
-  private void answer(List<Runnable> answers) {
+  private void reply(List<Runnable> replies) {
     inFlight.clear();
-    answers.forEach(Runnable::run);
+    replies.forEach(Runnable::run);
   }
 
   private void tell(List<Runnable> taken) {
@@ -508,14 +508,14 @@ public final class LeaderLoop implements Store.Listener {
     taken.forEach(Runnable::run);
   }
 
-  private void propose(PendingBatch proposal, List<Runnable> answers, List<Runnable> taken) {
-    await(store.propose(proposal.piece()), proposal, answers, taken);
+  private void propose(PendingBatch proposal, List<Runnable> replies, List<Runnable> taken) {
+    await(store.propose(proposal.piece()), proposal, replies, taken);
   }
 
   private void await(
       CompletableFuture<ClusterState> written,
       PendingBatch proposal,
-      List<Runnable> answers,
+      List<Runnable> replies,
       List<Runnable> taken) {
     var _ =
         written.whenComplete(
@@ -523,19 +523,19 @@ public final class LeaderLoop implements Store.Listener {
                 loop.execute(
                     () -> {
                       if (failure != null) {
-                        notTaken(proposal, answers, taken, failure);
+                        notTaken(proposal, replies, taken, failure);
                       } else {
-                        accepted(proposal, answers, taken);
+                        accepted(proposal, replies, taken);
                       }
                     }));
   }
 
-  private void accepted(PendingBatch proposal, List<Runnable> answers, List<Runnable> taken) {
+  private void accepted(PendingBatch proposal, List<Runnable> replies, List<Runnable> taken) {
     if (leadership.isHeld()) {
       probe.written();
     }
     if (proposal.isCarryingOutcomes()) {
-      answer(answers);
+      reply(replies);
     }
     if (proposal.isLast()) {
       isProposing = false;
@@ -543,23 +543,23 @@ public final class LeaderLoop implements Store.Listener {
       agenda.sleep();
       planPass();
     } else {
-      propose(proposal.next(), answers, taken);
+      propose(proposal.next(), replies, taken);
     }
   }
 
   private void notTaken(
-      PendingBatch proposal, List<Runnable> answers, List<Runnable> taken, Throwable failure) {
+      PendingBatch proposal, List<Runnable> replies, List<Runnable> taken, Throwable failure) {
     var cause =
         failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
     if (cause instanceof StoreException.TooLarge && proposal.isDivisible()) {
-      propose(proposal.halved(), answers, taken);
+      propose(proposal.halved(), replies, taken);
       return;
     }
     LOG.log(Level.INFO, () -> "a batch was not acknowledged: " + cause.getMessage());
     isProposing = false;
     boolean isUnknown = cause instanceof StoreException.OutcomeUnknown || proposal.isBegun();
     var refusal = isUnknown ? outcomeUnknown() : ControlException.noLeader();
-    inFlight.forEach(answer -> answer.completeExceptionally(refusal));
+    inFlight.forEach(reply -> reply.completeExceptionally(refusal));
     inFlight.clear();
     observed.reversed().forEach(queue::addFirst);
     observed.clear();
@@ -576,12 +576,12 @@ public final class LeaderLoop implements Store.Listener {
   /// An input of the leader's next pass.
   sealed interface LeaderInput {
 
-    /// @param answer completed when the request is committed or refused
+    /// @param reply completed when the request is committed or refused
     record Asked(
         String requestId,
         ControlRequest request,
         Optional<Author> author,
-        CompletableFuture<String> answer)
+        CompletableFuture<String> reply)
         implements LeaderInput {}
 
     /// @param taken called when the statuses are committed
@@ -611,7 +611,7 @@ public final class LeaderLoop implements Store.Listener {
   /// @param before the state that the decision is based on
   /// @param batch the first batch that would be written; later passes may do more
   /// @param causes reasons of the reconcilers' decisions, for people
-  /// @param result the answer that the request would get
+  /// @param result the response that the request would get
   public record Preview(ClusterState before, Batch batch, List<String> causes, String result) {
     public Preview {
       causes = List.copyOf(causes);

@@ -15,7 +15,7 @@ final class Leadership {
   private final Store store;
   private final Consumer<ClusterState> onReady;
 
-  /// Number of lost leaderships. An answer from an earlier term of leadership is ignored.
+  /// Number of lost leaderships. A response from an earlier term of leadership is ignored.
   private int reign;
 
   private boolean isHeld;

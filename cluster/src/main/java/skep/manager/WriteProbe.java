@@ -10,7 +10,7 @@ import skep.loop.EventLoop;
 /// nothing to write, it writes an empty entry, at most every 5 s. Runs on the leader's loop; any
 /// thread may call {@link #sinceWrite}.
 final class WriteProbe {
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /// Seconds without a write before a probe.
   private static final int PROBE_AFTER = 5;
@@ -24,7 +24,7 @@ final class WriteProbe {
 
   /// Number of checks since the last write. Counted instead of time, because a suspended process
   /// makes no checks.
-  private int looks;
+  private int checks;
 
   private boolean isProbing;
   private EventLoop.@Nullable Timer next;
@@ -43,7 +43,7 @@ final class WriteProbe {
   void begin() {
     isProbing = false;
     written();
-    next = loop.schedule(LOOK_EVERY, this::look);
+    next = loop.schedule(CHECK_INTERVAL, this::check);
   }
 
   void end() {
@@ -55,7 +55,7 @@ final class WriteProbe {
 
   /// A majority has acknowledged a batch of this leader.
   void written() {
-    looks = 0;
+    checks = 0;
     writtenNanos = Optional.of(loop.nanoTime());
   }
 
@@ -66,19 +66,19 @@ final class WriteProbe {
   }
 
   /// @throws IllegalStateException when this leader cannot write any more; that ends the loop
-  private void look() {
-    next = loop.schedule(LOOK_EVERY, this::look);
+  private void check() {
+    next = loop.schedule(CHECK_INTERVAL, this::check);
     if (!store.group().hasQuorum()) {
       // Its leadership ends by itself, and nothing can be written meanwhile.
       return;
     }
-    looks++;
-    if (looks > GIVE_UP_AFTER) {
+    checks++;
+    if (checks > GIVE_UP_AFTER) {
       throw new IllegalStateException(
           "this manager leads and a majority answers it, but none of its writes was acknowledged"
               + " for %d s".formatted(GIVE_UP_AFTER));
     }
-    if (looks >= PROBE_AFTER && !isProbing && !isWriting.getAsBoolean()) {
+    if (checks >= PROBE_AFTER && !isProbing && !isWriting.getAsBoolean()) {
       isProbing = true;
       var _ =
           store

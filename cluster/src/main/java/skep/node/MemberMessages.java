@@ -82,8 +82,8 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
   }
 
   @Override
-  public void answered(JoinAnswer answer) {
-    role(new AgentMessage.Role(answer.role(), answer.raftId(), ""));
+  public void answered(JoinAnswer response) {
+    role(new AgentMessage.Role(response.role(), response.raftId(), ""));
   }
 
   @Override

@@ -38,20 +38,20 @@ final class NodePlan {
 
   /// @param epoch the newest that this node has seen
   /// @param isRemoved whether the swarm has removed this node
-  /// @param told the role that a manager sent in the session, until this node acts on it. Only a
-  ///   hint: a replaced leader that does not know it yet may send it
+  /// @param announced the role that a manager sent in the session, until this node acts on it. Only
+  ///   a hint: a replaced leader that does not know it yet may send it
   /// @param granted the role that came with a certificate. This one decides: the leader had the
   ///   confirmation of a majority, without which no manager may destroy its log
   record Wanted(
       Epoch epoch,
       boolean isRemoved,
-      Optional<AgentMessage.Role> told,
+      Optional<AgentMessage.Role> announced,
       Optional<AgentMessage.Role> granted) {}
 
   enum NodeStep {
     /// Everything is as it should be.
     REST,
-    /// Look again soon.
+    /// Check again soon.
     WAIT,
     /// Forget the swarm.
     LEAVE,
@@ -92,7 +92,7 @@ final class NodePlan {
           wanted
               .granted()
               .map(role -> granted(saved, manager, role))
-              .or(() -> wanted.told().map(role -> told(saved, manager, role)))
+              .or(() -> wanted.announced().map(role -> announced(saved, manager, role)))
               .orElse(NodeStep.REST);
     };
   }
@@ -108,7 +108,7 @@ final class NodePlan {
     return role.raftId().equals(saved.lostRaftId()) ? NodeStep.WAIT : NodeStep.BECOME_MANAGER;
   }
 
-  private static NodeStep told(Saved saved, Part manager, AgentMessage.Role role) {
+  private static NodeStep announced(Saved saved, Part manager, AgentMessage.Role role) {
     boolean isSo =
         switch (role.role()) {
           case WORKER -> manager == Part.ABSENT && saved.role() == NodeRole.WORKER;

@@ -19,7 +19,7 @@ import skep.manager.requests.ControlException.Kind;
 /// Thread that changes what a node is, one thing at a time. Work on it may block.
 final class NodeThread implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NodeThread.class.getName());
-  private static final int PATIENCE_SECONDS = 2;
+  private static final int TIMEOUT_SECONDS = 2;
 
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
@@ -40,7 +40,7 @@ final class NodeThread implements AutoCloseable {
             throw refusal;
           } catch (IOException e) {
             throw new ControlException(Kind.NOT_IN_SWARM, String.valueOf(e.getMessage()));
-          } catch (Exception e) { // what Callable declares; the caller is told
+          } catch (Exception e) { // declared by Callable; passed on to the caller
             throw new CompletionException(e);
           }
         },
@@ -107,7 +107,7 @@ final class NodeThread implements AutoCloseable {
 
   private boolean hasEnded() {
     try {
-      return thread.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return thread.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -76,7 +76,7 @@ final class Recovery implements RecoveryControl {
         request.advertiseAddr().isEmpty()
             ? saved.advertiseAddress()
             : Addresses.ofThisHost().advertise(request.advertiseAddr(), saved.listenAddress());
-    return beginNewLife(running, advertise);
+    return beginNewEpoch(running, advertise);
   }
 
   @Override
@@ -97,7 +97,7 @@ final class Recovery implements RecoveryControl {
               return thread.run(
                   () -> {
                     var running = running();
-                    return beginNewLife(running, running.saved().advertiseAddress());
+                    return beginNewEpoch(running, running.saved().advertiseAddress());
                   });
             });
   }
@@ -157,7 +157,7 @@ final class Recovery implements RecoveryControl {
     return running.manager().orElseThrow();
   }
 
-  private Recovered beginNewLife(Parts running, HostPort advertise) throws IOException {
+  private Recovered beginNewEpoch(Parts running, HostPort advertise) throws IOException {
     var others = manager(running).reports().addresses().values();
     var identity = running.identity();
     var raftId = running.raftId();

@@ -33,7 +33,7 @@ import skep.seal.SealKey;
 final class Renewal implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Renewal.class.getName());
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final int ANSWER_SECONDS = 20;
+  private static final int RESPONSE_SECONDS = 20;
 
   /// More than all managers together may take to answer.
   private static final Duration LONGEST_ASK = Duration.ofMinutes(10);
@@ -45,28 +45,27 @@ final class Renewal implements AutoCloseable {
   /// While the swarm's root is being changed, everybody waits for the last node.
   private static final Duration ROTATION_RETRY = Duration.ofSeconds(2);
 
-  /// Part of what is left of the old certificate's life after which the next try follows a failed
-  /// one.
+  /// After a failed renewal, the next try follows in 1/RETRIES of the remaining validity.
   private static final int RETRIES = 10;
 
-  /// Waits for answers; nothing else runs on it.
+  /// Waits for responses; nothing else runs on it.
   private final ThreadLoop loop;
 
   private final SwarmTls tls;
   private final Path directory;
   private final SealKey dataKey;
-  private final Authority authority;
+  private final Signer signer;
   private final Listener listener;
   private EventLoop.Timer timer = () -> {};
   private String wantedIssuer = "";
 
   /// Signer of certificates.
-  interface Authority {
+  interface Signer {
     /// @throws IOException when nobody does
     JoinAnswer renew(String csrPem) throws IOException, InterruptedException;
   }
 
-  /// Told on a thread of this, or of whoever calls {@link #keep}.
+  /// Called on the renewal thread, or on the thread that calls {@link #keep}.
   interface Listener {
     /// This identity is used from now on.
     ///
@@ -88,14 +87,14 @@ final class Renewal implements AutoCloseable {
       SwarmTls tls,
       Path directory,
       SealKey dataKey,
-      Authority authority,
+      Signer signer,
       Listener listener,
       Consumer<Throwable> onFailure) {
     this.loop = new ThreadLoop("skep-certificate", LONGEST_ASK, onFailure);
     this.tls = tls;
     this.directory = directory;
     this.dataKey = dataKey;
-    this.authority = authority;
+    this.signer = signer;
     this.listener = listener;
     loop.execute(() -> planned(tls.identity().renewAfter(RANDOM)));
   }
@@ -108,7 +107,7 @@ final class Renewal implements AutoCloseable {
   ///
   /// @param saved what the node knows of the managers and of itself
   /// @param lostRaftId under which this node must not vote again; empty: none
-  static Authority managers(SwarmTls tls, Supplier<SavedNode> saved, Supplier<String> lostRaftId) {
+  static Signer managers(SwarmTls tls, Supplier<SavedNode> saved, Supplier<String> lostRaftId) {
     return csrPem -> {
       var failures = new ArrayList<String>();
       var ask = new RenewAsk(csrPem, saved.get().advertise(), lostRaftId.get());
@@ -117,11 +116,11 @@ final class Renewal implements AutoCloseable {
         var address =
             self.isManager() && listed.equals(self.advertise()) ? self.selfAddress() : listed;
         try (var client = new JoinClient(tls.mutual(Set.of(NodeRole.MANAGER)))) {
-          return client.renew(address, ask).get(ANSWER_SECONDS, TimeUnit.SECONDS);
+          return client.renew(address, ask).get(RESPONSE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
           failures.add(address + ": " + e.getMessage());
         } catch (TimeoutException _) {
-          failures.add(address + ": no answer within " + ANSWER_SECONDS + " s");
+          failures.add(address + ": no answer within " + RESPONSE_SECONDS + " s");
         }
       }
       throw new IOException(
@@ -158,7 +157,7 @@ final class Renewal implements AutoCloseable {
   /// @throws IOException when no manager gives one that can be used
   Issued issue() throws IOException, InterruptedException {
     var key = NodeKey.generate(RANDOM);
-    var answer = authority.renew(key.csrPem(RANDOM));
+    var answer = signer.renew(key.csrPem(RANDOM));
     try {
       var next =
           NodeIdentity.of(key, NodeCertificate.fromPem(answer.chainPem(), answer.rootsPem()));

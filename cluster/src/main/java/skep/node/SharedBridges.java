@@ -36,7 +36,7 @@ final class SharedBridges implements AutoCloseable {
   private final TreeMap<String, BridgeNetwork> made = new TreeMap<>();
   private final List<Waiting> waiting = new ArrayList<>();
 
-  private record Waiting(String node, Task task, CompletableFuture<TaskNetworks> answer) {}
+  private record Waiting(String node, Task task, CompletableFuture<TaskNetworks> result) {}
 
   SharedBridges(DockerEngine engine) {
     this.engine = engine;
@@ -113,7 +113,7 @@ final class SharedBridges implements AutoCloseable {
     var late = new Waiting(node, task, new CompletableFuture<>());
     waiting.add(late);
     answerWaiting();
-    return late.answer()
+    return late.result()
         .completeOnTimeout(TaskNetworks.NONE, TABLE_SECONDS, TimeUnit.SECONDS)
         .thenApply(
             networks -> {
@@ -138,7 +138,7 @@ final class SharedBridges implements AutoCloseable {
       }
       if (places.size() == late.task().networks().size()) {
         waiting.remove(late);
-        late.answer().complete(new TaskNetworks(places, List.of()));
+        late.result().complete(new TaskNetworks(places, List.of()));
       }
     }
   }

@@ -72,8 +72,8 @@ final class SwarmNode implements NodeControl, AutoCloseable {
     this.addresses = new AddressKeeper(member, thread);
   }
 
-  /// Takes up the life in a swarm that the state directory tells of, if any. The swarm may be out
-  /// of reach: then the node keeps trying.
+  /// Resumes the membership that the state directory records, if any. The swarm may be out of
+  /// reach: then the node keeps trying.
   ///
   /// @param served by the swarm port, on managers
   /// @throws IOException naming what is damaged or taken, and the way out
@@ -224,9 +224,9 @@ final class SwarmNode implements NodeControl, AutoCloseable {
     }
   }
 
-  /// Has the others let this manager go, for a node that leaves: else they would go on counting on
-  /// its vote. Whoever leaves by force leaves anyway, so this gives up when the others cannot, as
-  /// without a majority, or take longer than 10 s.
+  /// Asks the other managers to remove this one before it leaves, so that they stop counting on its
+  /// vote. A forced leave happens anyway, so this gives up when the others cannot, as without a
+  /// majority, or take longer than 10 s.
   private void resign(Membership.Parts now) throws InterruptedException {
     var group = now.manager().map(ManagerRuntime::group).filter(GroupView::hasQuorum);
     if (group.isEmpty()
@@ -247,21 +247,21 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   /// Asks as this node's operator would. The row may change meanwhile, by a heartbeat for one.
   private boolean isDemoted(String nodeId) {
     var path = "/nodes/" + nodeId;
-    var answer = ApiResponse.empty(409);
-    for (int attempt = 0; attempt < 3 && answer.status() == 409; attempt++) {
-      answer = asked("GET", path, new TreeMap<>(), "");
-      if (answer.status() == 200) {
-        var node = ModelJson.read(Node.class, answer.text());
+    var response = ApiResponse.empty(409);
+    for (int attempt = 0; attempt < 3 && response.status() == 409; attempt++) {
+      response = asked("GET", path, new TreeMap<>(), "");
+      if (response.status() == 200) {
+        var node = ModelJson.read(Node.class, response.text());
         var version = new TreeMap<>(Map.of("version", String.valueOf(node.version().index())));
         var demoted = ModelJson.write(node.spec().withRole(NodeRole.WORKER));
-        answer = asked("POST", path + "/update", version, demoted);
+        response = asked("POST", path + "/update", version, demoted);
       }
     }
-    if (answer.status() != 200) {
-      var why = answer.text();
+    if (response.status() != 200) {
+      var why = response.text();
       LOG.log(Level.WARNING, () -> "the other managers still count this one: " + why);
     }
-    return answer.status() == 200;
+    return response.status() == 200;
   }
 
   private ApiResponse asked(

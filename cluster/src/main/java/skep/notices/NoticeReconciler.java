@@ -30,8 +30,8 @@ import skep.view.TaskHealth;
 /// Decides which notices the webhook gets: it compares the list of problems and the finished
 /// updates with those that the receiver knows of. So no notice is lost with a leader.
 ///
-/// A trouble is told once, and its end once. Both must last for a moment, so that a task that fails
-/// once, or a service that fails every few seconds, does not send a notice each time.
+/// A problem is reported once, and so is its end. Both must last for a moment, so that a task that
+/// fails once, or a service that fails every few seconds, does not send a notice each time.
 public final class NoticeReconciler {
   private static final Duration LOST_NODE = Duration.ofSeconds(10);
   private static final Duration FAILURE = Duration.ofSeconds(30);
@@ -107,19 +107,19 @@ public final class NoticeReconciler {
         end(key);
       }
     }
-    long told = webhook.revision();
+    long notifiedRevision = webhook.revision();
     for (var health : services) {
       var service = health.service();
-      boolean isTold =
+      boolean isNotified =
           service
               .updateStatus()
               .filter(update -> update.revision() > webhook.revision())
               .filter(update -> update(health, update))
               .isPresent();
-      told = isTold ? state.revision() : told;
+      notifiedRevision = isNotified ? state.revision() : notifiedRevision;
     }
     return new NoticePlan(
-        webhook.withMore(notices).withTroubles(troubles).withRevision(told), changes);
+        webhook.withMore(notices).withTroubles(troubles).withRevision(notifiedRevision), changes);
   }
 
   private ServiceHealth health(Service service) {
@@ -256,7 +256,7 @@ public final class NoticeReconciler {
             .filter(change -> change.event().equals(event) && !change.since().isAfter(now))
             .map(TroubleChange::since)
             .orElse(now);
-    if (now.isBefore(since.plus(patience(object, event)))) {
+    if (now.isBefore(since.plus(gracePeriod(object, event)))) {
       changes.put(subject, new TroubleChange(event, since));
       keep(object);
       return;
@@ -267,7 +267,7 @@ public final class NoticeReconciler {
     }
   }
 
-  private static Duration patience(About object, String event) {
+  private static Duration gracePeriod(About object, String event) {
     if (object.kind().equals("node")) {
       return LOST_NODE;
     }

@@ -20,7 +20,7 @@ import skep.model.VolumeMove.MovePhase;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 
-/// Takes moves through the phases that no node ends, and gives up those that cannot go on. The
+/// Takes moves through the phases that no node ends, and gives up those that cannot continue. The
 /// phases with a job end in [skep.data.volumes.CopyJobs].
 ///
 /// A pass makes one step of a move. A batch may be written in pieces, so the decision to switch or

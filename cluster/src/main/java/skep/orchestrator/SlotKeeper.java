@@ -24,7 +24,7 @@ import skep.routing.AuthServices;
 final class SlotKeeper {
   /// How long a replacement waits for its predecessor, in addition to the predecessor's stop grace
   /// period.
-  static final Duration STOP_PATIENCE = Duration.ofMinutes(1);
+  static final Duration STOP_MARGIN = Duration.ofMinutes(1);
 
   private final Inputs inputs;
   private final Service service;
@@ -264,11 +264,11 @@ final class SlotKeeper {
     for (var other : slot.tasks()) {
       boolean isWaitedFor = NodeFitness.mayBeRunning(inputs.state(), other) && !mayOutlast(other);
       if (!other.id().equals(task.id()) && isWaitedFor) {
-        var patience = STOP_PATIENCE.plus(other.spec().containerSpec().stopGrace());
+        var timeout = STOP_MARGIN.plus(other.spec().containerSpec().stopGrace());
         // Tasks created with a clock that was days ahead move the creation times of later ones into
         // the future.
         boolean isMadeLater = task.createdAt().isAfter(inputs.now());
-        var deadline = (isMadeLater ? task.updatedAt() : task.createdAt()).plus(patience);
+        var deadline = (isMadeLater ? task.updatedAt() : task.createdAt()).plus(timeout);
         time = deadline.isAfter(time) ? deadline : time;
       }
     }

@@ -21,13 +21,13 @@ final class AdaptiveTimeouts {
   private final long silenceNanos;
 
   /// By raft id of the sender.
-  private final TreeMap<String, Heard> lastHeard = new TreeMap<>();
+  private final TreeMap<String, Contact> lastContacts = new TreeMap<>();
 
   private int rounds;
   private int slowdown = 1;
   private long lastDelayNanos;
 
-  private record Heard(int term, long nanos) {}
+  private record Contact(int term, long nanos) {}
 
   AdaptiveTimeouts(RaftTiming timing) {
     this.silenceNanos = timing.tick().multipliedBy(timing.ticksToSilence()).toNanos();
@@ -48,8 +48,8 @@ final class AdaptiveTimeouts {
   ///
   /// @param isGivenUp whether this manager has given up the leadership of `term`, its own or the
   ///   sender's. After a silence, the message then proves that the sender was only slow
-  void heard(String sender, int term, boolean isGivenUp, long nowNanos) {
-    var last = lastHeard.put(sender, new Heard(term, nowNanos));
+  void recordContact(String sender, int term, boolean isGivenUp, long nowNanos) {
+    var last = lastContacts.put(sender, new Contact(term, nowNanos));
     if (last == null || last.term() != term) {
       return;
     }

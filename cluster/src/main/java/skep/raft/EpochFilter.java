@@ -14,12 +14,12 @@ final class EpochFilter {
 
   private final Epoch own;
   private final RaftPorts ports;
-  private final AtomicReference<Epoch> heard;
+  private final AtomicReference<Epoch> newestSeen;
 
   EpochFilter(Epoch own, RaftPorts ports) {
     this.own = own;
     this.ports = ports;
-    this.heard = new AtomicReference<>(own);
+    this.newestSeen = new AtomicReference<>(own);
   }
 
   byte[] outgoing(byte[] message) {
@@ -43,7 +43,8 @@ final class EpochFilter {
 
   /// Called once for each newer epoch.
   private void outdated(Epoch newer) {
-    var before = heard.getAndAccumulate(newer, (old, seen) -> seen.isNewerThan(old) ? seen : old);
+    var before =
+        newestSeen.getAndAccumulate(newer, (old, seen) -> seen.isNewerThan(old) ? seen : old);
     if (newer.isNewerThan(before)) {
       LOG.log(Level.WARNING, "this manager is of epoch {0}, the swarm is in {1}", own, newer);
       ports.loop().execute(() -> ports.listener().outdated(newer));

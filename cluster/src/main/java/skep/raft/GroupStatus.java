@@ -33,7 +33,7 @@ public record GroupStatus(
     SortedSet<String> learners,
     SortedMap<String, Follower> followers,
     SortedSet<String> reachable,
-    LastHeard contacts) {
+    LastContact contacts) {
 
   public GroupStatus {
     initialMembers = Collections.unmodifiableSortedSet(new TreeSet<>(initialMembers));
@@ -47,7 +47,7 @@ public record GroupStatus(
     return role == RaftRole.LEADER;
   }
 
-  GroupStatus with(SortedSet<String> reachableNow, LastHeard contactsNow) {
+  GroupStatus with(SortedSet<String> reachableNow, LastContact contactsNow) {
     return new GroupStatus(
         self,
         role,
@@ -83,7 +83,7 @@ public record GroupStatus(
 
   /// @param matchIndex last entry known to be in its log; 0 until it has answered in this term
   /// @param lag entries of the leader's log that it may lack
-  /// @param sinceContact time since its last answer, or since this leader was elected
+  /// @param sinceContact time since its last response, or since this leader was elected
   public record Follower(long matchIndex, long lag, Duration sinceContact) {}
 
   /// Time since each other manager was last heard from, by raft id. A manager that has sent nothing
@@ -93,11 +93,12 @@ public record GroupStatus(
   ///   several times a second; with one, only leader and followers exchange messages
   /// @param link time since the last message of any kind, see {@link RaftTransport#heard}
   /// @param leaderless how long no leader has been known; zero with a leader
-  public record LastHeard(
+  public record LastContact(
       SortedMap<String, Duration> raft, SortedMap<String, Duration> link, Duration leaderless) {
-    static final LastHeard NONE = new LastHeard(new TreeMap<>(), new TreeMap<>(), Duration.ZERO);
+    static final LastContact NONE =
+        new LastContact(new TreeMap<>(), new TreeMap<>(), Duration.ZERO);
 
-    public LastHeard {
+    public LastContact {
       raft = Collections.unmodifiableSortedMap(new TreeMap<>(raft));
       link = Collections.unmodifiableSortedMap(new TreeMap<>(link));
     }

@@ -94,14 +94,14 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   private final ConcurrentMap<String, Address> addresses = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, InetSocketAddress> book = new ConcurrentHashMap<>();
   private final JChannel channel;
-  private final LastHeardProtocol hearing;
+  private final LastContactProtocol contacts;
   private volatile Consumer<byte[]> receiver = _ -> {};
   private volatile boolean isClosed;
 
   private JGroupsTransport(JGroupsConfig config) throws IOException {
     this.config = config;
     this.sockets = config.tls().map(ManagerSockets::new);
-    this.hearing = new LastHeardProtocol(config.self(), JGroupsTransport::idOf);
+    this.contacts = new LastContactProtocol(config.self(), JGroupsTransport::idOf);
     this.channel = called(() -> new JChannel(protocols()), "the protocols");
   }
 
@@ -155,14 +155,14 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
 
   @Override
   public SortedSet<String> reachable() {
-    var ids = hearing.within(LINK_LIMIT);
+    var ids = contacts.within(LINK_LIMIT);
     ids.add(config.self());
     return ids;
   }
 
   @Override
-  public SortedMap<String, Duration> heard() {
-    return hearing.ages();
+  public SortedMap<String, Duration> contactAges() {
+    return contacts.ages();
   }
 
   /// Replaces the address book; takes effect at the next discovery, within 3 s.
@@ -260,7 +260,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     gms.printLocalAddress(false);
     return List.of(
         tcp,
-        hearing,
+        contacts,
         new TCPPING().<TCPPING>setInitialHosts2(seeds).<TCPPING>setPortRange(0),
         new MERGE3().setMinInterval(MERGE_MIN_MS).setMaxInterval(MERGE_MAX_MS),
         new FD_ALL3().setInterval(HEARTBEAT_MS).setTimeout(SILENCE_MS),
@@ -320,7 +320,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
       // manager.
       view.getMembers().forEach(member -> idOf(member).ifPresent(id -> members.put(id, member)));
       addresses.putAll(members);
-      hearing.viewed(members.keySet());
+      contacts.viewed(members.keySet());
     }
   }
 
@@ -348,19 +348,19 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
 
   /// Records when each manager last sent anything; JGroups' heartbeats count too. Sits directly
   /// above TCP and changes nothing. Thread-safe.
-  static final class LastHeardProtocol extends Protocol {
+  static final class LastContactProtocol extends Protocol {
     private final String self;
     private final Function<Address, Optional<String>> idOf;
 
     /// Monotonic, by raft id.
-    private final ConcurrentMap<String, Long> heardNanos = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Long> lastContactNanos = new ConcurrentHashMap<>();
 
     /// When JGroups last removed a manager from the view; earlier messages no longer count.
     private final ConcurrentMap<String, Long> leftNanos = new ConcurrentHashMap<>();
 
     private volatile SortedSet<String> inView = new TreeSet<>();
 
-    LastHeardProtocol(String self, Function<Address, Optional<String>> idOf) {
+    LastContactProtocol(String self, Function<Address, Optional<String>> idOf) {
       this.self = self;
       this.idOf = idOf;
     }
@@ -370,7 +370,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     SortedSet<String> within(Duration limit) {
       var ids = new TreeSet<String>();
       long now = System.nanoTime();
-      heardNanos.forEach(
+      lastContactNanos.forEach(
           (id, at) -> {
             boolean isGone =
                 Optional.ofNullable(leftNanos.get(id)).filter(left -> left - at >= 0).isPresent();
@@ -384,7 +384,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     SortedMap<String, Duration> ages() {
       var ages = new TreeMap<String, Duration>();
       long now = System.nanoTime();
-      heardNanos.forEach((id, at) -> ages.put(id, Duration.ofNanos(Math.max(0, now - at))));
+      lastContactNanos.forEach((id, at) -> ages.put(id, Duration.ofNanos(Math.max(0, now - at))));
       return ages;
     }
 
@@ -401,21 +401,21 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
 
     @Override
     public Object up(Message message) {
-      heard(message.getSrc());
+      recordContact(message.getSrc());
       return up_prot.up(message);
     }
 
     @Override
     public void up(MessageBatch batch) {
-      heard(batch.sender());
+      recordContact(batch.sender());
       up_prot.up(batch);
     }
 
-    private void heard(Address from) {
+    private void recordContact(Address from) {
       if (from != null) {
         idOf.apply(from)
             .filter(id -> !id.equals(self))
-            .ifPresent(id -> heardNanos.put(id, System.nanoTime()));
+            .ifPresent(id -> lastContactNanos.put(id, System.nanoTime()));
       }
     }
   }

@@ -33,7 +33,7 @@ import skep.seal.SealKey.SealException;
 /// A bad record at the end is damage if the {@link AckRecord} says that the log was acknowledged
 /// beyond it. Otherwise the write was interrupted before anything in it was acknowledged, and the
 /// record is cut off. `forcedUpTo`, the durable size of the file when a record was written, gives
-/// the same answer for all but the last records, even without an AckRecord. Not thread-safe.
+/// the same result for all but the last records, even without an AckRecord. Not thread-safe.
 final class LogRecords {
   private static final System.Logger LOG = System.getLogger(LogRecords.class.getName());
   private static final byte[] FILE_MAGIC = {'S', 'K', 'E', 'P', 'R', 'A', 'F', 'T'};

@@ -156,7 +156,8 @@ final class MessageCodec {
         .i64(m.getFlowControlSequenceNumber());
     for (var entry : m.getLogEntries()) {
       if (out.size() > BATCH_BYTES) {
-        // MicroRaft limits a batch only by count. A request with fewer entries is valid: the answer
+        // MicroRaft limits a batch only by count. A request with fewer entries is valid: the
+        // response
         // says which entries were received.
         break;
       }

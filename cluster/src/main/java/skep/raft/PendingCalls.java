@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import skep.loop.EventLoop;
 
-/// Calls to MicroRaft that have no answer yet. Each one ends with an answer, after its time limit,
-/// or when the group stops. Loop thread only.
+/// Calls to MicroRaft that have no response yet. Each one ends with a response, after its time
+/// limit, or when the group stops. Loop thread only.
 final class PendingCalls {
   private final EventLoop loop;
   private final Duration limit;

@@ -37,7 +37,7 @@ import skep.raft.WireReader.MalformedException;
 /// times out requests votes again without a pre-vote, so a manager that was cut off causes an
 /// election when it returns; that is harmless.
 ///
-/// Loop thread only, except for {@link #receive} and {@link #heard}.
+/// Loop thread only, except for {@link #receive} and {@link #contactAges}.
 final class RaftCore implements Transport {
   private static final System.Logger LOG = System.getLogger(RaftCore.class.getName());
 
@@ -54,13 +54,13 @@ final class RaftCore implements Transport {
   private final LoopExecutor executor;
   private final TickClock clock;
   private final AdaptiveTimeouts timeouts;
-  private final EpochFilter lives;
+  private final EpochFilter epochFilter;
   private final SnapshotPause pause;
   private final RaftNodeImpl node;
   private final AtomicInteger queued = new AtomicInteger();
 
   /// When a message of each other manager was last handled, by raft id; monotonic.
-  private final ConcurrentMap<String, Long> heardNanos = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, Long> lastContactNanos = new ConcurrentHashMap<>();
 
   RaftCore(
       RaftGroupConfig config, RaftPorts ports, TickClock clock, RaftNodeReportListener listener) {
@@ -68,7 +68,7 @@ final class RaftCore implements Transport {
     this.clock = clock;
     this.timeouts = new AdaptiveTimeouts(config.timing());
     this.executor = new LoopExecutor(ports.loop(), config.timing().tick(), timeouts);
-    this.lives = new EpochFilter(ports.log().epoch(), ports);
+    this.epochFilter = new EpochFilter(ports.log().epoch(), ports);
     this.pause = new SnapshotPause(ports, clock, config.timing().tick());
     var builder =
         RaftNode.newBuilder()
@@ -149,7 +149,7 @@ final class RaftCore implements Transport {
   void receive(byte[] bytes) {
     RaftMessage message;
     try {
-      var admitted = lives.admitted(bytes);
+      var admitted = epochFilter.admitted(bytes);
       if (admitted.isEmpty()) {
         return;
       }
@@ -160,7 +160,7 @@ final class RaftCore implements Transport {
     }
     if (pause.isActive()) {
       // Otherwise the status would call the sender unreachable during every long snapshot.
-      heardNanos.put(ModelCodec.idOf(message.getSender()), ports.loop().nanoTime());
+      lastContactNanos.put(ModelCodec.idOf(message.getSender()), ports.loop().nanoTime());
     }
     if (queued.incrementAndGet() > MAX_QUEUED_MESSAGES) {
       queued.decrementAndGet();
@@ -176,21 +176,21 @@ final class RaftCore implements Transport {
   }
 
   /// Time since the last message of each other manager. Any thread.
-  SortedMap<String, Duration> heard() {
+  SortedMap<String, Duration> contactAges() {
     var ages = new TreeMap<String, Duration>();
     long now = ports.loop().nanoTime();
-    heardNanos.forEach((id, at) -> ages.put(id, Duration.ofNanos(Math.max(0, now - at))));
+    lastContactNanos.forEach((id, at) -> ages.put(id, Duration.ofNanos(Math.max(0, now - at))));
     return ages;
   }
 
   private void handle(RaftMessage message) {
     var sender = ModelCodec.idOf(message.getSender());
     long now = ports.loop().nanoTime();
-    heardNanos.put(sender, now);
+    lastContactNanos.put(sender, now);
     if (message instanceof AppendEntriesRequest
         || message instanceof AppendEntriesSuccessResponse) {
       boolean isGivenUp = node.state().leader() == null || node.state().term() > message.getTerm();
-      timeouts.heard(sender, message.getTerm(), isGivenUp, now);
+      timeouts.recordContact(sender, message.getTerm(), isGivenUp, now);
     }
     clock.slowDown(timeouts.slowdown(now));
     node.handle(message);
@@ -202,7 +202,7 @@ final class RaftCore implements Transport {
   @Override
   public void send(RaftEndpoint target, RaftMessage message) {
     if (!executor.isClosed()) {
-      var bytes = lives.outgoing(MessageCodec.encode(message));
+      var bytes = epochFilter.outgoing(MessageCodec.encode(message));
       pause.sent(ModelCodec.idOf(target), message, bytes);
       ports.transport().send(ModelCodec.idOf(target), bytes);
     }

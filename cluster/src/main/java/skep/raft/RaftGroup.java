@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import skep.raft.GroupStatus.LastHeard;
+import skep.raft.GroupStatus.LastContact;
 import skep.raft.LogStorage.LogEnd;
 import skep.raft.RaftCore.RaftLogging;
 import skep.raft.RaftGroupConfig.RaftPorts;
@@ -130,7 +130,7 @@ public final class RaftGroup {
             : Duration.ofNanos(ports.loop().nanoTime() - leaderLostNanos);
     return now.with(
         ports.transport().reachable(),
-        new LastHeard(core.heard(), ports.transport().heard(), leaderless));
+        new LastContact(core.contactAges(), ports.transport().contactAges(), leaderless));
   }
 
   /// This manager's newest entry, acknowledged or not.
@@ -201,7 +201,7 @@ public final class RaftGroup {
     try {
       ports.log().settle();
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "told to the listener of failures", e);
+      LOG.log(Level.DEBUG, "reported to the failure listener", e);
     }
   }
 
@@ -371,7 +371,7 @@ public final class RaftGroup {
         learners,
         new TreeMap<>(),
         new TreeSet<>(),
-        LastHeard.NONE);
+        LastContact.NONE);
   }
 
   private GroupStatus statusOf(RaftNodeReport report) {
@@ -404,7 +404,7 @@ public final class RaftGroup {
         learners(members),
         followers,
         new TreeSet<>(),
-        LastHeard.NONE);
+        LastContact.NONE);
   }
 
   private static RaftRole role(RaftNodeReport report) {

@@ -18,7 +18,7 @@ public interface RaftStateMachine {
   ///
   /// @param index of the log entry, from 1, rising, with gaps (the group's own entries are not
   ///   passed on)
-  /// @return the answer for the manager that proposed the command; ignored on others
+  /// @return the result for the manager that proposed the command; ignored on others
   byte[] apply(long index, byte[] command);
 
   /// The state after the last applied entry, as ordered chunks of at most 256 KiB.

@@ -34,5 +34,5 @@ public interface RaftTransport {
 
   /// Time since the last message of each other manager, of the group or of the transport itself. A
   /// manager that has sent none since this one started is absent.
-  SortedMap<String, Duration> heard();
+  SortedMap<String, Duration> contactAges();
 }

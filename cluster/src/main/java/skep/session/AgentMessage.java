@@ -202,7 +202,7 @@ public sealed interface AgentMessage {
     }
   }
 
-  /// The dispatcher's answer to {@link Hello}.
+  /// The dispatcher's response to {@link Hello}.
   ///
   /// @param heartbeat period between the agent's heartbeats
   /// @param managers `host:port` of every manager, to try when this one fails
@@ -335,8 +335,8 @@ public sealed interface AgentMessage {
     }
   }
 
-  /// Certificates for HTTPS with their keys, and the answers for certificate authorities: in a
-  /// session all first, then changes.
+  /// Certificates for HTTPS with their keys, and the ACME challenge responses: in a session all
+  /// first, then changes.
   ///
   /// @param revision of the swarm's state after this message; 0: more messages follow before it is
   ///   complete
@@ -367,7 +367,7 @@ public sealed interface AgentMessage {
   @Json
   record ReportTaken(@Json.Property("Number") long number) implements FromManager {}
 
-  /// Answer to a {@link Heartbeat}. An agent that gets none for three periods tries another
+  /// Response to a {@link Heartbeat}. An agent that gets none for three periods tries another
   /// manager.
   record HeartbeatTaken() implements FromManager {}
 
@@ -391,7 +391,7 @@ public sealed interface AgentMessage {
   /// A request about the node's containers. The node answers with an HTTP request of its own to the
   /// manager that asked, so a long answer neither delays heartbeats nor has to be split.
   ///
-  /// @param id names the answer; random, known only to the two nodes
+  /// @param id names the response; random, known only to the two nodes
   /// @param query first value of each name
   @Json
   record Call(

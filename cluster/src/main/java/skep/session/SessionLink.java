@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import skep.session.SessionLink.SessionHandler;
 
 /// An open connection between an agent and a manager. Never blocks. Messages on a broken or closed
-/// connection are dropped, and the handler is told once that it closed.
+/// connection are dropped, and the handler is notified once that it closed.
 public interface SessionLink {
 
   /// The peer's node id, from its certificate.

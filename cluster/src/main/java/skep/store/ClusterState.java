@@ -345,11 +345,11 @@ public record ClusterState(
     }
   }
 
-  /// The answer to a client's request. It is kept for a while, so a request that is repeated
-  /// because its answer was lost gets the same answer and is not carried out twice.
+  /// The response to a client's request. It is kept for a while, so a request that is repeated
+  /// because its response was lost gets the same response and is not carried out twice.
   ///
   /// @param requestId chosen by the client
-  /// @param result the answer: an id, or JSON
+  /// @param result the response: an id, or JSON
   @Json
   public record RequestOutcome(
       @Json.Property("RequestID") String requestId, @Json.Property("Result") String result) {}

@@ -32,7 +32,7 @@ import skep.transport.WebSocketLink.LinkSettings;
 /// certificate.
 public final class WebSocketConnector implements SessionConnector, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(WebSocketConnector.class.getName());
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final EventLoop loop;
   private final LinkSettings settings;
@@ -52,7 +52,7 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
     client.setMaxTextMessageSize(LinkSettings.MANAGER_MESSAGE_BYTES_MAX);
     client.setMaxFrameSize(LinkSettings.MANAGER_MESSAGE_BYTES_MAX);
     client.setIdleTimeout(Duration.ZERO);
-    client.setConnectTimeout(PATIENCE.toMillis());
+    client.setConnectTimeout(TIMEOUT.toMillis());
     client.setStopTimeout(0);
     // 8 idle threads otherwise
     client.getContainedBeans(QueuedThreadPool.class).forEach(pool -> pool.setMinThreads(1));
@@ -73,7 +73,7 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
     connector.setSelectors(1);
     connector.setSslContextFactory(ssl);
     connector.setExecutor(threads);
-    connector.setConnectTimeout(PATIENCE);
+    connector.setConnectTimeout(TIMEOUT);
     return new HttpClient(new HttpClientTransportOverHTTP(connector));
   }
 
@@ -81,12 +81,12 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
   public CompletableFuture<SessionLink> connect(String address, SessionHandler handler) {
     var link = new WebSocketLink(loop, handler, settings, "");
     var request = new ClientUpgradeRequest(URI.create("wss://" + address + WebSocketSessions.PATH));
-    request.setTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    request.setTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     try {
       return client
           .connect(link, request, new PeerReader(link))
           .thenCompose(_ -> link.opened())
-          .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+          .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .whenComplete(
               (_, failure) -> {
                 if (failure != null) {

@@ -47,7 +47,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
   private volatile String peerNodeId;
   private volatile String peerAddress = "";
   private volatile @Nullable Session session;
-  private volatile long heardAt;
+  private volatile long lastReceivedNanos;
 
   /// False while the loop handles a message; the peer's silence does not count then.
   private volatile boolean listening;
@@ -208,7 +208,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
   }
 
   private void listen() {
-    heardAt = loop.nanoTime();
+    lastReceivedNanos = loop.nanoTime();
     var open = session;
     if (open != null && open.isOpen()) {
       listening = true;
@@ -222,7 +222,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
     if (closing.get() || open == null) {
       return;
     }
-    long silence = listening ? loop.nanoTime() - heardAt : 0;
+    long silence = listening ? loop.nanoTime() - lastReceivedNanos : 0;
     if (silence > settings.deadAfter().toNanos()) {
       LOG.log(Level.INFO, () -> "link to " + peerNodeId + ": silent for too long, closing");
       abort();

@@ -23,11 +23,11 @@ import skep.outgoing.RetryAfter;
 /// Sends each notice as JSON in a POST request. Any status from 200 to 299 means that it has
 /// arrived. Problems never contain the address, which is a secret.
 public final class WebhookSender implements NoticeSender {
-  private final Duration patience;
+  private final Duration timeout;
 
-  /// @param patience with one request, until the end of its answer
-  public WebhookSender(Duration patience) {
-    this.patience = patience;
+  /// @param timeout for one request, until the end of its response
+  public WebhookSender(Duration timeout) {
+    this.timeout = timeout;
   }
 
   @Override
@@ -49,7 +49,7 @@ public final class WebhookSender implements NoticeSender {
   /// Stops at the first problem, so that notices arrive in order.
   private Delivery sendAll(URI url, List<Notice> notices) {
     var received = new ArrayList<String>();
-    try (var http = new OutgoingHttp(System.getenv(), patience)) {
+    try (var http = new OutgoingHttp(System.getenv(), timeout)) {
       for (var notice : notices) {
         var response = http.send(request(url, notice), BodyHandlers.discarding());
         int status = response.statusCode();

@@ -42,7 +42,7 @@ class HostCheckTest {
     assertThat(check(nodeOf("ours"), nodeOf("other")))
         .isEqualTo(
             new NameResult.Elsewhere(
-                "DNS of app.test leads to 127.0.0.1, which is no node of this swarm"));
+                "DNS of app.test leads to 127.0.0.1, which is not a node of this swarm"));
   }
 
   @Test

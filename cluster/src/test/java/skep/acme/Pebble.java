@@ -14,10 +14,10 @@ import java.util.List;
 import skep.ca.web.WebKey;
 import skep.model.ClusterSpec.AcmeConfig;
 
-/// Let's Encrypt's authority for tests, with its DNS server, which leads all names to this host.
+/// Let's Encrypt's CA for tests, with its DNS server, which leads all names to this host.
 ///
-/// @param httpPort on which it expects the answers to HTTP-01
-/// @param tlsPort on which it expects the answers to TLS-ALPN-01
+/// @param httpPort on which it expects the responses to HTTP-01
+/// @param tlsPort on which it expects the responses to TLS-ALPN-01
 record Pebble(Process dns, Process server, Path log, AcmeConfig config, int httpPort, int tlsPort)
     implements AutoCloseable {
   static final Path PROGRAM = Path.of("/usr/bin/pebble");

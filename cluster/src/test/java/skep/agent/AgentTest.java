@@ -112,12 +112,12 @@ class AgentTest implements AgentListener {
       managers.assign(Tasks.assigned("t" + i, "nginx:1"));
     }
     world.runFor(Duration.ofSeconds(2));
-    managers.heard.clear();
+    managers.received.clear();
 
     world.runFor(Duration.ofMillis(600));
 
     assertThat(List.of("t1", "t2", "t3", "t4")).allMatch(id -> isAt(id, TaskState.RUNNING));
-    assertThat(managers.heard).filteredOn(AgentMessage.Report.class::isInstance).hasSize(2);
+    assertThat(managers.received).filteredOn(AgentMessage.Report.class::isInstance).hasSize(2);
   }
 
   @Test
@@ -132,17 +132,17 @@ class AgentTest implements AgentListener {
   }
 
   @Test
-  void managers_of_an_earlier_life_of_the_swarm_are_not_heeded() {
+  void managers_of_an_earlier_epoch_of_the_swarm_are_not_heeded() {
     world.runFor(SOON);
     managers.epoch = new Epoch(2, "x");
     managers.cut();
     world.runFor(SOON);
     assertThat(epochs).containsExactly(new Epoch(2, "x"));
-    assertThat(managers.heard).noneMatch(AgentMessage.AgentEpoch.class::isInstance);
+    assertThat(managers.received).noneMatch(AgentMessage.AgentEpoch.class::isInstance);
 
     managers.epoch = Epoch.FIRST;
     managers.session = Optional.empty();
-    managers.heard.clear();
+    managers.received.clear();
     managers.cut();
     managers.dialled.clear();
     agent.stop();
@@ -150,7 +150,7 @@ class AgentTest implements AgentListener {
     agent = newAgent();
     agent.start();
     world.runFor(SOON);
-    assertThat(managers.heard).contains(new AgentMessage.AgentEpoch(new Epoch(2, "x")));
+    assertThat(managers.received).contains(new AgentMessage.AgentEpoch(new Epoch(2, "x")));
     managers.tell(new AgentMessage.NodeRemoved());
     world.runFor(LONG);
 
@@ -163,7 +163,7 @@ class AgentTest implements AgentListener {
   }
 
   @Test
-  void of_two_lives_begun_at_once_the_first_seen_counts() {
+  void of_two_epochs_begun_at_once_the_first_seen_counts() {
     managers.epoch = new Epoch(2, "x");
     world.runFor(SOON);
     managers.epoch = new Epoch(2, "y");
@@ -183,7 +183,7 @@ class AgentTest implements AgentListener {
     await(() -> isAt("t1", TaskState.FAILED));
 
     var states =
-        managers.heard.stream()
+        managers.received.stream()
             .filter(AgentMessage.Report.class::isInstance)
             .flatMap(report -> ((AgentMessage.Report) report).statuses().stream())
             .map(observed -> observed.status().state())
@@ -287,7 +287,7 @@ class AgentTest implements AgentListener {
   }
 
   @Test
-  void tasks_keep_running_without_a_manager_and_their_end_is_told_to_the_next() {
+  void tasks_keep_running_without_a_manager_and_their_end_is_reported_to_the_next() {
     runTask("t1");
     runTask("t2");
     managers.down.addAll(FakeManagers.ADDRESSES);
@@ -345,7 +345,7 @@ class AgentTest implements AgentListener {
     world.runFor(FakeManagers.HEARTBEAT.multipliedBy(6));
 
     assertThat(managers.dialled.size()).isGreaterThan(before);
-    // A host without power takes all the patience there is: the others first.
+    // A host without power uses up the whole timeout, so the others are tried first.
     assertThat(managers.dialled.get(before)).isNotEqualTo(managers.leader);
   }
 
@@ -363,7 +363,7 @@ class AgentTest implements AgentListener {
     engine.up();
     await(() -> isAt("t2", TaskState.FAILED) && isAt("t3", TaskState.RUNNING));
     assertThat(isAt("t1", TaskState.RUNNING)).isTrue();
-    assertThat(managers.heard).anyMatch(AgentMessage.Described.class::isInstance);
+    assertThat(managers.received).anyMatch(AgentMessage.Described.class::isInstance);
   }
 
   @Test
@@ -382,7 +382,7 @@ class AgentTest implements AgentListener {
     agent.leave(() -> isRemoved = true);
     await(() -> isRemoved);
 
-    assertThat(managers.heard).contains(new AgentMessage.Goodbye());
+    assertThat(managers.received).contains(new AgentMessage.Goodbye());
     assertThat(engine.phase("t1")).isEmpty();
   }
 

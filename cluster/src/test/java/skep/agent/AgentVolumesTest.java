@@ -96,7 +96,7 @@ class AgentVolumesTest {
   }
 
   private List<SortedMap<String, VolumeCopy>> reports() {
-    return managers.heard.stream()
+    return managers.received.stream()
         .filter(AgentMessage.Volumes.class::isInstance)
         .map(message -> ((AgentMessage.Volumes) message).copies())
         .toList();
@@ -199,7 +199,7 @@ class AgentVolumesTest {
   @Test
   void an_older_manager_gets_no_list() {
     managers.level = 1;
-    managers.heard.clear();
+    managers.received.clear();
     managers.cut();
     settle();
     assign(task("t1"));

@@ -108,7 +108,7 @@ final class FakeEngine implements Engine {
         old.written());
   }
 
-  private <T> CompletableFuture<T> after(Duration delay, Supplier<T> answer) {
+  private <T> CompletableFuture<T> after(Duration delay, Supplier<T> result) {
     var future = new CompletableFuture<T>();
     running++;
     maxRunning = Math.max(running, maxRunning);
@@ -122,7 +122,7 @@ final class FakeEngine implements Engine {
             return;
           }
           try {
-            future.complete(answer.get());
+            future.complete(result.get());
           } catch (EngineException refused) {
             future.completeExceptionally(refused);
           }

@@ -28,7 +28,7 @@ final class FakeManagers implements SessionConnector {
   private static final Duration LATENCY = Duration.ofMillis(5);
 
   private final SimScheduler world;
-  final List<AgentMessage> heard = new ArrayList<>();
+  final List<AgentMessage> received = new ArrayList<>();
   final List<String> dialled = new ArrayList<>();
   final Map<String, Task> tasks = new LinkedHashMap<>();
   final Map<String, TaskStatus> statuses = new LinkedHashMap<>();
@@ -91,7 +91,7 @@ final class FakeManagers implements SessionConnector {
   }
 
   private void answer(Link link, AgentMessage message) {
-    heard.add(message);
+    received.add(message);
     switch (message) {
       case AgentMessage.Hello _ -> hello(link);
       case AgentMessage.Heartbeat _ -> {
@@ -114,7 +114,8 @@ final class FakeManagers implements SessionConnector {
           AgentMessage.IngressTraffic _,
           AgentMessage.CertificatesServed _,
           AgentMessage.OverlayServed _ -> {}
-      case AgentMessage.FromManager said -> throw new AssertionError("an agent said " + said);
+      case AgentMessage.FromManager unexpected ->
+          throw new AssertionError("an agent sent " + unexpected);
     }
   }
 

@@ -29,8 +29,8 @@ class IngressSubscriberTest {
   private final SimScheduler world = new SimScheduler(1);
   private final SimLoop loop = world.process("n1");
   private final FakeIngress ingress = new FakeIngress();
-  private final List<FromAgent> said = new ArrayList<>();
-  private final IngressSubscriber clerk = new IngressSubscriber(loop, ingress, said::add);
+  private final List<FromAgent> sent = new ArrayList<>();
+  private final IngressSubscriber clerk = new IngressSubscriber(loop, ingress, sent::add);
 
   IngressSubscriberTest() {
     clerk.connected();
@@ -91,12 +91,12 @@ class IngressSubscriberTest {
   void a_version_is_acknowledged_once_it_is_served() {
     assertThat(clerk.received(whole(7, 80))).isTrue();
     world.runFor(Duration.ofMillis(50));
-    assertThat(said).isEmpty();
+    assertThat(sent).isEmpty();
 
     settle();
 
     assertThat(ingress.served).containsExactly(new IngressTable(7, routes(80)));
-    assertThat(said).containsExactly(new IngressServed(7, List.of(), List.of()));
+    assertThat(sent).containsExactly(new IngressServed(7, List.of(), List.of()));
   }
 
   @Test
@@ -108,7 +108,7 @@ class IngressSubscriberTest {
     settle();
 
     assertThat(ingress.served.getLast()).isEqualTo(new IngressTable(9, routes(80, 443)));
-    assertThat(said).contains(new IngressServed(9, List.of(), List.of()));
+    assertThat(sent).contains(new IngressServed(9, List.of(), List.of()));
   }
 
   @Test
@@ -164,28 +164,28 @@ class IngressSubscriberTest {
     clerk.connected();
     settle();
 
-    assertThat(said).isEmpty();
+    assertThat(sent).isEmpty();
     assertThat(clerk.received(change(8, 7, 80))).isFalse();
     assertThat(clerk.received(whole(3, 81))).isTrue();
     settle();
     assertThat(ingress.served.getLast()).isEqualTo(new IngressTable(3, routes(81)));
-    assertThat(said).containsExactly(new IngressServed(3, List.of(), List.of()));
+    assertThat(sent).containsExactly(new IngressServed(3, List.of(), List.of()));
   }
 
   @Test
-  void a_port_that_cannot_be_opened_is_told_and_tried_again() {
+  void a_port_that_cannot_be_opened_is_reported_and_tried_again() {
     ingress.faults = List.of(FAULT);
     clerk.received(whole(7, 80));
     settle();
-    assertThat(said).containsExactly(new IngressServed(7, List.of(FAULT), List.of()));
+    assertThat(sent).containsExactly(new IngressServed(7, List.of(FAULT), List.of()));
 
     ingress.faults = List.of();
     world.runFor(Duration.ofSeconds(3));
 
-    assertThat(said.getLast()).isEqualTo(new IngressServed(7, List.of(), List.of()));
-    said.clear();
+    assertThat(sent.getLast()).isEqualTo(new IngressServed(7, List.of(), List.of()));
+    sent.clear();
     world.runFor(Duration.ofSeconds(10));
-    assertThat(said).isEmpty();
+    assertThat(sent).isEmpty();
   }
 
   @Test
@@ -203,23 +203,23 @@ class IngressSubscriberTest {
   }
 
   @Test
-  void counters_are_told_when_they_move() {
+  void counters_are_reported_when_they_move() {
     ingress.traffic = List.of(new PortCounters(PublishedPort.tcp(80), 1, 0, 0, 9, 9, List.of()));
     world.runFor(Duration.ofSeconds(10));
 
-    assertThat(said).containsExactly(new IngressTraffic(ingress.traffic, List.of(), List.of()));
+    assertThat(sent).containsExactly(new IngressTraffic(ingress.traffic, List.of(), List.of()));
   }
 
   @Test
   void a_node_that_leaves_answers_nothing() {
     clerk.received(whole(7, 80));
     settle();
-    said.clear();
+    sent.clear();
 
     clerk.clear();
     settle();
 
     assertThat(ingress.served.getLast().routes()).isEmpty();
-    assertThat(said).isEmpty();
+    assertThat(sent).isEmpty();
   }
 }

@@ -25,9 +25,9 @@ import skep.sim.SimScheduler;
 class OverlaySubscriberTest {
   private final SimScheduler world = new SimScheduler(1);
   private final TroubledOverlay overlay = new TroubledOverlay();
-  private final List<FromAgent> said = new ArrayList<>();
+  private final List<FromAgent> sent = new ArrayList<>();
   private final OverlaySubscriber subscriber =
-      new OverlaySubscriber(world.process("n1"), overlay, said::add);
+      new OverlaySubscriber(world.process("n1"), overlay, sent::add);
 
   /// Networks whose problems come and go.
   private static final class TroubledOverlay implements Overlay {
@@ -50,15 +50,15 @@ class OverlaySubscriberTest {
     }
 
     @Override
-    public void onProblems(Consumer<SortedMap<String, String>> told) {
-      listener = told;
+    public void onProblems(Consumer<SortedMap<String, String>> onChange) {
+      listener = onChange;
     }
   }
 
   private List<FromAgent> told() {
     world.runFor(Duration.ofMillis(10));
-    var all = List.copyOf(said);
-    said.clear();
+    var all = List.copyOf(sent);
+    sent.clear();
     return all;
   }
 

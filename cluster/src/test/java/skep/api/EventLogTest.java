@@ -43,7 +43,7 @@ class EventLogTest {
   }
 
   @Test
-  void changes_are_told_in_order_with_their_object() throws InterruptedException {
+  void changes_are_reported_in_order_with_their_object() throws InterruptedException {
     put("a");
     put("a");
     write(draft -> draft.remove(Service.KIND, "a"));
@@ -135,7 +135,7 @@ class EventLogTest {
   }
 
   @Test
-  void secrets_are_not_told() throws InterruptedException {
+  void secrets_are_not_reported() throws InterruptedException {
     write(SampleSwarm::fill);
     var log2 = new EventLog(ClusterState.EMPTY, InstantSource.fixed(SampleSwarm.T));
     var draft = new Draft(ClusterState.EMPTY);

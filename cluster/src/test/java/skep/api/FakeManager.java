@@ -81,7 +81,7 @@ public final class FakeManager implements ManagerAccess {
     return AS_OF;
   }
 
-  /// Who answers was heard of just now, the others never.
+  /// A reachable member was in contact just now, the others never.
   @Override
   public GroupView group() {
     return new GroupView(
@@ -97,20 +97,20 @@ public final class FakeManager implements ManagerAccess {
   }
 
   private GroupView.Member seen(GroupView.Member member) {
-    Optional<Duration> heard =
+    Optional<Duration> sinceContact =
         member.isLinked() ? Optional.of(Duration.ofMillis(20)) : Optional.empty();
     return new GroupView.Member(
         member.id(),
         member.voter(),
         member.isLinked(),
-        heard,
-        heard,
+        sinceContact,
+        sinceContact,
         Optional.of(group.commitIndex()).filter(_ -> group.isLeader()));
   }
 
   @Override
-  public CertificateLife certificate() {
-    return new CertificateLife(AS_OF, AS_OF.plus(Duration.ofDays(90)));
+  public CertificateValidity certificate() {
+    return new CertificateValidity(AS_OF, AS_OF.plus(Duration.ofDays(90)));
   }
 
   @Override

@@ -57,7 +57,7 @@ class JoinTokenTest {
   }
 
   @Test
-  void a_token_of_docker_swarm_is_told_apart() {
+  void a_token_of_docker_swarm_is_recognized() {
     assertThatThrownBy(() -> JoinToken.parse("SWMTKN-1-" + DIGEST + "-" + SECRET))
         .isInstanceOf(CaException.class)
         .hasMessage(
@@ -78,9 +78,9 @@ class JoinTokenTest {
   @Test
   void another_root_is_refused_with_the_expected_digest() throws Exception {
     var zeros = JoinToken.parse("SKEPTKN-1-" + "0".repeat(48) + "zz-" + SECRET);
-    var stranger = new TestSwarm("swarm1").ca.certificatePem();
+    var foreignRoot = new TestSwarm("swarm1").ca.certificatePem();
 
-    assertThatThrownBy(() -> zeros.verifiedRoot(stranger))
+    assertThatThrownBy(() -> zeros.verifiedRoot(foreignRoot))
         .isInstanceOf(CaException.class)
         .hasMessage("remote CA does not match fingerprint. Expected: " + "0".repeat(61) + "50f");
   }

@@ -143,7 +143,7 @@ class NodeIdentityTest {
   }
 
   @Test
-  void renewal_is_due_between_half_and_four_fifths_of_the_life() throws Exception {
+  void renewal_is_due_between_half_and_four_fifths_of_the_validity() throws Exception {
     var identity = SWARM.node("node1", NodeRole.WORKER);
     var random = new Random(1);
 

@@ -24,7 +24,7 @@ class RootCaTest {
   private static final Duration NINETY_DAYS = Duration.ofDays(90);
 
   @Test
-  void a_root_is_a_self_signed_authority_for_twenty_years() throws Exception {
+  void a_root_is_a_self_signed_ca_for_twenty_years() throws Exception {
     var root = SWARM.ca.certificate();
 
     root.verify(root.getPublicKey());

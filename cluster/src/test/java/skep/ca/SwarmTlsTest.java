@@ -58,20 +58,20 @@ class SwarmTlsTest {
     var other = new TestSwarm("swarm1");
     var both = List.of(SWARM.ca.certificate(), other.ca.certificate());
     var member = tls(SWARM.node("m1", NodeRole.MANAGER)).mutual(ANY);
-    var stranger = tls(other.node("m2", NodeRole.MANAGER).withRoots(both)).mutual(ANY);
+    var foreign = tls(other.node("m2", NodeRole.MANAGER).withRoots(both)).mutual(ANY);
 
-    assertThat(connect(member, stranger).refusals()).contains("not trusted in this swarm");
-    assertThat(connect(stranger, member).refusals()).contains("not trusted in this swarm");
+    assertThat(connect(member, foreign).refusals()).contains("not trusted in this swarm");
+    assertThat(connect(foreign, member).refusals()).contains("not trusted in this swarm");
   }
 
   @Test
   void a_certificate_for_another_swarm_is_refused_even_under_our_root() throws Exception {
     var subject = new PeerIdentity("m2", NodeRole.MANAGER, "swarm2");
     var member = tls(SWARM.node("m1", NodeRole.MANAGER)).mutual(ANY);
-    var stranger = tls(SWARM.node(subject, NOW)).mutual(ANY);
+    var foreign = tls(SWARM.node(subject, NOW)).mutual(ANY);
 
-    assertThat(connect(member, stranger).refusals()).contains("belongs to another swarm");
-    assertThat(connect(stranger, member).refusals()).contains("belongs to another swarm");
+    assertThat(connect(member, foreign).refusals()).contains("belongs to another swarm");
+    assertThat(connect(foreign, member).refusals()).contains("belongs to another swarm");
   }
 
   /// Else the node would be shut out for as long as that clock was ahead.
@@ -217,20 +217,20 @@ class SwarmTlsTest {
   }
 
   @Test
-  void a_joiner_sends_its_token_to_no_worker_and_no_stranger() throws Exception {
+  void a_joiner_sends_its_token_to_no_worker_and_no_other_swarm() throws Exception {
     var joiner = SwarmTls.trusting(SWARM.ca.certificate(), clock);
     var worker = tls(SWARM.node("w1", NodeRole.WORKER));
-    var stranger = tls(new TestSwarm("swarm1").node("m1", NodeRole.MANAGER));
+    var foreign = tls(new TestSwarm("swarm1").node("m1", NodeRole.MANAGER));
 
     assertThat(welcome(worker, joiner).refusals()).contains("may not do this as swarm-worker");
-    assertThat(welcome(stranger, joiner).refusals()).contains("not trusted in this swarm");
+    assertThat(welcome(foreign, joiner).refusals()).contains("not trusted in this swarm");
   }
 
   @Test
   void the_root_can_be_fetched_from_a_server_not_yet_trusted() throws Exception {
-    var stranger = tls(new TestSwarm("swarm1").node("m1", NodeRole.MANAGER));
+    var foreign = tls(new TestSwarm("swarm1").node("m1", NodeRole.MANAGER));
 
-    assertThat(welcome(stranger, SwarmTls.fetchingRoot()).refusals()).isEmpty();
+    assertThat(welcome(foreign, SwarmTls.fetchingRoot()).refusals()).isEmpty();
   }
 
   @Test

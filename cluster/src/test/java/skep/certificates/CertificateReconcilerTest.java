@@ -35,7 +35,7 @@ class CertificateReconcilerTest {
         : certificate.withRenewAt(Optional.of(end.minus(Duration.ofDays(30))));
   }
 
-  /// The steps, and after how long to look again.
+  /// The steps, and the delay until the next check.
   private String plan(long served) {
     var plan = CertificateReconciler.plan(world.state(), hosts, served, world.now());
     var steps =
@@ -90,7 +90,7 @@ class CertificateReconcilerTest {
   }
 
   @Test
-  void the_authority_is_asked_when_every_node_knows_the_answer() {
+  void the_ca_is_asked_when_every_node_serves_the_challenge() {
     hosts.put(HOST, CertificateSource.ACME);
     world.put(
         Certificate.of("c1", world.now(), HOST, CertificateSource.ACME)
@@ -119,7 +119,7 @@ class CertificateReconcilerTest {
   }
 
   @Test
-  void the_authority_is_asked_for_advice_daily() {
+  void the_ca_is_asked_for_advice_daily() {
     hosts.put(HOST, CertificateSource.ACME);
     var advised = certificate(CertificateSource.ACME, 90);
     world.put(advised.withAdviceAt(Optional.of(world.now().plus(Duration.ofHours(1)))));
@@ -164,7 +164,7 @@ class CertificateReconcilerTest {
   }
 
   @Test
-  void a_certificate_of_another_authority_is_replaced() {
+  void a_certificate_of_another_ca_is_replaced() {
     hosts.put(HOST, CertificateSource.ACME);
     var ordered = certificate(CertificateSource.ACME, 90);
 

@@ -19,7 +19,7 @@ import skep.sim.SimScheduler;
 import skep.store.Draft;
 import skep.store.StoredObjects;
 
-/// A dispatcher of the swarm's second life.
+/// A dispatcher of the swarm's second epoch.
 class DispatcherEpochTest {
   private static final Epoch SECOND = new Epoch(2, "x");
 
@@ -38,14 +38,14 @@ class DispatcherEpochTest {
     world.runFor(Duration.ofMillis(100));
   }
 
-  private List<AgentMessage> heardAfter(AgentMessage... said) {
+  private List<AgentMessage> receivedAfter(AgentMessage... messages) {
     var link = new FakeLink("n1", loop, dispatcher);
-    for (var message : said) {
+    for (var message : messages) {
       link.say(message);
     }
     world.runFor(Duration.ofMillis(100));
-    var heard = link.heard();
-    return link.isClosed() ? List.of() : heard;
+    var received = link.received();
+    return link.isClosed() ? List.of() : received;
   }
 
   private static Hello hello() {
@@ -53,22 +53,22 @@ class DispatcherEpochTest {
   }
 
   @Test
-  void the_life_it_speaks_for_is_the_first_it_says() {
-    assertThat(heardAfter(hello()))
+  void its_first_message_is_its_epoch() {
+    assertThat(receivedAfter(hello()))
         .startsWith(new ManagerEpoch(SECOND))
         .anyMatch(Welcome.class::isInstance);
   }
 
   @Test
-  void an_agent_of_this_or_an_earlier_life_is_welcome() {
-    assertThat(heardAfter(new AgentEpoch(SECOND), hello())).anyMatch(Welcome.class::isInstance);
-    assertThat(heardAfter(new AgentEpoch(new Epoch(1, "")), hello()))
+  void an_agent_of_this_or_an_earlier_epoch_is_welcome() {
+    assertThat(receivedAfter(new AgentEpoch(SECOND), hello())).anyMatch(Welcome.class::isInstance);
+    assertThat(receivedAfter(new AgentEpoch(new Epoch(1, "")), hello()))
         .anyMatch(Welcome.class::isInstance);
   }
 
   @Test
-  void an_agent_that_has_seen_a_newer_or_another_life_is_let_go() {
-    assertThat(heardAfter(new AgentEpoch(new Epoch(3, "y")), hello())).isEmpty();
-    assertThat(heardAfter(new AgentEpoch(new Epoch(2, "y")), hello())).isEmpty();
+  void an_agent_that_has_seen_a_newer_or_another_epoch_is_let_go() {
+    assertThat(receivedAfter(new AgentEpoch(new Epoch(3, "y")), hello())).isEmpty();
+    assertThat(receivedAfter(new AgentEpoch(new Epoch(2, "y")), hello())).isEmpty();
   }
 }

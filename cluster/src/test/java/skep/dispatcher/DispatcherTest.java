@@ -55,7 +55,7 @@ class DispatcherTest {
       new LeaderLoop(loop, store, () -> "id%04d".formatted(++idsMade));
   private final Dispatcher dispatcher = new Dispatcher(loop, store, leader);
 
-  /// Managers m1 and m2, and the worker n1 that has not been heard of yet.
+  /// Managers m1 and m2, and the worker n1 that has not connected yet.
   DispatcherTest() {
     var draft = new Draft(store.state());
     draft.put(StoredObjects.cluster());
@@ -92,7 +92,7 @@ class DispatcherTest {
     var link = link(nodeId);
     link.say(hello(nodeId));
     settle();
-    link.heard();
+    link.received();
     return link;
   }
 
@@ -128,7 +128,7 @@ class DispatcherTest {
 
     assertThat(bad.isClosed()).isTrue();
     assertThat(status("n1").state()).isEqualTo(NodeState.DISCONNECTED);
-    assertThat(good.heard()).containsExactly(new HeartbeatTaken());
+    assertThat(good.received()).containsExactly(new HeartbeatTaken());
     assertThat(welcomed("n1").isClosed()).isFalse();
     assertThat(status("n1").state()).isEqualTo(NodeState.READY);
   }
@@ -138,7 +138,7 @@ class DispatcherTest {
     var link = link("n1");
     settle();
 
-    assertThat(link.heard())
+    assertThat(link.received())
         .containsExactly(new NotLeader(Optional.of("m2:2377"), List.of("m1:2377", "m2:2377")));
     assertThat(link.isClosed()).isTrue();
   }
@@ -148,12 +148,12 @@ class DispatcherTest {
     store.lead(true);
     var link = link("n1");
     link.say(hello("n1"));
-    var stranger = link("stranger");
-    stranger.say(hello("stranger"));
+    var unknown = link("unknown");
+    unknown.say(hello("unknown"));
     world.runFor(Duration.ofMillis(1));
 
-    assertThat(link.heard()).hasOnlyElementsOfType(NotLeader.class).hasSize(1);
-    assertThat(stranger.heard()).hasOnlyElementsOfType(NotLeader.class).hasSize(1);
+    assertThat(link.received()).hasOnlyElementsOfType(NotLeader.class).hasSize(1);
+    assertThat(unknown.received()).hasOnlyElementsOfType(NotLeader.class).hasSize(1);
     assertThat(link.isClosed()).isTrue();
   }
 
@@ -161,11 +161,11 @@ class DispatcherTest {
   void a_node_that_is_not_in_the_swarm_is_told_that_it_was_removed() {
     lead();
 
-    var link = link("stranger");
-    link.say(hello("stranger"));
+    var link = link("unknown");
+    link.say(hello("unknown"));
     settle();
 
-    assertThat(link.heard()).containsExactly(new NodeRemoved());
+    assertThat(link.received()).containsExactly(new NodeRemoved());
     assertThat(link.isClosed()).isTrue();
   }
 
@@ -179,7 +179,7 @@ class DispatcherTest {
     link.say(hello("n1"));
     settle();
 
-    var heard = link.heard();
+    var heard = link.received();
     assertThat(heard.getFirst())
         .isEqualTo(
             new Welcome(Duration.ofSeconds(1), List.of("m1:2377", "m2:2377"), Feature.LEVEL, ""));
@@ -200,12 +200,12 @@ class DispatcherTest {
     var link = link("n1");
     link.say(hello("n1"));
     settle();
-    link.heard();
+    link.received();
     var cluster = store.state().cluster().orElseThrow();
     for (var address : List.of("0.0.0.0:9323", "")) {
       put(cluster.withSpec(cluster.spec().withMetricsAddress(Optional.of(address))));
       settle();
-      assertThat(link.heard())
+      assertThat(link.received())
           .containsExactly(
               new Welcome(
                   Duration.ofSeconds(1), List.of("m1:2377", "m2:2377"), Feature.LEVEL, address));
@@ -305,7 +305,7 @@ class DispatcherTest {
   }
 
   private static List<Assignments> assignments(FakeLink link) {
-    return link.heard().stream()
+    return link.received().stream()
         .filter(Assignments.class::isInstance)
         .map(Assignments.class::cast)
         .toList();
@@ -325,7 +325,8 @@ class DispatcherTest {
     link.say(new AgentMessage.Report(9, List.of()));
     settle();
 
-    assertThat(link.heard()).containsExactly(new HeartbeatTaken(), new AgentMessage.ReportTaken(9));
+    assertThat(link.received())
+        .containsExactly(new HeartbeatTaken(), new AgentMessage.ReportTaken(9));
   }
 
   @Test
@@ -448,8 +449,8 @@ class DispatcherTest {
     first.say(new Heartbeat(true));
     second.say(new Heartbeat(true));
     settle();
-    assertThat(first.heard()).isEmpty();
-    assertThat(second.heard()).containsExactly(new HeartbeatTaken());
+    assertThat(first.received()).isEmpty();
+    assertThat(second.received()).containsExactly(new HeartbeatTaken());
   }
 
   @Test
@@ -503,7 +504,7 @@ class DispatcherTest {
     settle();
 
     for (var link : List.of(one, two)) {
-      assertThat(link.heard())
+      assertThat(link.received())
           .containsExactly(new NotLeader(Optional.of("m2:2377"), List.of("m1:2377", "m2:2377")));
       assertThat(link.isClosed()).isTrue();
     }
@@ -518,7 +519,7 @@ class DispatcherTest {
     var _ = leader.submit("r1", new ControlRequest.RemoveNode("n1", true));
     settle();
 
-    assertThat(link.heard()).contains(new NodeRemoved());
+    assertThat(link.received()).contains(new NodeRemoved());
     assertThat(link.isClosed()).isTrue();
   }
 
@@ -551,8 +552,10 @@ class DispatcherTest {
   private static List<String> logins(List<AgentMessage> heard) {
     return heard.stream()
         .flatMap(
-            said ->
-                said instanceof Assignments given ? given.tasks().stream() : Stream.<Task>empty())
+            message ->
+                message instanceof Assignments given
+                    ? given.tasks().stream()
+                    : Stream.<Task>empty())
         .flatMap(task -> task.spec().containerSpec().pullOptions().stream())
         .map(PullOptions::registryAuth)
         .distinct()
@@ -584,7 +587,7 @@ class DispatcherTest {
     assertThat(greeted("n1", 0)).as("an earlier version of skep").doesNotContain(file);
     var heard = greeted("n1", Feature.LEVEL);
     assertThat(heard)
-        .filteredOn(said -> said.equals(file) || said instanceof Assignments)
+        .filteredOn(message -> message.equals(file) || message instanceof Assignments)
         .first()
         .as("before its task")
         .isEqualTo(file);
@@ -598,7 +601,7 @@ class DispatcherTest {
     var link = link(nodeId);
     link.say(new Hello(hello(nodeId).description().withLevel(level)));
     settle();
-    return link.heard();
+    return link.received();
   }
 
   @Test

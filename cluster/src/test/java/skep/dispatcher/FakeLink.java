@@ -40,21 +40,21 @@ final class FakeLink implements SessionLink {
     }
   }
 
-  /// What the manager said since the last call.
-  List<AgentMessage> heard() {
+  /// What the manager sent since the last call.
+  List<AgentMessage> received() {
     var all = List.copyOf(sent);
     sent.clear();
     return all;
   }
 
-  /// What the manager said of the ingress since the last call.
+  /// What the manager sent about the ingress since the last call.
   List<AgentMessage.IngressRoutes> tables() {
     var all = List.copyOf(tables);
     tables.clear();
     return all;
   }
 
-  /// From where other nodes come, as the manager said each time.
+  /// The other nodes' source addresses in each message from the manager.
   List<List<String>> addresses() {
     return List.copyOf(addresses);
   }

@@ -117,7 +117,7 @@ class IngressPublisherTest {
   }
 
   @Test
-  void nodes_hear_from_where_the_others_come_once_all_have_said_it() {
+  void nodes_hear_from_where_the_others_come_once_all_have_reported_it() {
     var link = new FakeLink("n1", loop, dispatcher);
     link.say(new Hello(described("192.0.2.1/24", "10.0.0.1/8")));
     settle();
@@ -242,7 +242,7 @@ class IngressPublisherTest {
   private FakeLink serving(String nodeId) {
     var link = joined(nodeId);
     serves(link);
-    link.heard();
+    link.received();
     return link;
   }
 
@@ -267,16 +267,16 @@ class IngressPublisherTest {
   }
 
   private static List<Assignments> assignments(FakeLink link) {
-    return link.heard().stream()
+    return link.received().stream()
         .filter(Assignments.class::isInstance)
         .map(Assignments.class::cast)
         .toList();
   }
 
-  private static boolean isTold(FakeLink link, String task, TaskState desired) {
+  private static boolean isAssigned(FakeLink link, String task, TaskState desired) {
     return assignments(link).stream()
         .flatMap(message -> message.tasks().stream())
-        .anyMatch(told -> told.id().equals(task) && told.desiredState() == desired);
+        .anyMatch(sent -> sent.id().equals(task) && sent.desiredState() == desired);
   }
 
   private static List<String> tasks(PortRoute route) {
@@ -284,13 +284,13 @@ class IngressPublisherTest {
   }
 
   @Test
-  void a_node_is_told_the_whole_table_then_changes() {
+  void a_node_is_sent_the_whole_table_then_changes() {
     var link = joined("n1");
 
-    var told = link.tables();
-    assertThat(told.getFirst().base()).as("the whole").isZero();
-    assertThat(told.getLast().base()).as("n1's address").isEqualTo(told.getFirst().version());
-    var route = told.getLast().routes().getFirst();
+    var sent = link.tables();
+    assertThat(sent.getFirst().base()).as("the whole").isZero();
+    assertThat(sent.getLast().base()).as("n1's address").isEqualTo(sent.getFirst().version());
+    var route = sent.getLast().routes().getFirst();
     assertThat(route.published()).isEqualTo(PublishedPort.tcp(8080));
     assertThat(route.backends())
         .containsExactly(
@@ -301,7 +301,7 @@ class IngressPublisherTest {
 
     var change = link.tables();
     assertThat(change).hasSize(1);
-    assertThat(change.getFirst().base()).isEqualTo(told.getLast().version());
+    assertThat(change.getFirst().base()).isEqualTo(sent.getLast().version());
     assertThat(tasks(change.getFirst().routes().getFirst())).containsExactly("t1");
   }
 
@@ -323,11 +323,11 @@ class IngressPublisherTest {
     serves(one);
     long version = serves(other, "t1");
     runWithHeartbeats(20, one, other);
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isFalse();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isFalse();
 
     other.say(new IngressServed(version, List.of(), List.of()));
     settle();
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test
@@ -340,7 +340,7 @@ class IngressPublisherTest {
     serves(other);
     runWithHeartbeats(31, one, other);
 
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test
@@ -351,12 +351,12 @@ class IngressPublisherTest {
     stop("t1");
     serves(one);
     world.runFor(Duration.ofSeconds(1));
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isFalse();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isFalse();
 
     serves(other);
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).as("within the grace").isFalse();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).as("within the grace").isFalse();
     world.runFor(Duration.ofMillis(500));
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test
@@ -369,11 +369,11 @@ class IngressPublisherTest {
       one.say(new Heartbeat(true));
       world.runFor(Duration.ofMillis(500));
     }
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isFalse();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isFalse();
 
     world.runFor(Duration.ofMillis(1_200));
 
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test
@@ -386,7 +386,7 @@ class IngressPublisherTest {
     other.breakOff();
     world.runFor(Duration.ofMillis(700));
 
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test
@@ -400,11 +400,11 @@ class IngressPublisherTest {
 
     var again = joined("n2");
     world.runFor(Duration.ofSeconds(1));
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).as("n2 has not let go").isFalse();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).as("n2 has not let go").isFalse();
 
     serves(again);
     world.runFor(Duration.ofMillis(500));
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test
@@ -417,11 +417,11 @@ class IngressPublisherTest {
     world.runFor(Duration.ofSeconds(1));
 
     var again = joined("n1");
-    assertThat(isTold(again, "t1", TaskState.RUNNING)).as("not to stop yet").isTrue();
+    assertThat(isAssigned(again, "t1", TaskState.RUNNING)).as("not to stop yet").isTrue();
     serves(again);
-    assertThat(isTold(again, "t1", TaskState.SHUTDOWN)).as("within the grace").isFalse();
+    assertThat(isAssigned(again, "t1", TaskState.SHUTDOWN)).as("within the grace").isFalse();
     world.runFor(Duration.ofMillis(500));
-    assertThat(isTold(again, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(again, "t1", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test
@@ -434,14 +434,14 @@ class IngressPublisherTest {
     var one = joined("n1");
     serves(one);
 
-    assertThat(isTold(one, "t1", TaskState.RUNNING)).as("not to stop yet").isTrue();
+    assertThat(isAssigned(one, "t1", TaskState.RUNNING)).as("not to stop yet").isTrue();
     world.runFor(Duration.ofSeconds(1));
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isFalse();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isFalse();
 
     serving("n2");
     world.runFor(Duration.ofMillis(700));
 
-    assertThat(isTold(one, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test
@@ -451,7 +451,7 @@ class IngressPublisherTest {
 
     stop("t9");
 
-    assertThat(isTold(one, "t9", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t9", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test

@@ -52,26 +52,26 @@ class OverlayPublisherTest {
     publisher.flush(cluster.state());
   }
 
-  private static List<OverlayNetworks> told(FakeLink link) {
-    return link.heard().stream().map(OverlayNetworks.class::cast).toList();
+  private static List<OverlayNetworks> sentTo(FakeLink link) {
+    return link.received().stream().map(OverlayNetworks.class::cast).toList();
   }
 
   @Test
-  void a_node_is_told_its_own_networks_and_then_what_changes_in_them() {
+  void a_node_is_sent_its_own_networks_and_then_what_changes_in_them() {
     var member = joined("n1", 1);
     var other = joined("n2", 1);
     var old = joined("n3", 0);
-    assertThat(told(member).getFirst().change().networks()).hasSize(1);
-    assertThat(told(other).getFirst().change().isEmpty()).isTrue();
+    assertThat(sentTo(member).getFirst().change().networks()).hasSize(1);
+    assertThat(sentTo(other).getFirst().change().isEmpty()).isTrue();
 
     addService("shop");
 
-    var change = told(member).getFirst().change();
+    var change = sentTo(member).getFirst().change();
     assertThat(change.base()).isPositive();
     assertThat(change.networks().getFirst().settings()).isEmpty();
     assertThat(change.networks().getFirst().services().getFirst().name()).isEqualTo("shop");
-    assertThat(other.heard()).isEmpty();
-    assertThat(old.heard()).isEmpty();
+    assertThat(other.received()).isEmpty();
+    assertThat(old.received()).isEmpty();
   }
 
   @Test

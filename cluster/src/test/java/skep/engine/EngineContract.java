@@ -66,16 +66,16 @@ public interface EngineContract {
         0);
   }
 
-  static <T> T get(CompletableFuture<T> answer) {
-    return answer.copy().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join();
+  static <T> T get(CompletableFuture<T> result) {
+    return result.copy().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join();
   }
 
-  static EngineException failure(CompletableFuture<?> answer) {
+  static EngineException failure(CompletableFuture<?> result) {
     try {
-      throw new AssertionError("did not fail but gave " + get(answer));
+      throw new AssertionError("did not fail but gave " + get(result));
     } catch (CompletionException failed) {
-      if (failed.getCause() instanceof EngineException said) {
-        return said;
+      if (failed.getCause() instanceof EngineException cause) {
+        return cause;
       }
       throw failed;
     }
@@ -91,13 +91,13 @@ public interface EngineContract {
 
   @Test
   default void it_describes_its_host() throws Exception {
-    var said = get(engine().describe());
+    var description = get(engine().describe());
 
-    assertThat(said.hostname()).isNotEmpty();
-    assertThat(said.platform().os()).isEqualTo("linux");
-    assertThat(said.resources().nanoCpus()).isPositive();
-    assertThat(said.resources().memoryBytes()).isPositive();
-    assertThat(said.engine().engineVersion()).isNotEmpty();
+    assertThat(description.hostname()).isNotEmpty();
+    assertThat(description.platform().os()).isEqualTo("linux");
+    assertThat(description.resources().nanoCpus()).isPositive();
+    assertThat(description.resources().memoryBytes()).isPositive();
+    assertThat(description.engine().engineVersion()).isNotEmpty();
   }
 
   /// `spec` with a volume at `/data`.

@@ -23,9 +23,9 @@ import skep.engine.TaskStreams.ExecRequest;
 import skep.engine.TaskStreams.LogRequest;
 import skep.model.ContainerSpec;
 
-/// What every engine owes those who look into its containers.
+/// The contract of every engine's streams from containers.
 public interface TaskStreamsContract extends EngineContract {
-  Duration PATIENCE = Await.LIMIT;
+  Duration TIMEOUT = Await.LIMIT;
   LogRequest ALL =
       new LogRequest(false, Optional.empty(), Optional.empty(), Optional.empty(), true, true);
 
@@ -56,8 +56,8 @@ public interface TaskStreamsContract extends EngineContract {
   /// All of a feed that ends.
   private static <T> List<T> all(EngineFeed<T> feed) throws InterruptedException {
     var found = new ArrayList<T>();
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    for (var next = feed.next(PATIENCE); next.isPresent(); next = feed.next(PATIENCE)) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    for (var next = feed.next(TIMEOUT); next.isPresent(); next = feed.next(TIMEOUT)) {
       assertThat(deadline - System.nanoTime()).isPositive();
       found.addAll(next.get());
     }
@@ -66,9 +66,9 @@ public interface TaskStreamsContract extends EngineContract {
 
   /// The first thing of a feed.
   private static <T> T first(EngineFeed<T> feed) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
-      var next = feed.next(PATIENCE).orElseThrow();
+      var next = feed.next(TIMEOUT).orElseThrow();
       if (!next.isEmpty()) {
         return next.getFirst();
       }
@@ -136,7 +136,7 @@ public interface TaskStreamsContract extends EngineContract {
 
     feed.close();
 
-    assertThat(feed.next(PATIENCE)).isEmpty();
+    assertThat(feed.next(TIMEOUT)).isEmpty();
   }
 
   @Test
@@ -187,7 +187,7 @@ public interface TaskStreamsContract extends EngineContract {
 
     // An engine may have counted nothing yet of what has only just begun.
     var used = Optional.<ContainerUsage>empty();
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (used.isEmpty() && System.nanoTime() < deadline) {
       var usage = get(engine().streams().usage());
       assertThat(usage).noneMatch(each -> each.taskId().equals("unused"));

@@ -77,7 +77,7 @@ class BackupPlansTest {
 
   private void tick() {
     runs().changes().forEach(world::put);
-    assertThat(runs().changes()).as("a second look").isEmpty();
+    assertThat(runs().changes()).as("a second pass").isEmpty();
   }
 
   private VolumeBackup stored(String volume) {

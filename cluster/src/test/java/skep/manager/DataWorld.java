@@ -96,16 +96,17 @@ final class DataWorld {
     report();
     var draft = new Draft(world.state());
     var group = SampleGroup.group("n1", RaftRole.LEADER, 1, Optional.of("n1"), 0, List.of());
-    var answer = new ControlHandler(draft, world.now(), () -> "id" + ++ids, group).handle(request);
+    var response =
+        new ControlHandler(draft, world.now(), () -> "id" + ++ids, group).handle(request);
     world.commit(draft);
     world.settle();
-    return answer;
+    return response;
   }
 
   String ask(ControlRequest request) {
-    var answer = send(request);
+    var response = send(request);
     run();
-    return answer;
+    return response;
   }
 
   static ControlRequest stack(ServiceSpec... services) {

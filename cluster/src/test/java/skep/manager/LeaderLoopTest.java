@@ -46,9 +46,9 @@ final class LeaderLoopTest {
     return new ControlRequest.CreateService(SampleSwarm.service("-", name, replicas).spec());
   }
 
-  private static ControlException.Kind refusal(CompletableFuture<String> answer) {
-    assertTrue(answer.isDone(), "not answered");
-    return assertInstanceOf(ControlException.class, answer.exceptionNow()).kind();
+  private static ControlException.Kind refusal(CompletableFuture<String> response) {
+    assertTrue(response.isDone(), "not answered");
+    return assertInstanceOf(ControlException.class, response.exceptionNow()).kind();
   }
 
   @Test
@@ -85,10 +85,10 @@ final class LeaderLoopTest {
     lead();
     store.actionsMax = 7;
 
-    var answer = leader.submit("r1", create("new", 100));
+    var response = leader.submit("r1", create("new", 100));
     world.runFor(MOMENT);
 
-    assertEquals(100, store.state().tasksOfService(answer.join()).size());
+    assertEquals(100, store.state().tasksOfService(response.join()).size());
     assertTrue(store.written.stream().allMatch(batch -> batch.actions().size() <= 7));
   }
 
@@ -128,9 +128,9 @@ final class LeaderLoopTest {
 
   @Test
   void requests_are_refused_at_once_without_leadership() {
-    var answer = leader.submit("r1", create("new", 1));
+    var response = leader.submit("r1", create("new", 1));
     world.runFor(MOMENT);
-    assertEquals(ControlException.Kind.NO_LEADER, refusal(answer));
+    assertEquals(ControlException.Kind.NO_LEADER, refusal(response));
   }
 
   private TaskState state(String taskId) {

@@ -69,9 +69,9 @@ class LeaderPassTest {
     world.runFor(Duration.ofMillis(200));
   }
 
-  private static Kind refusal(CompletableFuture<String> answer) {
-    assertThat(answer).isCompletedExceptionally();
-    return ((ControlException) answer.exceptionNow()).kind();
+  private static Kind refusal(CompletableFuture<String> response) {
+    assertThat(response).isCompletedExceptionally();
+    return ((ControlException) response.exceptionNow()).kind();
   }
 
   @Test
@@ -104,7 +104,7 @@ class LeaderPassTest {
   }
 
   @Test
-  void a_request_sent_again_gets_the_same_answer_and_is_not_carried_out_twice() {
+  void a_request_sent_again_gets_the_same_response_and_is_not_carried_out_twice() {
     lead();
 
     var first = leader.submit("r1", create("web", 0));
@@ -172,7 +172,7 @@ class LeaderPassTest {
     draft.put(StoredObjects.cluster());
     store.write(draft.batch());
     store.lead(true);
-    var answer = leader.submit("r1", create("web", 1));
+    var response = leader.submit("r1", create("web", 1));
 
     world.runFor(Duration.ofMillis(1));
     assertThat(leader.isReady()).isFalse();
@@ -180,18 +180,18 @@ class LeaderPassTest {
 
     settle();
     assertThat(leader.isReady()).isTrue();
-    assertThat(answer).isCompleted();
+    assertThat(response).isCompleted();
   }
 
   @Test
-  void a_proposal_of_unknown_fate_is_told_as_such_and_not_repeated() {
+  void a_proposal_of_unknown_fate_is_reported_as_such_and_not_repeated() {
     lead();
     store.failNext(new StoreException.OutcomeUnknown("no answer"));
 
-    var answer = leader.submit("r1", create("web", 1));
+    var response = leader.submit("r1", create("web", 1));
     settle();
 
-    assertThat(refusal(answer)).isEqualTo(Kind.OUTCOME_UNKNOWN);
+    assertThat(refusal(response)).isEqualTo(Kind.OUTCOME_UNKNOWN);
     assertThat(store.state().services()).isEmpty();
     var again = leader.submit("r1", create("web", 1));
     settle();
@@ -199,14 +199,14 @@ class LeaderPassTest {
   }
 
   @Test
-  void a_proposal_that_met_another_leader_is_told_as_no_leader() {
+  void a_proposal_that_met_another_leader_is_reported_as_no_leader() {
     lead();
     store.failNext(new StoreException.NotLeader("m2 leads"));
 
-    var answer = leader.submit("r1", create("web", 1));
+    var response = leader.submit("r1", create("web", 1));
     settle();
 
-    assertThat(refusal(answer)).isEqualTo(Kind.NO_LEADER);
+    assertThat(refusal(response)).isEqualTo(Kind.NO_LEADER);
   }
 
   @Test
@@ -214,11 +214,11 @@ class LeaderPassTest {
     lead();
     var revisions = new ArrayList<Long>();
 
-    var answer = leader.submit("r1", create("web", 2_500));
-    var _ = answer.thenRun(() -> revisions.add(store.state().revision()));
+    var response = leader.submit("r1", create("web", 2_500));
+    var _ = response.thenRun(() -> revisions.add(store.state().revision()));
     settle();
 
-    assertThat(answer).isCompleted();
+    assertThat(response).isCompleted();
     // The service and 2,000 tasks in the first pass, 500 in the second.
     assertThat(store.proposed()).hasSize(9 + 2);
     assertThat(store.proposed())
@@ -230,15 +230,15 @@ class LeaderPassTest {
   }
 
   @Test
-  void when_a_later_piece_fails_what_was_asked_is_answered_and_the_rest_is_planned_anew() {
+  void when_a_later_piece_fails_what_was_asked_is_answered_and_the_rest_is_planned_again() {
     lead();
 
-    var answer = leader.submit("r1", create("web", 1_500));
+    var response = leader.submit("r1", create("web", 1_500));
     world.runUntil(() -> store.proposed().size() == 1, Duration.ofSeconds(1));
     store.failNext(new StoreException.NotLeader("m2 leads"));
     world.runFor(Duration.ofSeconds(1));
 
-    assertThat(answer).isCompleted();
+    assertThat(response).isCompleted();
     assertThat(store.state().serviceIds()).containsKey("web");
     assertThat(store.state().tasksOfNode("n1")).hasSize(1_500);
   }
@@ -373,7 +373,8 @@ class LeaderPassTest {
     assertThat(poisoned.exceptionNow())
         .hasMessageContaining("nothing was changed")
         .hasMessageContaining("the log has no form for bad");
-    assertThat(others).allMatch(answer -> !answer.isCompletedExceptionally() && answer.isDone());
+    assertThat(others)
+        .allMatch(response -> !response.isCompletedExceptionally() && response.isDone());
     assertThat(store.state().services()).hasSize(40);
     assertThat(store.state().tasks()).hasSize(40);
     assertThat(bugs).isNotEmpty();
@@ -442,7 +443,7 @@ class LeaderPassTest {
   }
 
   @Test
-  void when_nothing_can_be_decided_the_loop_ends_and_the_manager_begins_anew() {
+  void when_nothing_can_be_decided_the_loop_ends_and_the_manager_restarts() {
     lead();
     loop.expectBugs();
     store.poison = "Put";

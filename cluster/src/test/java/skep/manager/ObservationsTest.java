@@ -78,9 +78,9 @@ class ObservationsTest {
     given(TaskState.PREPARING);
 
     observations.task("n1", observed(TaskState.PREPARING, "pulling"));
-    var told = draft.state().task("t1").orElseThrow();
-    assertThat(told.status().message()).isEqualTo("pulling");
-    assertThat(told.updatedAt()).isEqualTo(NOW);
+    var stored = draft.state().task("t1").orElseThrow();
+    assertThat(stored.status().message()).isEqualTo("pulling");
+    assertThat(stored.updatedAt()).isEqualTo(NOW);
 
     var before = draft.state();
     observations.task("n1", observed(TaskState.PREPARING, "pulling"));

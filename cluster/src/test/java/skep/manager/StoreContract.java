@@ -31,7 +31,7 @@ public interface StoreContract {
     /// Stores of the managers that run, by raft id.
     SortedMap<String, Store> running();
 
-    /// The process dies; nobody is told.
+    /// The process dies; nobody is notified.
     void kill(String id);
 
     /// Waits until `condition` holds; fails when it does not for long.
@@ -195,21 +195,21 @@ public interface StoreContract {
   }
 
   /// One listener's story.
-  record Told(ClusterState before, ClusterState after, Batch batch) {}
+  record Notification(ClusterState before, ClusterState after, Batch batch) {}
 
   @Test
-  default void listeners_are_told_of_every_batch_in_order() {
+  default void listeners_are_notified_of_every_batch_in_order() {
     var members = members();
     members.levelled();
-    var stories = new ArrayList<List<Told>>();
+    var stories = new ArrayList<List<Notification>>();
     for (var store : members.running().values()) {
-      var story = new CopyOnWriteArrayList<Told>();
+      var story = new CopyOnWriteArrayList<Notification>();
       stories.add(story);
       store.addListener(
           new Store.Listener() {
             @Override
             public void applied(ClusterState before, ClusterState after, Batch batch) {
-              story.add(new Told(before, after, batch));
+              story.add(new Notification(before, after, batch));
             }
 
             @Override
@@ -224,16 +224,16 @@ public interface StoreContract {
     for (var story : stories) {
       members.await(() -> story.size() == 4);
       for (int i = 0; i < 4; i++) {
-        var told = story.get(i);
-        assertThat(told.after().revision()).isEqualTo(told.before().revision() + 1);
-        assertThat(told.batch().baseRevision()).isEqualTo(told.before().revision());
-        assertThat(told.batch().actions())
+        var notification = story.get(i);
+        assertThat(notification.after().revision()).isEqualTo(notification.before().revision() + 1);
+        assertThat(notification.batch().baseRevision()).isEqualTo(notification.before().revision());
+        assertThat(notification.batch().actions())
             .extracting(action -> action.id())
             .containsExactly("f" + i);
-        assertThat(told.after().node("f" + i)).isPresent();
-        assertThat(told.before().node("f" + i)).isEmpty();
+        assertThat(notification.after().node("f" + i)).isPresent();
+        assertThat(notification.before().node("f" + i)).isEmpty();
         if (i > 0) {
-          assertThat(told.before()).isEqualTo(story.get(i - 1).after());
+          assertThat(notification.before()).isEqualTo(story.get(i - 1).after());
         }
       }
     }

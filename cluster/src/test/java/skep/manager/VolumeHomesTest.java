@@ -295,7 +295,7 @@ class VolumeHomesTest {
   void one_writer_updates_stop_first_unless_its_owner_insists(String writers, int liveTasks) {
     var labels = new TreeMap<>(DB.labels());
     labels.put(Volume.WRITERS_LABEL, writers);
-    var answer =
+    var response =
         swarm.deploy(
             DB.withLabels(labels)
                 .withUpdateConfig(
@@ -305,7 +305,7 @@ class VolumeHomesTest {
     world.image(swarm.service("db").id(), "db:2");
     world.settle();
     assertThat(swarm.live("db")).hasSize(liveTasks);
-    assertThat(answer.contains("updates stop-first")).isEqualTo(liveTasks == 1);
+    assertThat(response.contains("updates stop-first")).isEqualTo(liveTasks == 1);
   }
 
   @Test
@@ -429,7 +429,7 @@ class VolumeHomesTest {
     var port = new PortConfig("", "tcp", 80, 80, "host", Optional.empty());
     var threeCpus =
         new ResourceRequirements(ResourceLimits.NONE, new ResourceLimits(3_000_000_000L, 0, 0));
-    var answer =
+    var response =
         swarm.deploy(
             switch (obstacle) {
               case "port" -> app.withEndpointSpec(new EndpointSpec("vip", List.of(port)));
@@ -448,7 +448,7 @@ class VolumeHomesTest {
 
     assertThat(swarm.places("app")).isEqualTo(node);
     assertThat(duringUpdate).hasSize(liveTasks);
-    assertThat(answer.contains("updates stop-first"))
+    assertThat(response.contains("updates stop-first"))
         .isEqualTo(List.of("port", "limit").contains(obstacle));
   }
 

@@ -151,7 +151,7 @@ final class DemoTest {
     return daemon(1).node().manager().orElseThrow().state().revision();
   }
 
-  /// Whether nothing is written for a second, in which liveness is looked at four times.
+  /// Whether nothing is written for a second, in which liveness is checked four times.
   private static boolean isQuiet() {
     long before = revision();
     LockSupport.parkNanos(1_000_000_000);
@@ -202,8 +202,8 @@ final class DemoTest {
     var document =
         yaml.isEmpty() ? "{}" : JsonText.write(StackSpecs.read("shop", source).toValue());
     var id = "deploy-" + how + yaml.hashCode();
-    var answer = api(2).post("/skep/stacks/shop?" + how, document, id).body();
-    return ModelJson.read(StackChanges.class, answer).changes().stream()
+    var response = api(2).post("/skep/stacks/shop?" + how, document, id).body();
+    return ModelJson.read(StackChanges.class, response).changes().stream()
         .map(change -> "%s %s %s".formatted(change.action(), change.kind(), change.name()))
         .toList();
   }
@@ -292,7 +292,7 @@ final class DemoTest {
   }
 
   @Test
-  void a_stack_with_faults_changes_nothing_and_all_of_them_are_said() throws Exception {
+  void a_stack_with_faults_changes_nothing_and_all_of_them_are_reported() throws Exception {
     var before = api(1).get("/services").body();
 
     assertThatExceptionOfType(ApiException.class)
@@ -360,8 +360,8 @@ final class DemoTest {
         new NodeSettings(
             directory.resolve("state"),
             socket,
-            "stranger",
-            _ -> new EmbeddedEngine("stranger", "test"),
+            "outsider",
+            _ -> new EmbeddedEngine("outsider", "test"),
             _ -> Ingress.NONE,
             "test");
     var manager = daemon(1).node().info().join().remoteManagers().getFirst().addr();
@@ -369,10 +369,10 @@ final class DemoTest {
         daemon(1).node().manager().orElseThrow().state().cluster().orElseThrow().joinTokens();
     var worker = good.orElseThrow().worker();
     var wrong = worker.substring(0, worker.length() - 5) + "00000";
-    try (var stranger = new Daemon(settings)) {
+    try (var outsider = new Daemon(settings)) {
       assertRefused(socket, manager, wrong, "join token is necessary");
       assertRefused(socket, manager, "SKEPTKN-nonsense", "invalid join token");
-      assertThat(stranger.node().info().join().state()).isEqualTo(LocalState.INACTIVE);
+      assertThat(outsider.node().info().join().state()).isEqualTo(LocalState.INACTIVE);
     }
   }
 

@@ -243,10 +243,10 @@ final class DockerClientsTest {
             List.of(),
             path -> Optional.of(yaml.getBytes(UTF_8)).filter(_ -> path.equals("/stack.yml")));
     var document = JsonText.write(StackSpecs.read("shop", source).toValue());
-    var answer =
+    var response =
         ApiClient.unix(Path.of(daemon.getPath()))
             .post("/skep/stacks/shop?dryRun=1", document, "diff");
-    return ModelJson.read(StackChanges.class, answer.body()).changes().stream()
+    return ModelJson.read(StackChanges.class, response.body()).changes().stream()
         .flatMap(change -> change.details().stream())
         .toList();
   }

@@ -36,7 +36,7 @@ final class LoneManager {
 
   private static void waitForEnd() throws IOException {
     while (System.in.read() >= 0) {
-      // Nothing is said but the end.
+      // Only the end is reported.
     }
   }
 }

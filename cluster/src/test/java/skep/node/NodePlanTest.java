@@ -61,7 +61,7 @@ class NodePlanTest {
       String agent,
       String manager,
       long epoch,
-      String told,
+      String announced,
       String granted,
       String step) {
     var role = role(saved).orElseThrow();
@@ -72,13 +72,13 @@ class NodePlanTest {
             new NodePlan.Saved(role.role(), role.raftId(), Optional.ofNullable(lost).orElse("")),
             new NodePlan.Running(
                 part(agent), part(part[0]), epoch(part.length > 1 ? part[1] : "1")),
-            new NodePlan.Wanted(epoch("" + epoch), false, role(told), role(granted)));
+            new NodePlan.Wanted(epoch("" + epoch), false, role(announced), role(granted)));
 
     assertThat(next).isEqualTo(NodeStep.valueOf(step.toUpperCase(Locale.ROOT)));
   }
 
   @Test
-  void a_node_that_was_removed_leaves_whatever_else_is_said() {
+  void a_node_that_was_removed_leaves_whatever_else_is_reported() {
     for (var part : Part.values()) {
       var next =
           NodePlan.next(

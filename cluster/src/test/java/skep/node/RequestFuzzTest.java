@@ -44,13 +44,13 @@ import skep.node.address.HostPort;
 import skep.node.state.NodeSettings;
 
 /// Requests that are nearly right, and garbage, to every endpoint of a running manager: from an
-/// operator, from a member, and from anybody. Each gets an answer in Docker's form, soon, and none
+/// operator, from a member, and from anybody. Each gets a response in Docker's form, soon, and none
 /// stops the swarm. `-Dskep.seed=N` replays a seed.
 final class RequestFuzzTest {
   private static final long SEED = Long.getLong("skep.seed", 13);
   private static final int SECONDS_MAX = 5;
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 ([2-5][0-9][0-9]) ");
-  private static final List<String> FOR_STRANGERS =
+  private static final List<String> UNAUTHENTICATED_REQUESTS =
       List.of("GET /ca/root", "GET /ca/standing", "POST /ca/join", "POST /ca/renew");
   private static final List<String> FOR_MEMBERS =
       List.of("GET /group", "POST /answers/{id}", "GET /session", "POST /ca/renew");
@@ -125,14 +125,14 @@ final class RequestFuzzTest {
     LongSupplier version = () -> versionOfWeb(daemon);
     var api = new RequestMutator(SEED, Endpoints.all(), ids, version);
     var members = new RequestMutator(SEED + 1, FOR_MEMBERS, ids, version);
-    var strangers = new RequestMutator(SEED + 2, FOR_STRANGERS, ids, version);
+    var unauthenticated = new RequestMutator(SEED + 2, UNAUTHENTICATED_REQUESTS, ids, version);
     for (int i = 0; i < requests; i++) {
       switch (i % 10) {
-        case 0 -> check(i, request -> overTls(anybody, port, request), strangers.next(""));
+        case 0 -> check(i, request -> overTls(anybody, port, request), unauthenticated.next(""));
         case 1 -> check(i, request -> overTls(member, port, request), members.next(""));
         case 2 -> check(i, request -> overTls(member, port, request), api.next("/api"));
-        case 3 -> send(i, request -> overTcp(port, request), strangers.garbage());
-        case 4 -> send(i, request -> overTls(anybody, port, request), strangers.garbage());
+        case 3 -> send(i, request -> overTcp(port, request), unauthenticated.garbage());
+        case 4 -> send(i, request -> overTls(anybody, port, request), unauthenticated.garbage());
         default -> check(i, operator, api.next(""));
       }
       assertThat(daemon.node().manager()).as("the manager after %s", last).isPresent();
@@ -148,18 +148,18 @@ final class RequestFuzzTest {
   }
 
   private void check(int number, Connection connection, byte[] request) throws Exception {
-    var answer = send(number, connection, request);
-    var status = STATUS.matcher(answer);
+    var response = send(number, connection, request);
+    var status = STATUS.matcher(response);
     boolean isGood =
         status.lookingAt()
             && !status.group(1).equals("500")
-            && !answer.contains("<html")
-            && !answer.contains("Exception")
-            && !answer.contains("\tat ");
+            && !response.contains("<html")
+            && !response.contains("Exception")
+            && !response.contains("\tat ");
     if (!isGood) {
-      faults.add(describe(number, request) + "\n -> " + answer);
+      faults.add(describe(number, request) + "\n -> " + response);
     }
-    last = describe(number, request) + "\n -> " + answer;
+    last = describe(number, request) + "\n -> " + response;
   }
 
   private String send(int number, Connection connection, byte[] request) throws Exception {
@@ -208,7 +208,7 @@ final class RequestFuzzTest {
       to.write(request);
       to.flush();
     } catch (IOException e) {
-      // The answer says why.
+      // The response says why.
     }
   }
 

@@ -39,13 +39,13 @@ class NoticeReconcilerTest {
     world.put(Webhook.of("http://hook", world.now(), world.state().revision()));
   }
 
-  /// What the receiver is told while `time` passes.
+  /// The notices that are sent while `time` passes.
   private String during(Duration time) {
     var end = world.now().plus(time);
     var before = webhook().waiting();
     while (world.now().isBefore(end)) {
       world.pass(Duration.ofSeconds(1));
-      look();
+      reconcile();
     }
     return webhook().waiting().stream()
         .filter(notice -> !before.contains(notice))
@@ -53,7 +53,7 @@ class NoticeReconcilerTest {
         .collect(joining("\n"));
   }
 
-  private void look() {
+  private void reconcile() {
     var plan =
         NoticeReconciler.plan(
             world.state(),
@@ -75,7 +75,7 @@ class NoticeReconcilerTest {
   }
 
   @Test
-  void a_full_disk_is_told_once_with_what_helps_and_so_is_its_end() {
+  void a_full_disk_is_reported_once_with_what_helps_and_so_is_its_end() {
     var node = world.state().node("n1").orElseThrow();
 
     world.put(node.withDescription(node.description().withFullDisk(Optional.of("/data"))));
@@ -108,7 +108,7 @@ class NoticeReconcilerTest {
   }
 
   @Test
-  void one_failure_that_is_mended_at_once_is_not_told() {
+  void one_failure_that_is_fixed_at_once_is_not_reported() {
     fail(1);
     assertThat(during(MOMENT)).isEmpty();
     world.run();
@@ -116,16 +116,16 @@ class NoticeReconcilerTest {
   }
 
   @Test
-  void a_service_that_fails_again_and_again_is_told_once_and_so_is_its_recovery() {
-    var told = "";
+  void a_service_that_fails_again_and_again_is_reported_once_and_so_is_its_recovery() {
+    var notices = "";
     for (int i = 0; i < 8; i++) {
       fail(1);
       fail(2);
-      told += during(Duration.ofSeconds(6L << i));
+      notices += during(Duration.ofSeconds(6L << i));
       world.run();
-      told += during(Duration.ofSeconds(1));
+      notices += during(Duration.ofSeconds(1));
     }
-    assertThat(told).isEqualTo("service web fails: exited 3 times (code 3) (0/2 tasks run)");
+    assertThat(notices).isEqualTo("service web fails: exited 3 times (code 3) (0/2 tasks run)");
 
     assertThat(during(Duration.ofMinutes(5)))
         .isEqualTo("service web is well again (2/2 tasks run)");
@@ -143,7 +143,7 @@ class NoticeReconcilerTest {
   }
 
   @Test
-  void a_node_is_told_when_it_is_down_and_when_it_is_back() {
+  void a_node_is_reported_when_it_is_down_and_when_it_is_back() {
     world.nodeState("n2", NodeState.DOWN);
     world.run();
     assertThat(during(Duration.ofSeconds(20))).isEqualTo("node n2 is down");
@@ -163,7 +163,7 @@ class NoticeReconcilerTest {
   }
 
   @Test
-  void a_finished_update_is_told_once() {
+  void a_finished_update_is_reported_once() {
     world.image("web", "web:2");
     assertThat(updated()).isEqualTo("service web is updated, its image is web:2");
     changes = new TreeMap<>();
@@ -174,7 +174,7 @@ class NoticeReconcilerTest {
 
   /// After a power failure `web` waits for `db` again, which is written into the service.
   @Test
-  void a_finished_update_is_not_told_again_when_its_service_changes_by_itself() {
+  void a_finished_update_is_not_reported_again_when_its_service_changes_by_itself() {
     world.service("db", 1);
     world.update(
         "web",
@@ -195,7 +195,7 @@ class NoticeReconcilerTest {
   }
 
   @Test
-  void an_update_that_fails_is_told_with_its_cause() {
+  void an_update_that_fails_is_reported_with_its_cause() {
     world.image("web", "web:2");
     world.run();
     fail(1);
@@ -203,7 +203,7 @@ class NoticeReconcilerTest {
   }
 
   @Test
-  void an_update_that_is_taken_back_is_told_when_it_is_over() {
+  void an_update_that_is_taken_back_is_reported_when_it_is_over() {
     world.update(
         "web",
         spec ->
@@ -219,17 +219,17 @@ class NoticeReconcilerTest {
 
   /// Until tasks have run for the monitor time, in all steps of an update.
   private String updated() {
-    var told = "";
+    var notices = "";
     for (int i = 0; i < 60; i++) {
       world.run();
-      told += during(Duration.ofSeconds(1));
+      notices += during(Duration.ofSeconds(1));
     }
     assertThat(world.state().service("web").flatMap(Service::updateStatus)).isPresent();
-    return told;
+    return notices;
   }
 
   @Test
-  void a_certificate_that_cannot_be_renewed_is_told() {
+  void a_certificate_that_cannot_be_renewed_is_reported() {
     var certificate =
         Certificate.of("c1", world.now(), "app.example.com", CertificateSource.ACME)
             .withHosts(List.of("app.example.com"))

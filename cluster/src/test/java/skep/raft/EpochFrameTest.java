@@ -15,7 +15,7 @@ class EpochFrameTest {
   private static final byte[] MESSAGE = {1, 9, 7};
 
   @Test
-  void in_the_first_life_a_message_is_as_it_always_was() {
+  void in_the_first_epoch_a_message_is_as_it_always_was() {
     assertThat(EpochFrame.of(Epoch.FIRST, MESSAGE)).isEqualTo(MESSAGE);
     var read = EpochFrame.read(MESSAGE);
 
@@ -24,7 +24,7 @@ class EpochFrameTest {
   }
 
   @Test
-  void later_lives_and_notices_have_their_golden_form_and_read_back() {
+  void later_epochs_and_notices_have_their_golden_form_and_read_back() {
     var frame = EpochFrame.of(SECOND, MESSAGE);
     var notice = EpochFrame.notice(SECOND);
 

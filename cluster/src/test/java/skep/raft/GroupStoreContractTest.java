@@ -27,7 +27,7 @@ import skep.raft.RaftGroupConfig.RaftPorts;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GroupStoreContractTest implements StoreContract {
   private static final List<String> IDS = List.of("m1", "m2", "m3");
-  private static final GroupStore.Ended NOBODY_TOLD =
+  private static final GroupStore.Ended NO_LISTENER =
       new GroupStore.Ended() {
         @Override
         public void failed(String why) {}
@@ -103,7 +103,7 @@ class GroupStoreContractTest implements StoreContract {
                   id, TestManager.loopback(0), Optional.empty(), peers, Optional.empty()));
       managerLoop = new ThreadLoop("manager-" + id, Throwable::printStackTrace);
       raftLoop = new ThreadLoop("raft-" + id, Throwable::printStackTrace);
-      store = new GroupStore(managerLoop, NOBODY_TOLD);
+      store = new GroupStore(managerLoop, NO_LISTENER);
       store.startWith(
           RaftGroup.start(
               RaftGroupConfig.of(id, new TreeSet<>(IDS)),
@@ -116,7 +116,7 @@ class GroupStoreContractTest implements StoreContract {
                   ThreadLocalRandom.current())));
     }
 
-    /// The process dies: nobody is told, the log is not closed.
+    /// The process dies: nobody is notified, the log is not closed.
     void kill() {
       transport.close();
       raftLoop.close();

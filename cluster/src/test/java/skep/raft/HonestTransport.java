@@ -64,7 +64,7 @@ record HonestTransport(String self, SimDisk disk, RaftTransport network) impleme
   }
 
   @Override
-  public SortedMap<String, Duration> heard() {
-    return network.heard();
+  public SortedMap<String, Duration> contactAges() {
+    return network.contactAges();
   }
 }

@@ -85,7 +85,7 @@ final class Nemesis {
     scheduler.schedule(Duration.ofSeconds(2), this::strike);
   }
 
-  /// Mends the network and the disks and starts every manager that is down.
+  /// Repairs the network and the disks and starts every manager that is down.
   void stop() {
     isOver = true;
     world.network().heal();

@@ -38,7 +38,7 @@ class RaftSimulationTest {
   /// Many short runs find more than few long ones: a disk that was damaged is soon replaced.
   private static final Duration TORMENT_OF_DISKS = Duration.ofSeconds(10);
 
-  private static final Duration MENDED_WITHIN = Duration.ofSeconds(20);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
 
   private final List<Throwable> bugs = new ArrayList<>();
   private int lostLogs;
@@ -121,7 +121,7 @@ class RaftSimulationTest {
   void a_leader_that_is_leaving_answers_no_reads_alone() {
     var scheduler = new SimScheduler(578);
     var world = new RaftWorld(scheduler, 2);
-    assertThat(scheduler.runUntil(() -> world.leader().isPresent(), MENDED_WITHIN)).isTrue();
+    assertThat(scheduler.runUntil(() -> world.leader().isPresent(), RECOVERY_TIMEOUT)).isTrue();
     world.quiet();
     scheduler.runFor(Duration.ofSeconds(1));
     var leader = world.leader().orElseThrow();
@@ -132,7 +132,7 @@ class RaftSimulationTest {
 
     var _ = leader.group().remove(leader.id);
     var read = leader.group().readBarrier();
-    scheduler.runFor(MENDED_WITHIN);
+    scheduler.runFor(RECOVERY_TIMEOUT);
 
     assertThat(read).isCompletedExceptionally();
   }
@@ -157,11 +157,12 @@ class RaftSimulationTest {
     nemesis.stop();
     int before = world.history().acknowledgedCount();
     boolean isWriting =
-        scheduler.runUntil(() -> world.history().acknowledgedCount() > before + 10, MENDED_WITHIN);
-    assertThat(isWriting).as("seed %d: writes after mending, %s", seed, world).isTrue();
+        scheduler.runUntil(
+            () -> world.history().acknowledgedCount() > before + 10, RECOVERY_TIMEOUT);
+    assertThat(isWriting).as("seed %d: writes after healing, %s", seed, world).isTrue();
     world.quiet();
-    assertThat(scheduler.runUntil(world::isSettled, MENDED_WITHIN))
-        .as("seed %d: all members up to date after mending, %s", seed, world)
+    assertThat(scheduler.runUntil(world::isSettled, RECOVERY_TIMEOUT))
+        .as("seed %d: all members up to date after healing, %s", seed, world)
         .isTrue();
     lostLogs += world.lostLogs();
     return "%d events, %d leaders, %d writes, %d lost logs"

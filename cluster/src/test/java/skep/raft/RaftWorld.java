@@ -58,7 +58,7 @@ final class RaftWorld {
     return network;
   }
 
-  /// Told of each manager that sees another leader, term or membership.
+  /// Called for each manager that sees another leader, term or membership.
   void onChange(Consumer<Manager> listener) {
     onChange = listener;
   }
@@ -178,7 +178,11 @@ final class RaftWorld {
       text.append("\n  ")
           .append(manager.id)
           .append(' ')
-          .append(manager.life.map(life -> life.group.status().toString()).orElse("down"));
+          .append(
+              manager
+                  .incarnation
+                  .map(incarnation -> incarnation.group.status().toString())
+                  .orElse("down"));
     }
     return text.toString();
   }
@@ -194,7 +198,7 @@ final class RaftWorld {
     var running = managers.values().stream().filter(Manager::isRunning).toList();
     if (!running.isEmpty()) {
       var manager = running.get(random.nextInt(running.size()));
-      // Often whoever leads, else nobody would be asked in a group of five; but not only.
+      // Prefer the leader, or few requests would reach it in a group of five.
       var target = random.nextInt(4) == 0 ? manager : leader().orElse(manager);
       if (random.nextInt(5) == 0) {
         target.read();
@@ -205,12 +209,12 @@ final class RaftWorld {
     world.schedule(Duration.ofMillis(random.nextInt(clientPauseMillis)), this::clientStep);
   }
 
-  /// One manager through all its lives: the disk stays, the process comes and goes.
+  /// One manager across its restarts: the disk stays, the process comes and goes.
   final class Manager implements RaftListener {
     final String id;
     final SimDisk disk = new SimDisk();
-    private Optional<Life> life = Optional.empty();
-    private int lives;
+    private Optional<Incarnation> incarnation = Optional.empty();
+    private int incarnations;
 
     /// As its log said when it ran last.
     private SortedSet<String> voters = new TreeSet<>();
@@ -227,14 +231,15 @@ final class RaftWorld {
     /// Of the last entry when the disk was last forced.
     private long durableIndex;
 
-    private record Life(SimLoop loop, RaftGroup group, RaftLog log, History.Machine machine) {}
+    private record Incarnation(
+        SimLoop loop, RaftGroup group, RaftLog log, History.Machine machine) {}
 
     private Manager(String id) {
       this.id = id;
     }
 
     boolean isRunning() {
-      return life.isPresent();
+      return incarnation.isPresent();
     }
 
     GroupStatus status() {
@@ -253,8 +258,8 @@ final class RaftWorld {
       return running().loop;
     }
 
-    private Life running() {
-      return life.orElseThrow();
+    private Incarnation running() {
+      return incarnation.orElseThrow();
     }
 
     void start() {
@@ -298,8 +303,8 @@ final class RaftWorld {
                   log,
                   machine,
                   this,
-                  world.random(id + "/" + ++lives)));
-      life = Optional.of(new Life(loop, group, log, machine));
+                  world.random(id + "/" + ++incarnations)));
+      incarnation = Optional.of(new Incarnation(loop, group, log, machine));
     }
 
     /// A learner may be about to get a vote, and then be needed.
@@ -309,7 +314,8 @@ final class RaftWorld {
 
     /// By the last list in its log, committed or not.
     private SortedSet<String> voters() {
-      life.flatMap(running -> running.log.state().members())
+      incarnation
+          .flatMap(running -> running.log.state().members())
           .ifPresent(
               view -> {
                 voters = new TreeSet<>();
@@ -327,7 +333,7 @@ final class RaftWorld {
     }
 
     void crash() {
-      life.ifPresent(
+      incarnation.ifPresent(
           running -> {
             network.disconnect(id);
             world.crash(running.loop);
@@ -335,7 +341,7 @@ final class RaftWorld {
             disk.crash(random);
             hasLog |= running.log.isInitialized();
           });
-      life = Optional.empty();
+      incarnation = Optional.empty();
     }
 
     void write() {
@@ -382,7 +388,7 @@ final class RaftWorld {
               .whenComplete((_, error) -> rethrowBroken(error));
     }
 
-    /// A broken law inside a future would be swallowed: it is told to the world as an event.
+    /// A future would swallow a violated invariant, so it is raised as an event.
     private void rethrowBroken(@Nullable Throwable error) {
       if (error instanceof AssertionError broken) {
         world.schedule(

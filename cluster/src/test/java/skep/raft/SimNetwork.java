@@ -81,7 +81,7 @@ final class SimNetwork {
       }
 
       @Override
-      public SortedMap<String, Duration> heard() {
+      public SortedMap<String, Duration> contactAges() {
         return new TreeMap<>();
       }
     };

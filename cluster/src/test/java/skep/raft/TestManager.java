@@ -40,7 +40,7 @@ final class TestManager implements AutoCloseable {
   private final ThreadLoop loop;
 
   /// @param founders the same for all managers of one group
-  /// @param joined the life of the group it is started in, when its log is new
+  /// @param joined the epoch of the group it is started in, when its log is new
   TestManager(
       String id,
       List<String> founders,
@@ -96,7 +96,7 @@ final class TestManager implements AutoCloseable {
     }
   }
 
-  /// The process dies: nobody is told, the log is not closed.
+  /// The process dies: nobody is notified, the log is not closed.
   void kill() {
     transport.close();
     loop.close();

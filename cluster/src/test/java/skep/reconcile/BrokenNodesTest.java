@@ -85,7 +85,7 @@ final class BrokenNodesTest {
   }
 
   @Test
-  void a_node_that_was_mended_gets_tasks_again() {
+  void a_node_that_was_fixed_gets_tasks_again() {
     world.broken(nodes(2).subList(0, 1));
     world.service("web", 2);
     untilRunning("web", 2);
@@ -104,7 +104,7 @@ final class BrokenNodesTest {
   }
 
   @Test
-  void a_node_that_was_mended_is_tried_as_soon_as_all_others_have_failed() {
+  void a_node_that_was_fixed_is_tried_as_soon_as_all_others_have_failed() {
     var nodes = nodes(4);
     world.broken(nodes.subList(0, 1));
     world.service("web", 24);

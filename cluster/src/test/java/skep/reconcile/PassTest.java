@@ -233,7 +233,7 @@ final class PassTest {
   }
 
   @Test
-  void a_long_life_makes_the_delay_short_again() {
+  void a_long_uptime_makes_the_delay_short_again() {
     world.nodes("n1").service("web", 1).run();
     for (int i = 1; i <= 3; i++) {
       world.report("t" + i, TaskState.FAILED, "boom");
@@ -470,7 +470,7 @@ final class PassTest {
   }
 
   @Test
-  void a_template_that_fails_stops_the_update_and_the_next_one_mends_it() {
+  void a_template_that_fails_stops_the_update_and_the_next_one_fixes_it() {
     world.nodes("n1").service("web", 3).run();
     world.image("web", "web:broken");
     world.settle();

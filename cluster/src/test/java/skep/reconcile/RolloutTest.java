@@ -157,7 +157,7 @@ final class RolloutTest {
   }
 
   @Test
-  void an_update_may_go_on_whatever_fails() {
+  void an_update_may_continue_whatever_fails() {
     service("stop-first", "continue", 0);
     fail("web:2");
     world.run();

@@ -177,9 +177,9 @@ class IngressRouterTest {
     "manager1.example:2377, 10.0.0.1",
     "'', 10.0.0.1"
   })
-  void a_manager_is_dialled_where_it_says_it_is(String said, String dialled) {
+  void a_manager_is_dialled_where_it_says_it_is(String advertised, String dialled) {
     var node = world.state().node("n1").orElseThrow();
-    world.put(node.withManagerStatus(Optional.of(ManagerStatus.of(said, "n1", said))));
+    world.put(node.withManagerStatus(Optional.of(ManagerStatus.of(advertised, "n1", advertised))));
 
     var backend = IngressRouter.routes(world.state(), "web").getFirst().backends().getFirst();
 

@@ -26,7 +26,7 @@ import skep.model.TaskSpec.ResourceRequirements;
 import skep.model.TaskSpec.SpreadOver;
 import skep.reconcile.World;
 
-/// Where tasks go, and what is said when they go nowhere.
+/// Where tasks go, and the message when no node fits.
 final class SchedulerTest {
   private final World world = new World();
 

@@ -72,7 +72,7 @@ final class ClusterNemesis {
     }
   }
 
-  /// It returns believing that it leads, with answers and timers that are long overdue.
+  /// It returns believing that it leads, with responses and timers that are long overdue.
   private void pauseLeader() {
     cluster
         .group()

@@ -328,14 +328,14 @@ final class ClusterRun {
         () ->
             world.schedule(
                 Duration.ofSeconds(1), () -> ask(requestId, request, acknowledge, attempt + 1));
-    var answer = cluster.submit(requestId, request);
-    if (answer.isEmpty()) {
+    var response = cluster.submit(requestId, request);
+    if (response.isEmpty()) {
       again.run();
       return;
     }
     boolean[] isAnswered = {false};
     var _ =
-        answer
+        response
             .get()
             .whenComplete(
                 (id, failure) -> {
@@ -380,7 +380,7 @@ final class ClusterRun {
           () -> {},
           0);
     }
-    // Their answers come first, then what follows from them.
+    // Their responses come first, then what follows from them.
     world.runFor(Duration.ofSeconds(30));
     if (cluster.committed().nodes().values().stream()
         .anyMatch(node -> node.spec().availability() != Availability.ACTIVE)) {

@@ -85,7 +85,7 @@ class RehearsalAgreementTest {
       world = new SimScheduler(seed);
       random = world.random("rehearsal");
       cluster = new SimCluster(world, 4 + random.nextInt(4));
-      cluster.group().loseNoAnswers();
+      cluster.group().loseNoResponses();
     }
 
     FailureVerdict run() {
@@ -164,9 +164,9 @@ class RehearsalAgreementTest {
     }
 
     private void ask(ControlRequest request) {
-      var answer = cluster.submit("request " + ++requests, request).orElseThrow();
-      world.runUntil(answer::isDone, Duration.ofSeconds(10));
-      assertThat(answer).isCompleted();
+      var response = cluster.submit("request " + ++requests, request).orElseThrow();
+      world.runUntil(response::isDone, Duration.ofSeconds(10));
+      assertThat(response).isCompleted();
     }
 
     private StateCopy copy() {

@@ -135,8 +135,8 @@ final class SimCluster {
     for (int attempt = 0; attempt < 50 && !done[0]; attempt++) {
       ask.get()
           .ifPresent(
-              answer -> {
-                var _ = answer.whenComplete((id, failure) -> done[0] |= failure == null);
+              response -> {
+                var _ = response.whenComplete((id, failure) -> done[0] |= failure == null);
               });
       world.runUntil(() -> done[0], Duration.ofMillis(500));
     }
@@ -286,7 +286,7 @@ final class SimCluster {
       dispatcher = null;
     }
 
-    /// Sets its wall clock, off from the true one by so much, for later lives too.
+    /// Sets its wall clock, off from the true one by so much, also after restarts.
     void skewClock(Duration skew) {
       clockSkew = skew;
       for (var loop : new @Nullable SimLoop[] {managerLoop, agentLoop}) {

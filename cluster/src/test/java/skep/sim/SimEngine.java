@@ -65,12 +65,12 @@ final class SimEngine implements Engine {
     return containers;
   }
 
-  /// Told the task whose container is asked to stop while it runs.
+  /// Called with each task whose running container is asked to stop.
   void onStop(Consumer<String> listener) {
     onStop = listener;
   }
 
-  /// The engine's process stops answering; its containers go on.
+  /// The engine's process stops answering; its containers keep running.
   void setUp(boolean up) {
     isUp = up;
     List.copyOf(watchers).forEach(watcher -> watcher.reachable(up));

@@ -38,7 +38,7 @@ final class SimGroup {
   private long term;
   private @Nullable String leader;
   private long leaderLostAt = -1;
-  private boolean areAnswersSafe;
+  private boolean areResponsesSafe;
 
   SimGroup(SimScheduler world, SimNetwork network, List<String> voters) {
     this.world = world;
@@ -48,9 +48,9 @@ final class SimGroup {
     world.schedule(TICK, this::tick);
   }
 
-  /// From now on no committed write's answer is lost while its leader lives.
-  void loseNoAnswers() {
-    areAnswersSafe = true;
+  /// From now on no committed write's response is lost while its leader lives.
+  void loseNoResponses() {
+    areResponsesSafe = true;
   }
 
   /// Everything that was ever committed.
@@ -251,11 +251,11 @@ final class SimGroup {
           log.add(batch);
           states.add(state);
           int end = log.size();
-          boolean isAnswerLost = random.nextInt(100) == 0 && !areAnswersSafe;
+          boolean isResponseLost = random.nextInt(100) == 0 && !areResponsesSafe;
           later(
               () -> {
                 applyUpTo(end);
-                if (isAnswerLost) {
+                if (isResponseLost) {
                   done.completeExceptionally(new StoreException.OutcomeUnknown("answer lost"));
                 } else {
                   done.complete(state);

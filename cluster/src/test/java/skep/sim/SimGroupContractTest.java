@@ -28,7 +28,7 @@ class SimGroupContractTest implements StoreContract {
     private final SortedMap<String, SimLoop> loops = new TreeMap<>();
 
     SimMembers() {
-      group.loseNoAnswers();
+      group.loseNoResponses();
       for (var id : IDS) {
         var loop = world.process(id);
         loops.put(id, loop);

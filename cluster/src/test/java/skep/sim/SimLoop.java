@@ -9,7 +9,7 @@ import skep.loop.EventLoop;
 /// The event loop of one simulated process, from its start until it crashes or the run ends.
 ///
 /// Made by {@link SimScheduler#process}. A process that restarts gets a new loop: whatever objects
-/// of the old life still give tasks to the old loop, they never run.
+/// of the old process still give tasks to the old loop, they never run.
 public final class SimLoop implements EventLoop {
   private final SimScheduler scheduler;
   private final String name;
@@ -27,7 +27,7 @@ public final class SimLoop implements EventLoop {
     this.name = name;
   }
 
-  /// As given to {@link SimScheduler#process}; two lives of one process have equal names.
+  /// As given to {@link SimScheduler#process}; a restarted process keeps its name.
   public String name() {
     return name;
   }

@@ -60,8 +60,8 @@ final class SimNetwork {
     return a.equals(b) || (canReach(a, b) && canReach(b, a));
   }
 
-  /// The process's connections break. When the power fails nobody is told: the other ends notice
-  /// the silence.
+  /// The process's connections break. When the power fails nobody is notified: the other ends
+  /// notice the silence.
   void processDied(SimLoop loop, boolean isPowerCut) {
     for (var connection : List.copyOf(connections)) {
       if (connection.a.loop == loop || connection.b.loop == loop) {
@@ -136,7 +136,7 @@ final class SimNetwork {
           });
     }
 
-    /// A stream cannot go on without what was lost of it.
+    /// A stream cannot continue without what was lost of it.
     void loseIt() {
       isLosing = true;
       world.schedule(SILENCE_LIMIT, this::breakOff);

@@ -44,10 +44,10 @@ class SimSchedulerTest {
 
     world.crash(crashed);
     crashed.execute(() -> seen.add("n1 again"));
-    world.process("n1").execute(() -> seen.add("n1 new life"));
+    world.process("n1").execute(() -> seen.add("n1 restarted"));
     world.runFor(Duration.ofSeconds(1));
 
-    assertThat(seen).containsExactly("n1 new life", "n2");
+    assertThat(seen).containsExactly("n1 restarted", "n2");
   }
 
   @Test

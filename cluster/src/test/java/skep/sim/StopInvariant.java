@@ -61,7 +61,7 @@ final class StopInvariant {
               .filter(node -> node.status().state() == NodeState.READY)
               .isPresent();
       boolean isOwn = own.get().equals(SimCluster.nodeId(host.name));
-      if (isReady && (isOwn || isHeardSince(host, wanted)) && host.ingress().reaches(taskId)) {
+      if (isReady && (isOwn || hasContactSince(host, wanted)) && host.ingress().reaches(taskId)) {
         throw new AssertionError(
             "task %s is stopped %s after its stop was wanted, and %s still sends it connections"
                 .formatted(taskId, java.time.Duration.between(wanted, world.now()), host.name));
@@ -69,7 +69,7 @@ final class StopInvariant {
     }
   }
 
-  private boolean isHeardSince(SimCluster.Host host, Instant time) {
+  private boolean hasContactSince(SimCluster.Host host, Instant time) {
     return host.isRunning()
         && host.session() instanceof SessionState.Connected(var address, var _, var _)
         && cluster.group().leader().filter(address::equals).isPresent()

@@ -29,7 +29,7 @@ class WebhookSenderTest {
 
   private final List<String> got = new CopyOnWriteArrayList<>();
   private HttpServer server;
-  private int answersBeforeFailure = Integer.MAX_VALUE;
+  private int responsesBeforeFailure = Integer.MAX_VALUE;
 
   @BeforeEach
   void listen() throws IOException {
@@ -40,7 +40,7 @@ class WebhookSenderTest {
           var login = exchange.getRequestHeaders().getFirst("Authorization");
           var body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
           got.add((login == null ? "" : login + " ") + exchange.getRequestURI() + " " + body);
-          exchange.sendResponseHeaders(got.size() > answersBeforeFailure ? 500 : 200, -1);
+          exchange.sendResponseHeaders(got.size() > responsesBeforeFailure ? 500 : 200, -1);
           exchange.close();
         });
     server.start();
@@ -56,8 +56,8 @@ class WebhookSenderTest {
         "service web fails", id, Instant.EPOCH, "c1", "failing", "service", "s1", "web");
   }
 
-  private static Delivery send(String url, Duration patience) throws Exception {
-    return new WebhookSender(patience).send(url, TWO).get(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
+  private static Delivery send(String url, Duration timeout) throws Exception {
+    return new WebhookSender(timeout).send(url, TWO).get(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
   private String url() {
@@ -87,7 +87,7 @@ class WebhookSenderTest {
 
   @Test
   void what_a_receiver_refuses_has_not_arrived() throws Exception {
-    answersBeforeFailure = 1;
+    responsesBeforeFailure = 1;
 
     assertThat(send(url(), Await.LIMIT))
         .isEqualTo(new Delivery(List.of("1"), "it answers with status 500"));
@@ -112,7 +112,7 @@ class WebhookSenderTest {
 
   @ParameterizedTest
   @CsvSource({"400, soon, true, 0", "408, -1, false, 0", "429, 30, false, 30", "503, 7, false, 7"})
-  void a_rejection_is_told_from_a_request_to_wait(
+  void a_rejection_is_distinguished_from_a_request_to_wait(
       int status, String retryAfter, boolean isRejected, int seconds) throws Exception {
     var delivery = sendTo(status, retryAfter);
     assertThat(delivery.rejected().isPresent()).isEqualTo(isRejected);

@@ -18,7 +18,7 @@ import skep.api.services.StackEndpoints;
 /// Serves the API over HTTP, with a virtual thread for each request.
 final class ApiHandler extends ResponseHandler {
   /// Longer than any time limit inside the API.
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private final Function<ApiRequest, CompletableFuture<ApiResponse>> api;
   private final String prefix;
@@ -80,7 +80,7 @@ final class ApiHandler extends ResponseHandler {
       return await(
           api.apply(
               new ApiRequest(request.getMethod(), path, query, headers, body.text(), from.get())),
-          PATIENCE_SECONDS);
+          TIMEOUT_SECONDS);
     }
   }
 }

@@ -18,7 +18,7 @@ import skep.model.MetricsAddress;
 public final class MetricsServer implements AutoCloseable {
   private static final String PATH = "/metrics";
   private static final String FORMAT = "text/plain; version=0.0.4; charset=utf-8";
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private final Server server = JettyServers.named("skep-metrics");
   private final Responder responder = new Responder(false);
@@ -74,10 +74,10 @@ public final class MetricsServer implements AutoCloseable {
       }
       var asked =
           new ApiRequest("GET", PATH, new TreeMap<>(), new TreeMap<>(), "", new Origin.Local());
-      var answer = await(api.apply(asked), PATIENCE_SECONDS);
-      return answer.status() == 200
-          ? new ApiResponse(200, new TreeMap<>(), new Body.Text(answer.text(), FORMAT))
-          : answer;
+      var response = await(api.apply(asked), TIMEOUT_SECONDS);
+      return response.status() == 200
+          ? new ApiResponse(200, new TreeMap<>(), new Body.Text(response.text(), FORMAT))
+          : response;
     }
   }
 }

@@ -30,7 +30,7 @@ final class PeerAnswers {
     };
   }
 
-  /// The refusal in a node's answer.
+  /// The refusal in a node's response.
   static ControlException refusal(int status, String body) {
     try {
       var error = ModelJson.read(ErrorBody.class, body);

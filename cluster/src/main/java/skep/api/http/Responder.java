@@ -27,13 +27,13 @@ final class Responder implements AutoCloseable {
   private static final int PIECE_CHARS = 32 << 10;
 
   private final Set<LineSource> open = ConcurrentHashMap.newKeySet();
-  private final boolean isPatient;
+  private final boolean allowsPauses;
   private volatile boolean closed;
 
-  /// @param isPatient whether the reader of a stream may pause for as long as it likes, as a person
-  ///   does who pages through it; false: one that takes nothing for half a minute is gone
-  Responder(boolean isPatient) {
-    this.isPatient = isPatient;
+  /// @param allowsPauses whether the reader of a stream may pause for as long as it likes, as a
+  ///   person does who pages through it; false: one that takes nothing for half a minute is gone
+  Responder(boolean allowsPauses) {
+    this.allowsPauses = allowsPauses;
   }
 
   void write(ApiResponse from, Response to) throws IOException {
@@ -85,7 +85,7 @@ final class Responder implements AutoCloseable {
     open.add(source);
     try (source;
         var out = Content.Sink.asOutputStream(to)) {
-      if (isPatient) {
+      if (allowsPauses) {
         to.getRequest().getConnectionMetaData().getConnection().getEndPoint().setIdleTimeout(0);
       }
       out.write(alive);

@@ -45,13 +45,13 @@ abstract class ResponseHandler extends Handler.Abstract {
       return false;
     }
     try {
-      var answer = answered(request);
+      var result = answered(request);
       // Jetty closes a connection with an unread body. Clients must know, or they send their next
       // request there.
       if (!request.consumeAvailable()) {
         response.getHeaders().put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE);
       }
-      responder.write(answer, response);
+      responder.write(result, response);
       callback.succeeded();
     } catch (IOException e) {
       callback.failed(e);
@@ -76,10 +76,10 @@ abstract class ResponseHandler extends Handler.Abstract {
         : Optional.empty();
   }
 
-  /// Waits up to `seconds` for `answer`; a failure becomes a response too.
-  static ApiResponse await(CompletableFuture<ApiResponse> answer, long seconds) throws IOException {
+  /// Waits up to `seconds` for `result`; a failure becomes a response too.
+  static ApiResponse await(CompletableFuture<ApiResponse> result, long seconds) throws IOException {
     try {
-      return answer.get(seconds, TimeUnit.SECONDS);
+      return result.get(seconds, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       return failed(e.getCause() == null ? e : e.getCause());
     } catch (TimeoutException e) {

@@ -19,9 +19,9 @@ import skep.api.ApiResponse.LineSource;
 import skep.ca.PeerIdentity;
 import skep.engine.QueueFeed;
 
-/// `POST /answers/{id}?status=N&stream=1`: a node's answer to a request from its session. The body
-/// is the answer's. A stream continues until the node has no more lines, or until its reader stops
-/// and the connection is closed.
+/// `POST /answers/{id}?status=N&stream=1`: a node's response to a request from its session. The
+/// body is the response's. A stream continues until the node has no more lines, or until its reader
+/// stops and the connection is closed.
 final class ReverseCallHandler extends ResponseHandler {
   static final String PATH = "/answers/";
   private static final int LINES_WAITING_MAX = 1_000;

@@ -16,7 +16,7 @@ import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.session.AgentMessage;
 
-/// Sends requests in nodes' sessions and waits for the nodes to connect with the answers. A node
+/// Sends requests in nodes' sessions and waits for the nodes to connect with the responses. A node
 /// needs no open port for that, so workers behind a firewall can be asked too. Thread-safe.
 public final class ReverseCalls implements NodeCalls {
   private static final int WAITING_MAX = 10_000;
@@ -31,7 +31,7 @@ public final class ReverseCalls implements NodeCalls {
     CompletableFuture<Boolean> send(String nodeId, AgentMessage.Call call);
   }
 
-  private record Waiting(String nodeId, CompletableFuture<ApiResponse> answer) {}
+  private record Waiting(String nodeId, CompletableFuture<ApiResponse> reply) {}
 
   public ReverseCalls(Sender sender) {
     this.sender = sender;
@@ -43,8 +43,8 @@ public final class ReverseCalls implements NodeCalls {
       return failed("this manager waits for " + WAITING_MAX + " answers already");
     }
     var id = UUID.randomUUID().toString();
-    var answer = new CompletableFuture<ApiResponse>();
-    waiting.put(id, new Waiting(nodeId, answer));
+    var reply = new CompletableFuture<ApiResponse>();
+    waiting.put(id, new Waiting(nodeId, reply));
     var call =
         new AgentMessage.Call(
             id, request.method(), request.path(), request.query(), request.body());
@@ -54,12 +54,12 @@ public final class ReverseCalls implements NodeCalls {
             .thenAccept(
                 isSent -> {
                   if (!isSent) {
-                    answer.completeExceptionally(
+                    reply.completeExceptionally(
                         new ControlException(
                             Kind.PRECONDITION, "the node is not connected to the leader"));
                   }
                 });
-    return answer
+    return reply
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             failure ->
@@ -73,12 +73,12 @@ public final class ReverseCalls implements NodeCalls {
     return CompletableFuture.failedFuture(new ControlException(Kind.PRECONDITION, why));
   }
 
-  /// Accepts a node's answer.
+  /// Accepts a node's response.
   ///
   /// @return false when no request from this manager waits for it; a stream is then closed
   boolean answered(String id, String nodeId, ApiResponse response) {
     var known = Optional.ofNullable(waiting.get(id)).filter(w -> w.nodeId().equals(nodeId));
-    boolean isTaken = known.isPresent() && known.get().answer().complete(response);
+    boolean isTaken = known.isPresent() && known.get().reply().complete(response);
     if (!isTaken && response.body() instanceof Body.Lines(var lines)) {
       lines.close();
     }

@@ -27,14 +27,14 @@ import skep.pem.CaException;
 /// Requests about web certificates, besides the generic ones.
 public final class CertificateEndpoints {
   /// Shows the root of the swarm's own web certificates, and makes it if there is none yet.
-  static final String AUTHORITY = "/skep/web-authority";
+  static final String WEB_CA = "/skep/web-authority";
 
   private CertificateEndpoints() {}
 
   public static List<Route> routes() {
     return List.of(
         Route.write("POST", "/certificates/create", CertificateEndpoints::create),
-        Route.write("POST", AUTHORITY, CertificateEndpoints::authority));
+        Route.write("POST", WEB_CA, CertificateEndpoints::webCa));
   }
 
   private static CompletableFuture<ApiResponse> create(ClusterWrites writes, Call call) {
@@ -76,12 +76,12 @@ public final class CertificateEndpoints {
     if (spec.source() == CertificateSource.GIVEN) {
       return certificate;
     }
-    var life = Duration.between(content.notBefore(), content.notAfter());
+    var validity = Duration.between(content.notBefore(), content.notAfter());
     return certificate.withRenewAt(
-        Optional.of(content.notBefore().plus(life.multipliedBy(2).dividedBy(3))));
+        Optional.of(content.notBefore().plus(validity.multipliedBy(2).dividedBy(3))));
   }
 
-  private static CompletableFuture<ApiResponse> authority(ClusterWrites writes, Call call) {
+  private static CompletableFuture<ApiResponse> webCa(ClusterWrites writes, Call call) {
     var state = writes.manager().state();
     var known = state.all(WebAuthority.KIND).values().stream().findFirst();
     if (known.isPresent()) {

@@ -78,10 +78,10 @@ public record IngressView(ClusterState state, IngressFacts facts) {
 
   private IngressPort.OnNode onNode(Node node, PortRoute route) {
     var port = route.published();
-    var said = Optional.ofNullable(facts.nodes().get(node.id()));
+    var reported = Optional.ofNullable(facts.nodes().get(node.id()));
     var fault =
-        said.stream()
-            .flatMap(heard -> heard.faults().stream())
+        reported.stream()
+            .flatMap(report -> report.faults().stream())
             .filter(found -> found.port().equals(port))
             .findFirst();
     if (!route.options().hostIps().isEmpty()
@@ -91,25 +91,25 @@ public record IngressView(ClusterState state, IngressFacts facts) {
               new PortFault(
                   port, "UNSUPPORTED", Feature.HOST_IPS.name() + " needs a newer version of skep"));
     }
-    var counters = said.flatMap(heard -> counters(heard, port));
+    var counters = reported.flatMap(report -> counters(report, port));
     return new IngressPort.OnNode(
         node.id(),
         node.name(),
         node.status().addr(),
-        state(said, fault),
-        said.isEmpty() ? "the node has no session" : fault.map(PortFault::text).orElse(""),
-        said.map(heard -> heard.rates().getOrDefault(port, 0.0)).orElse(0.0),
+        state(reported, fault),
+        reported.isEmpty() ? "the node has no session" : fault.map(PortFault::text).orElse(""),
+        reported.map(report -> report.rates().getOrDefault(port, 0.0)).orElse(0.0),
         counters.map(PortCounters::accepted).orElse(0L),
         counters.map(PortCounters::active).orElse(0L),
         counters.map(PortCounters::refused).orElse(0L),
         counters.map(PortCounters::bytesIn).orElse(0L),
         counters.map(PortCounters::bytesOut).orElse(0L),
-        said.stream().flatMap(heard -> strangers(heard, node, route)).toList());
+        reported.stream().flatMap(report -> strangers(report, node, route)).toList());
   }
 
   private static Stream<IngressPort.Stranger> strangers(
-      NodeFacts heard, Node node, PortRoute route) {
-    return heard.strangers().stream()
+      NodeFacts report, Node node, PortRoute route) {
+    return report.strangers().stream()
         .filter(
             each ->
                 each.port().protocol().equals(route.published().protocol())
@@ -121,8 +121,8 @@ public record IngressView(ClusterState state, IngressFacts facts) {
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private String state(Optional<NodeFacts> said, Optional<PortFault> fault) {
-    if (said.isEmpty()) {
+  private String state(Optional<NodeFacts> reported, Optional<PortFault> fault) {
+    if (reported.isEmpty()) {
       return "silent";
     }
     if (fault.filter(found -> found.kind().equals(PortFault.PENDING)).isPresent()) {
@@ -131,7 +131,7 @@ public record IngressView(ClusterState state, IngressFacts facts) {
     if (fault.isPresent()) {
       return fault.get().isServed() ? "degraded" : "failed";
     }
-    return said.get().version() >= facts.version() ? "serving" : "behind";
+    return reported.get().version() >= facts.version() ? "serving" : "behind";
   }
 
   private static Optional<PortCounters> counters(NodeFacts node, PublishedPort port) {

@@ -30,7 +30,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
 
-/// Table of the fields of Docker's swarm objects: the value's type, when Docker's answers contain
+/// Table of the fields of Docker's swarm objects: the value's type, when Docker's responses contain
 /// the field, and how skep treats it in a request. Fields that are not listed are skep's own.
 final class DockerFields {
   private DockerFields() {}
@@ -687,7 +687,7 @@ final class DockerFields {
           field("Peers", list(ANY)),
           field("Services", new MapOf(ANY)));
 
-  /// Docker's request and answer bodies, by the record that holds them.
+  /// Docker's request and response bodies, by the record that holds them.
   static final Map<Class<?>, Struct> BODIES =
       Map.ofEntries(
           Map.entry(InitRequest.class, INIT_REQUEST),

@@ -270,9 +270,9 @@ public final class DockerJson {
 
   /// The element of `before` that equals `given` in all of Docker's fields.
   private static @Nullable Object twin(Struct struct, Object given, @Nullable Object before) {
-    var looks = dockersPart(struct, given);
+    var visible = dockersPart(struct, given);
     for (var old : elementsOf(before)) {
-      if (dockersPart(struct, old).equals(looks)) {
+      if (dockersPart(struct, old).equals(visible)) {
         return old;
       }
     }

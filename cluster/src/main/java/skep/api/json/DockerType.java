@@ -41,7 +41,7 @@ sealed interface DockerType {
   /// @param name of the type in Docker's API
   /// @param fields by case-insensitive name
   /// @param exact by exact name
-  /// @param always fields that every answer contains
+  /// @param always fields that every response contains
   record Struct(
       String name, SortedMap<String, Field> fields, Map<String, Field> exact, List<Field> always)
       implements DockerType {

@@ -15,7 +15,7 @@ import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.engine.EngineDialer;
 
-/// Client of the node's own Docker Engine, for requests whose answers skep completes or changes.
+/// Client of the node's own Docker Engine, for requests whose responses skep completes or changes.
 final class EngineClient {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -28,7 +28,7 @@ final class EngineClient {
   private final Executor executor;
   private volatile Optional<Ping> last = Optional.empty();
 
-  /// @param headers of the engine's answer; empty if it did not answer
+  /// @param headers of the engine's response; empty if it did not answer
   private record Ping(SortedMap<String, String> headers, long nanoTime) {
     boolean isValid() {
       return System.nanoTime() - nanoTime < PING_VALID_NANOS;
@@ -56,15 +56,15 @@ final class EngineClient {
 
   private ApiResponse answer(ApiRequest request, String path) {
     try {
-      var answer =
+      var response =
           switch (request.method()) {
             case "POST" -> client.post(path, request.body(), "");
             case "DELETE" -> client.delete(path, "");
             default -> client.get(path);
           };
-      return answer.body().isEmpty()
-          ? ApiResponse.empty(answer.status())
-          : ApiResponse.rawJson(answer.status(), answer.body());
+      return response.body().isEmpty()
+          ? ApiResponse.empty(response.status())
+          : ApiResponse.rawJson(response.status(), response.body());
     } catch (ApiException refusal) {
       return ApiResponse.error(refusal.status(), String.valueOf(refusal.getMessage()));
     } catch (UnreachableException silent) {
@@ -81,7 +81,7 @@ final class EngineClient {
         "the swarm's own requests still work; look at `systemctl status docker` on this host");
   }
 
-  /// Headers of the engine's answer to a ping, not older than 10 s; empty if it does not answer.
+  /// Headers of the engine's response to a ping, not older than 10 s; empty if it does not answer.
   CompletableFuture<SortedMap<String, String>> ping() {
     var known = last.filter(Ping::isValid);
     return known.isPresent()

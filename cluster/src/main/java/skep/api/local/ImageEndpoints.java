@@ -75,13 +75,13 @@ final class ImageEndpoints {
     } catch (ControlException e) {
       return CompletableFuture.completedFuture(ApiResponse.refused(e));
     }
-    var answers =
+    var results =
         images.stream()
             .map(image -> CompletableFuture.supplyAsync(() -> resolved(image), executor))
             .toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(
-            _ -> ApiResponse.json(200, answers.stream().map(CompletableFuture::join).toList()));
+            _ -> ApiResponse.json(200, results.stream().map(CompletableFuture::join).toList()));
   }
 
   /// Sends a request under `/services` to `next`, with the digest of its image where that is the
@@ -135,7 +135,8 @@ final class ImageEndpoints {
                     .filter(image -> ImageName.isPinned(image, tagged)));
   }
 
-  /// Without a digest from the registry, the request goes on as it is and the answer has a warning.
+  /// Without a digest from the registry, the request goes on as it is and the response has a
+  /// warning.
   private CompletableFuture<ApiResponse> resolving(
       ApiRequest request,
       Value spec,
@@ -147,7 +148,7 @@ final class ImageEndpoints {
         .thenCompose(
             found ->
                 found.digest().isEmpty()
-                    ? next.apply(request).thenApply(answer -> warned(answer, found, pinned))
+                    ? next.apply(request).thenApply(response -> warned(response, found, pinned))
                     : next.apply(
                         request.with(
                             request.method(),
@@ -156,11 +157,11 @@ final class ImageEndpoints {
   }
 
   private static ApiResponse warned(
-      ApiResponse answer, ResolvedImage image, Optional<String> pinned) {
-    if (answer.status() >= 300 || image.error().isEmpty()) {
-      return answer;
+      ApiResponse response, ResolvedImage image, Optional<String> pinned) {
+    if (response.status() >= 300 || image.error().isEmpty()) {
+      return response;
     }
-    var document = JsonText.read(answer.text());
+    var document = JsonText.read(response.text());
     var warnings = new ArrayList<>(document.get("Warnings").texts());
     warnings.add(
         pinned
@@ -169,7 +170,7 @@ final class ImageEndpoints {
                 "no digest for %s, so each node may run another version of it: %s"
                     .formatted(image.image(), image.error())));
     return ApiResponse.rawJson(
-        answer.status(), JsonText.write(document.with("Warnings", Value.ofTexts(warnings))));
+        response.status(), JsonText.write(document.with("Warnings", Value.ofTexts(warnings))));
   }
 
   private ResolvedImage resolved(TaggedImage tagged) {
@@ -182,13 +183,13 @@ final class ImageEndpoints {
       return new ResolvedImage(image, "", List.of(), false, "");
     }
     var response = ask(image, tagged.registryAuth());
-    var answer = JsonText.read(response.text());
+    var body = JsonText.read(response.text());
     if (response.status() != 200) {
       boolean isMissing = response.status() == NOT_FOUND;
-      return new ResolvedImage(image, "", List.of(), isMissing, answer.get("message").text());
+      return new ResolvedImage(image, "", List.of(), isMissing, body.get("message").text());
     }
-    var platforms = answer.get("Platforms").items().stream().map(ImageEndpoints::platform).toList();
-    return new ResolvedImage(image, answer.at("Descriptor.digest").text(), platforms, false, "");
+    var platforms = body.get("Platforms").items().stream().map(ImageEndpoints::platform).toList();
+    return new ResolvedImage(image, body.at("Descriptor.digest").text(), platforms, false, "");
   }
 
   /// As in Docker's client, any ARM will do: registries and engines name its variants differently.
@@ -197,7 +198,7 @@ final class ImageEndpoints {
     return new Platform(architecture.equals("arm") ? "" : architecture, platform.get("os").text());
   }
 
-  /// The engine's answer; never fails. A rate-limited request is repeated while there is time.
+  /// The engine's response; never fails. A rate-limited request is repeated while there is time.
   private ApiResponse ask(String image, String registryAuth) {
     var timeout = limits.timeout(image);
     long start = System.nanoTime();
@@ -255,11 +256,11 @@ final class ImageEndpoints {
     path.add("json");
     long start = System.nanoTime();
     try {
-      var answer =
+      var response =
           ApiClient.over("", "", dialer::dial)
               .withTimeout(left)
               .get(ApiPath.of(path.toArray(String[]::new)).toString(), registryAuth);
-      return ApiResponse.rawJson(200, answer.body());
+      return ApiResponse.rawJson(200, response.body());
     } catch (ApiException refusal) {
       var reason = String.valueOf(refusal.getMessage()).lines().findFirst().orElse("");
       return ApiResponse.error(refusal.status(), Limits.shortened(reason, REASON_MAX));

@@ -130,11 +130,11 @@ public final class NodeApi {
                       .formatted(SocketAccess.LABEL)
                   + "skep swarm update --socket-access full"));
     }
-    var answer =
+    var result =
         path.getFirst().equals("containers") && hasEngine()
             ? engine.send(request)
             : handle(request);
-    return answer.thenApply(NodeApi::forReading);
+    return result.thenApply(NodeApi::forReading);
   }
 
   private static ApiResponse forReading(ApiResponse response) {
@@ -171,19 +171,19 @@ public final class NodeApi {
         .thenCombine(
             engine.ping(),
             (response, headers) -> {
-              var answer = response;
+              var result = response;
               for (var name : List.of("Builder-Version", "Docker-Experimental", "Ostype")) {
                 var value = headers.get(name);
-                answer = value == null ? answer : answer.withHeader(name, value);
+                result = value == null ? result : result.withHeader(name, value);
               }
               var version = headers.get("Api-Version");
               return version == null
-                  ? answer
-                  : answer.withHeader("Api-Version", ApiVersion.supportedByBoth(version));
+                  ? result
+                  : result.withHeader("Api-Version", ApiVersion.supportedByBoth(version));
             });
   }
 
-  /// Combines the answers of the swarm and of the engine.
+  /// Combines the responses of the swarm and of the engine.
   @FunctionalInterface
   private interface Combination {
     Value of(Value swarm, Value engine);

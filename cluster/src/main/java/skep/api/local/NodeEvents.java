@@ -61,7 +61,7 @@ record NodeEvents(SwarmApi swarm, EngineDialer engine, Executor executor) {
     }
     var both = new BothEvents(connection, ofSwarm, request.query("until").isPresent());
     try {
-      // HTTP/1.0: the answer is not chunked.
+      // HTTP/1.0: the response is not chunked.
       var head = "GET %s HTTP/1.0\r\nHost: docker\r\n\r\n".formatted(EngineClient.path(request));
       connection.out().write(head.getBytes(UTF_8));
       connection.out().flush();
@@ -86,7 +86,7 @@ record NodeEvents(SwarmApi swarm, EngineDialer engine, Executor executor) {
   /// stream: clients then connect again, and miss nothing unnoticed.
   private static final class BothEvents implements LineSource {
     private static final int WAITING_MAX = 1000;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final QueueFeed<String> waiting;
     private final boolean isEnding;
@@ -124,7 +124,7 @@ record NodeEvents(SwarmApi swarm, EngineDialer engine, Executor executor) {
 
     void readSwarm(LineSource source) {
       try {
-        for (var lines = source.next(PATIENCE); lines.isPresent(); lines = source.next(PATIENCE)) {
+        for (var lines = source.next(TIMEOUT); lines.isPresent(); lines = source.next(TIMEOUT)) {
           for (var line : lines.get()) {
             waiting.put(line);
           }

@@ -9,7 +9,8 @@ import skep.text.JsonText;
 import skep.text.Value;
 
 /// What a container may do that got the socket for reading: a list of allowed requests, and what
-/// their answers leave out. Join tokens, keys, data of configs, logs and files are in none of them.
+/// their responses leave out. Join tokens, keys, data of configs, logs and files are in none of
+/// them.
 final class ReadOnlyRequests {
   private static final String ANY = "{}";
 

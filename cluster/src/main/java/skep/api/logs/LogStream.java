@@ -29,12 +29,12 @@ import skep.view.NodeHealth;
 /// Lines are ordered by their nodes' clocks.
 final class LogStream implements LineSource {
   /// Longest wait for a node that sends nothing.
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration MERGE_DELAY = Duration.ofSeconds(3);
 
   /// The same while following; a line is delayed by at most this.
-  private static final Duration FOLLOWING_PATIENCE = Duration.ofMillis(300);
+  private static final Duration FOLLOW_MERGE_DELAY = Duration.ofMillis(300);
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private final ManagerAccess manager;
   private final InstantSource clock;
@@ -47,10 +47,10 @@ final class LogStream implements LineSource {
   /// Nodes with a gap, by id, with the time of the last line before it.
   private final TreeMap<String, Optional<Instant>> gaps = new TreeMap<>();
 
-  private long lookedNanos;
-  private boolean hasLooked;
+  private long polledNanos;
+  private boolean hasPolled;
   private boolean isSealed;
-  private boolean isEndSaid;
+  private boolean isEndSent;
   private volatile boolean isClosed;
 
   /// @param sources the logs to read; empty when there will be no more
@@ -64,16 +64,16 @@ final class LogStream implements LineSource {
     this.query = query;
     this.sources = sources;
     this.merge =
-        new TimeMerge<>(LogLine::time, query.isFollowing() ? FOLLOWING_PATIENCE : PATIENCE);
+        new TimeMerge<>(LogLine::time, query.isFollowing() ? FOLLOW_MERGE_DELAY : MERGE_DELAY);
   }
 
   @Override
   public Optional<List<String>> next(Duration atMost) throws InterruptedException {
     long deadline = System.nanoTime() + atMost.toNanos();
     while (true) {
-      look();
+      pollTasks();
       var left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
-      var lines = merge.next(left.compareTo(LOOK_EVERY) < 0 ? left : LOOK_EVERY);
+      var lines = merge.next(left.compareTo(POLL_INTERVAL) < 0 ? left : POLL_INTERVAL);
       if (lines.isEmpty()) {
         return end();
       }
@@ -85,21 +85,21 @@ final class LogStream implements LineSource {
 
   /// Tells the reader that the log is complete, not cut off.
   private Optional<List<String>> end() {
-    boolean isSaid = isEndSaid;
-    isEndSaid = true;
-    return isSaid || isClosed
+    boolean wasSent = isEndSent;
+    isEndSent = true;
+    return wasSent || isClosed
         ? Optional.empty()
         : Optional.of(List.of(ModelJson.write(LogLine.end(clock.instant(), List.of()))));
   }
 
-  private synchronized void look() throws InterruptedException {
+  private synchronized void pollTasks() throws InterruptedException {
     long now = System.nanoTime();
-    if (hasLooked && now - lookedNanos < LOOK_EVERY.toNanos()) {
+    if (hasPolled && now - polledNanos < POLL_INTERVAL.toNanos()) {
       return;
     }
-    boolean isFirst = !hasLooked;
-    hasLooked = true;
-    lookedNanos = now;
+    boolean isFirst = !hasPolled;
+    hasPolled = true;
+    polledNanos = now;
     var state = manager.state();
     settle(state);
     var wanted = sources.apply(state);

@@ -18,10 +18,10 @@ import skep.client.LogLine;
 import skep.model.ModelJson;
 import skep.model.Task;
 
-/// One node's part of a merged log: sends the request and copies the answer into a lane.
+/// One node's part of a merged log: sends the request and copies the response into a lane.
 /// Thread-safe.
 final class NodeLog {
-  /// Time limit for the beginning of an answer.
+  /// Time limit for the beginning of a response.
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private static final Duration POLL = Duration.ofSeconds(5);
@@ -41,7 +41,7 @@ final class NodeLog {
   private boolean isClosed;
 
   /// @param taskOf the task of an id, to name it
-  /// @param isWanted whether a line belongs to the answer
+  /// @param isWanted whether a line belongs to the response
   NodeLog(
       String nodeId,
       String node,

@@ -19,15 +19,15 @@ public final class TimeMerge<T> implements AutoCloseable {
   private static final int AT_ONCE = 500;
 
   private final Function<T, Instant> timeOf;
-  private final Duration patience;
+  private final Duration maxDelay;
   private final List<Lane> lanes = new ArrayList<>();
   private boolean isSealed;
   private boolean isClosed;
 
-  /// @param patience longest wait for a silent lane
-  public TimeMerge(Function<T, Instant> timeOf, Duration patience) {
+  /// @param maxDelay longest wait for a silent lane
+  public TimeMerge(Function<T, Instant> timeOf, Duration maxDelay) {
     this.timeOf = timeOf;
-    this.patience = patience;
+    this.maxDelay = maxDelay;
   }
 
   /// Adds a lane, which is open until it is ended.
@@ -102,7 +102,7 @@ public final class TimeMerge<T> implements AutoCloseable {
 
   private long nextDueNanos() {
     return first()
-        .map(lane -> lane.head().arrivedNanos() + patience.toNanos())
+        .map(lane -> lane.head().arrivedNanos() + maxDelay.toNanos())
         .orElse(System.nanoTime() + Duration.ofMinutes(1).toNanos());
   }
 
@@ -152,7 +152,7 @@ public final class TimeMerge<T> implements AutoCloseable {
     }
 
     private boolean isOverdue(long now) {
-      return now - head().arrivedNanos() >= patience.toNanos();
+      return now - head().arrivedNanos() >= maxDelay.toNanos();
     }
   }
 }

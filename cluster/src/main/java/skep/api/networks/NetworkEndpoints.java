@@ -194,11 +194,11 @@ public final class NetworkEndpoints {
             .filter(network -> !used.contains(network.id()))
             .filter(network -> filters.match(Network.KIND, network, network.labels()))
             .toList();
-    var answer = CompletableFuture.completedFuture(new ArrayList<String>());
+    var result = CompletableFuture.completedFuture(new ArrayList<String>());
     for (var network : unused) {
       var request = new ControlRequest.Remove(Network.KIND, network.id());
-      answer =
-          answer.thenCompose(
+      result =
+          result.thenCompose(
               names ->
                   writes
                       .manager()
@@ -212,7 +212,7 @@ public final class NetworkEndpoints {
                             return names;
                           }));
     }
-    return answer.thenApply(names -> ApiResponse.json(200, new NetworksPruned(names)));
+    return result.thenApply(names -> ApiResponse.json(200, new NetworksPruned(names)));
   }
 
   /// Attaches a container of this node's engine.

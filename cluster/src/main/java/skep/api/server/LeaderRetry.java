@@ -11,18 +11,18 @@ import skep.client.ApiException.ErrorBody;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 
-/// Retries a request until its answer is final, through elections and the loss of a manager. Safe
+/// Retries a request until its response is final, through elections and the loss of a manager. Safe
 /// because the request keeps its id, by which the log recognises it.
 ///
-/// @param patience shorter than a client's time limit, so that the client gets the reason
-record LeaderRetry(Duration patience) {
-  static final Duration DEFAULT_PATIENCE = Duration.ofSeconds(9);
+/// @param timeout shorter than a client's time limit, so that the client gets the reason
+record LeaderRetry(Duration timeout) {
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(9);
   private static final Executor PAUSE =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
   /// @param attempt sends the request once; its future never fails, refusals are responses
   CompletableFuture<ApiResponse> keepTrying(Supplier<CompletableFuture<ApiResponse>> attempt) {
-    var deadline = System.nanoTime() + patience.toNanos();
+    var deadline = System.nanoTime() + timeout.toNanos();
     return keepTrying(attempt, deadline, Optional.empty());
   }
 
@@ -40,7 +40,7 @@ record LeaderRetry(Duration patience) {
     return Optional.empty();
   }
 
-  /// @param lost the response to an earlier attempt whose answer was lost
+  /// @param lost the response to an earlier attempt whose response was lost
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   private CompletableFuture<ApiResponse> keepTrying(
       Supplier<CompletableFuture<ApiResponse>> attempt, long deadline, Optional<ApiResponse> lost) {
@@ -60,7 +60,7 @@ record LeaderRetry(Duration patience) {
             });
   }
 
-  /// A refusal after an attempt whose answer was lost does not tell the result of that attempt.
+  /// A refusal after an attempt whose response was lost does not tell the result of that attempt.
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   private ApiResponse last(ApiResponse response, Optional<ApiResponse> lost) {
     var kind = refusal(response);
@@ -105,7 +105,7 @@ record LeaderRetry(Duration patience) {
     return new ControlException(
         Kind.NO_LEADER,
         "%s None was elected within %d s; nothing was done."
-            .formatted(none.getMessage(), patience.toSeconds()),
+            .formatted(none.getMessage(), timeout.toSeconds()),
         "try again; `skep swarm status` shows who answers");
   }
 }

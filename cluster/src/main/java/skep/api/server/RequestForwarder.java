@@ -14,7 +14,7 @@ import skep.api.ForwardLimit;
 import skep.api.ManagerAccess;
 import skep.api.PeerCalls;
 import skep.api.swarm.ManagerReports;
-import skep.api.swarm.ManagerReports.Answer;
+import skep.api.swarm.ManagerReports.Reply;
 import skep.client.ManagerReport;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
@@ -26,7 +26,7 @@ import skep.view.GroupView;
 record RequestForwarder(PeerCalls peers, ManagerReports reports) {
   /// Time limit for a manager that was just reachable. After that the request is sent again, with
   /// the same request id.
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(4);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(4);
 
   private static final Executor LEADER_CHECK =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
@@ -45,7 +45,7 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
         .thenCompose(
             found ->
                 peers
-                    .call(found, next, ANSWER_LIMIT)
+                    .call(found, next, RESPONSE_TIMEOUT)
                     .exceptionallyCompose(RequestForwarder::retried));
   }
 
@@ -59,32 +59,32 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
             .map(ManagerStatus::addr)
             .findFirst()
             .orElseThrow(ControlException::noLeader);
-    var answer =
-        peers.call(address, next, ANSWER_LIMIT).exceptionallyCompose(RequestForwarder::retried);
-    watch(here, leaderId, answer);
-    return answer;
+    var response =
+        peers.call(address, next, RESPONSE_TIMEOUT).exceptionallyCompose(RequestForwarder::retried);
+    watch(here, leaderId, response);
+    return response;
   }
 
   private static void watch(
-      ManagerAccess here, String leaderId, CompletableFuture<ApiResponse> answer) {
+      ManagerAccess here, String leaderId, CompletableFuture<ApiResponse> response) {
     LEADER_CHECK.execute(
         () -> {
-          if (answer.isDone()) {
+          if (response.isDone()) {
             return;
           }
           if (here.group().leader().filter(leaderId::equals).isPresent()) {
-            watch(here, leaderId, answer);
+            watch(here, leaderId, response);
           } else if (here.group().member(leaderId).filter(GroupView.Member::isLinked).isPresent()) {
             // It no longer leads but is reachable, so it can report the result itself.
-            LAST_WORD.execute(() -> lost(answer));
+            LAST_WORD.execute(() -> lost(response));
           } else {
-            lost(answer);
+            lost(response);
           }
         });
   }
 
-  private static void lost(CompletableFuture<ApiResponse> answer) {
-    answer.completeExceptionally(
+  private static void lost(CompletableFuture<ApiResponse> response) {
+    response.completeExceptionally(
         ControlException.rpc(Kind.OUTCOME_UNKNOWN, "the leader was lost while it was asked"));
   }
 
@@ -104,7 +104,7 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
     }
     var search = new Search(addresses.size());
     for (var address : addresses) {
-      var _ = reports.ask(address).thenAccept(answer -> search.answered(address, answer));
+      var _ = reports.ask(address).thenAccept(response -> search.answered(address, response));
     }
     return search.found;
   }
@@ -122,16 +122,16 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
       this.awaited = awaited;
     }
 
-    synchronized void answered(String address, Answer answer) {
+    synchronized void answered(String address, Reply response) {
       awaited--;
-      switch (answer) {
-        case Answer.Told(var report, var _) -> {
+      switch (response) {
+        case Reply.Reported(var report, var _) -> {
           candidates.add(new Candidate(address, report));
           if (report.isLed()) {
             found.complete(address);
           }
         }
-        case Answer.Silent(var reason) -> reasons.add(reason);
+        case Reply.Silent(var reason) -> reasons.add(reason);
       }
       if (awaited == 0) {
         best()

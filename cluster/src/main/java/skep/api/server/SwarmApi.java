@@ -78,22 +78,22 @@ public final class SwarmApi {
   ///   network threads do
   public SwarmApi(
       NodeControl node, PeerCalls peers, InstantSource clock, Executor executor, String version) {
-    this(node, peers, clock, executor, version, LeaderRetry.DEFAULT_PATIENCE);
+    this(node, peers, clock, executor, version, LeaderRetry.DEFAULT_TIMEOUT);
   }
 
-  /// @param patience time limit for an election
+  /// @param electionTimeout how long a request waits for an election
   SwarmApi(
       NodeControl node,
       PeerCalls peers,
       InstantSource clock,
       Executor executor,
       String version,
-      Duration patience) {
+      Duration electionTimeout) {
     var reports = new ManagerReports(peers, clock);
     this.node = node;
     this.executor = executor;
     this.forwarder = new RequestForwarder(peers, reports);
-    this.retry = new LeaderRetry(patience);
+    this.retry = new LeaderRetry(electionTimeout);
     this.status = new StatusEndpoints(reports, clock);
     this.clock = clock;
     this.routes = RouteList.all(node, peers, clock, executor, version, status);

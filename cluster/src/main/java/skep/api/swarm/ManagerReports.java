@@ -41,15 +41,15 @@ public final class ManagerReports {
   }
 
   /// Result of asking a manager.
-  public sealed interface Answer {
+  public sealed interface Reply {
     /// @param skew its clock minus this node's, within the time of the request
-    record Told(ManagerReport report, Duration skew) implements Answer {}
+    record Reported(ManagerReport report, Duration skew) implements Reply {}
 
-    record Silent(String reason) implements Answer {}
+    record Silent(String reason) implements Reply {}
   }
 
   /// Completes within about 700 ms and never fails.
-  public CompletableFuture<Answer> ask(String address) {
+  public CompletableFuture<Reply> ask(String address) {
     var sent = clock.instant();
     var request =
         new ApiRequest(
@@ -61,11 +61,11 @@ public final class ManagerReports {
             new Origin.Local());
     return peers
         .call(address, ForwardLimit.last(request), LATE_LIMIT)
-        .thenApply(response -> told(address, response, sent))
+        .thenApply(response -> parse(address, response, sent))
         // A copy, because after a timeout the late answer must still be kept.
         .copy()
         .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(failure -> new Answer.Silent(reason(address, failure)));
+        .exceptionally(failure -> new Reply.Silent(reason(address, failure)));
   }
 
   /// The last report of each manager that has ever sent one, by raft id.
@@ -73,18 +73,19 @@ public final class ManagerReports {
     return new TreeMap<>(remembered);
   }
 
-  private Answer told(String address, ApiResponse response, Instant sent) {
+  private Reply parse(String address, ApiResponse response, Instant sent) {
     if (response.status() != 200) {
-      return new Answer.Silent(
+      return new Reply.Silent(
           address + ": " + ErrorBody.parse(response.status(), response.text()).message());
     }
     try {
       var report = ModelJson.read(ManagerReport.class, response.text());
       var took = Duration.between(sent, clock.instant());
       remembered.put(report.id(), report);
-      return new Answer.Told(report, Duration.between(sent.plus(took.dividedBy(2)), report.now()));
+      return new Reply.Reported(
+          report, Duration.between(sent.plus(took.dividedBy(2)), report.now()));
     } catch (IllegalArgumentException e) {
-      return new Answer.Silent(address + ": " + e.getMessage());
+      return new Reply.Silent(address + ": " + e.getMessage());
     }
   }
 

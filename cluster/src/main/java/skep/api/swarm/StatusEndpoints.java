@@ -15,7 +15,7 @@ import skep.api.Managers;
 import skep.api.NodeControl.NodeInfo;
 import skep.api.Route;
 import skep.api.Route.Answerer;
-import skep.api.swarm.ManagerReports.Answer;
+import skep.api.swarm.ManagerReports.Reply;
 import skep.client.ManagerReport;
 import skep.client.SwarmStatus;
 import skep.model.ClusterSpec.WorkerAccess;
@@ -33,7 +33,7 @@ public final class StatusEndpoints {
   private final ManagerReports reports;
   private final InstantSource clock;
 
-  /// The last answer that a worker got.
+  /// The last response that a worker got.
   private volatile Optional<SwarmStatus> last = Optional.empty();
 
   public StatusEndpoints(ManagerReports reports, InstantSource clock) {
@@ -63,30 +63,30 @@ public final class StatusEndpoints {
   CompletableFuture<ApiResponse> status(ManagerAccess here) {
     var addresses = addresses(here);
     var own = reportOf(here);
-    var answers = new TreeMap<String, CompletableFuture<Answer>>();
-    addresses.forEach((id, address) -> answers.put(id, reports.ask(address)));
-    return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
+    var replies = new TreeMap<String, CompletableFuture<Reply>>();
+    addresses.forEach((id, address) -> replies.put(id, reports.ask(address)));
+    return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
         .thenCombine(confirmed(here), (_, isConfirmed) -> isConfirmed)
         .thenApply(
             isConfirmed -> {
-              var told = new TreeMap<String, Answer.Told>();
-              answers.forEach(
-                  (id, answer) -> {
-                    if (answer.join() instanceof Answer.Told known) {
-                      told.put(id, known);
+              var reported = new TreeMap<String, Reply.Reported>();
+              replies.forEach(
+                  (id, reply) -> {
+                    if (reply.join() instanceof Reply.Reported known) {
+                      reported.put(id, known);
                     }
                   });
-              told.put(own.id(), new Answer.Told(own, Duration.ZERO));
-              return ApiResponse.json(200, statusOf(here, told, isConfirmed));
+              reported.put(own.id(), new Reply.Reported(own, Duration.ZERO));
+              return ApiResponse.json(200, statusOf(here, reported, isConfirmed));
             });
   }
 
-  /// Stores a worker's answer, to be shown when no manager is reachable.
-  public ApiResponse remembered(ApiResponse told) {
-    if (told.status() == 200) {
-      last = Optional.of(ModelJson.read(SwarmStatus.class, told.text()));
+  /// Stores a worker's response, to be shown when no manager is reachable.
+  public ApiResponse remembered(ApiResponse response) {
+    if (response.status() == 200) {
+      last = Optional.of(ModelJson.read(SwarmStatus.class, response.text()));
     }
-    return told;
+    return response;
   }
 
   /// No manager answers this worker: returns the last known state.
@@ -164,12 +164,12 @@ public final class StatusEndpoints {
   }
 
   private SwarmStatus statusOf(
-      ManagerAccess here, SortedMap<String, Answer.Told> told, boolean isConfirmed) {
+      ManagerAccess here, SortedMap<String, Reply.Reported> reported, boolean isConfirmed) {
     var now = clock.instant();
     return new StatusTable(
             here.state(),
             here.group(),
-            told,
+            reported,
             reports.remembered(),
             new StatusTable.Moment(now, isConfirmed ? now : here.asOf(), isConfirmed))
         .status();

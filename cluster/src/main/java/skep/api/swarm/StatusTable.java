@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
-import skep.api.swarm.ManagerReports.Answer;
+import skep.api.swarm.ManagerReports.Reply;
 import skep.client.ManagerReport;
 import skep.client.SwarmStatus;
 import skep.model.Node;
@@ -26,12 +26,12 @@ import skep.view.QuorumText;
 ///
 /// @param state for names and addresses
 /// @param sight the answering manager's view of the group
-/// @param told current reports by raft id, the answering manager's included
+/// @param reports current reports by raft id, the answering manager's included
 /// @param remembered the last report of each manager that has ever sent one
 record StatusTable(
     ClusterState state,
     GroupView sight,
-    SortedMap<String, Answer.Told> told,
+    SortedMap<String, Reply.Reported> reports,
     SortedMap<String, ManagerReport> remembered,
     Moment moment) {
 
@@ -123,8 +123,8 @@ record StatusTable(
   private Optional<ManagerReport> leadersReport() {
     return sight
         .leader()
-        .flatMap(id -> Optional.ofNullable(told.get(id)))
-        .map(Answer.Told::report)
+        .flatMap(id -> Optional.ofNullable(reports.get(id)))
+        .map(Reply.Reported::report)
         .filter(ManagerReport::isLeader);
   }
 
@@ -137,7 +137,7 @@ record StatusTable(
 
   private SwarmStatus.Manager row(GroupView.Member member) {
     var id = member.id();
-    Optional<ManagerReport> own = Optional.ofNullable(told.get(id)).map(Answer.Told::report);
+    Optional<ManagerReport> own = Optional.ofNullable(reports.get(id)).map(Reply.Reported::report);
     boolean isStopped = own.filter(report -> report.role().equals("stopped")).isPresent();
     boolean leads = sight.leader().filter(id::equals).isPresent();
     boolean answers =
@@ -174,7 +174,7 @@ record StatusTable(
     return asLeaderSees(id)
         .flatMap(ManagerReport.Member::matchIndex)
         .filter(match -> match > 0)
-        .or(() -> Optional.ofNullable(told.get(id)).map(known -> known.report().lastIndex()));
+        .or(() -> Optional.ofNullable(reports.get(id)).map(known -> known.report().lastIndex()));
   }
 
   private long newestIndex() {
@@ -182,14 +182,14 @@ record StatusTable(
         .map(ManagerReport::lastIndex)
         .orElseGet(
             () ->
-                told.values().stream()
+                reports.values().stream()
                     .map(known -> known.report().lastIndex())
                     .max(Comparator.naturalOrder())
                     .orElse(sight.lastIndex()));
   }
 
   private Optional<Instant> lastContact(GroupView.Member member) {
-    if (told.containsKey(member.id())) {
+    if (reports.containsKey(member.id())) {
       return Optional.of(moment.now());
     }
     var leaders =
@@ -207,10 +207,10 @@ record StatusTable(
     var base =
         sight
             .leader()
-            .flatMap(leader -> Optional.ofNullable(told.get(leader)))
-            .map(Answer.Told::skew)
+            .flatMap(leader -> Optional.ofNullable(reports.get(leader)))
+            .map(Reply.Reported::skew)
             .orElse(Duration.ZERO);
-    return Optional.ofNullable(told.get(id)).map(known -> known.skew().minus(base));
+    return Optional.ofNullable(reports.get(id)).map(known -> known.skew().minus(base));
   }
 
   private List<String> warnings(
@@ -276,7 +276,7 @@ record StatusTable(
     if (manager.reachable()) {
       return Optional.empty();
     }
-    if (told.containsKey(manager.id())) {
+    if (reports.containsKey(manager.id())) {
       return Optional.of(
           manager.name() + " answers, but not in the manager group: is its raft port blocked?");
     }
@@ -290,19 +290,19 @@ record StatusTable(
 
   private Optional<String> certificate(SwarmStatus.Manager manager) {
     Optional<ManagerReport> known = Optional.ofNullable(remembered.get(manager.id()));
-    return Optional.ofNullable(told.get(manager.id()))
-        .map(Answer.Told::report)
+    return Optional.ofNullable(reports.get(manager.id()))
+        .map(Reply.Reported::report)
         .or(() -> known)
         .flatMap(report -> certificate(manager.name(), report));
   }
 
   private Optional<String> certificate(String name, ManagerReport report) {
-    var life = Duration.between(report.certificateIssued(), report.certificateExpires());
+    var validity = Duration.between(report.certificateIssued(), report.certificateExpires());
     var left = Duration.between(moment.now(), report.certificateExpires());
     if (left.isNegative()) {
       return Optional.of("the certificate of " + name + " has expired");
     }
-    return left.toMillis() < life.toMillis() * (1 - OVERDUE)
+    return left.toMillis() < validity.toMillis() * (1 - OVERDUE)
         ? Optional.of(
             "the certificate of %s expires in %s and should have been renewed by now"
                 .formatted(name, QuorumText.age(left)))

@@ -100,11 +100,11 @@ record SwarmUpdate(ManagerAccess manager) {
     } catch (URISyntaxException e) {
       throw ControlException.rpc(
           Kind.INVALID,
-          "the webhook is no URL: %s at its character %d"
+          "the webhook is not a URL: %s at its character %d"
               .formatted(e.getReason().toLowerCase(Locale.ROOT), e.getIndex() + 1));
     }
     throw ControlException.rpc(
-        Kind.INVALID, "the webhook is no URL such as https://hooks.example.com/TOKEN");
+        Kind.INVALID, "the webhook is not a URL such as https://hooks.example.com/TOKEN");
   }
 
   private static boolean isKeyNeeded(Cluster cluster, ClusterSpec spec, boolean isRotated) {

@@ -45,7 +45,7 @@ final class EngineSockets {
         .thenApply(
             _ ->
                 ApiResponse.json(
-                    200, asked.stream().flatMap(answer -> answer.join().stream()).toList()));
+                    200, asked.stream().flatMap(response -> response.join().stream()).toList()));
   }
 
   private static boolean isToHaveOther(ClusterState state, Task task) {

@@ -190,9 +190,9 @@ public record Metrics(
   /// The values for each of {@link #ROUTE_METRICS}.
   private List<List<String>> route(String nodeId, RouteCounters route) {
     var labels = label("node", node(nodeId)) + "," + label("route", route.match().toString());
-    var answers = new ArrayList<String>();
+    var responses = new ArrayList<String>();
     for (int i = 0; i < route.answers().size(); i++) {
-      answers.add(value(labels + "," + label("status", (i + 1) + "xx"), route.answers().get(i)));
+      responses.add(value(labels + "," + label("status", (i + 1) + "xx"), route.answers().get(i)));
     }
     var times = new ArrayList<String>();
     long within = 0;
@@ -207,7 +207,7 @@ public record Metrics(
     route.totalMicros().ifPresent(micros -> times.add("_sum" + value(labels, micros / 1e6)));
     times.add("_count" + value(labels, within));
     return List.of(
-        answers,
+        responses,
         List.of(value(labels, route.active())),
         List.of(value(labels, route.unanswered())),
         List.of(value(labels, route.bytesIn())),

@@ -91,7 +91,7 @@ public record UsageEndpoints(InstantSource clock) {
     return NodeUsage.missing(node.id(), node.hostname(), clock.instant(), why);
   }
 
-  /// The answer for a node that cannot be asked; empty for others.
+  /// The response for a node that cannot be asked; empty for others.
   static Optional<NodeUsage> unavailable(Node node, InstantSource clock) {
     return node.status().state() == NodeState.READY
         ? Optional.empty()

@@ -20,7 +20,7 @@ import skep.model.Node;
 /// reported once, and asked again while the stream is read.
 final class UsageFeed implements LineSource {
   private static final int SAMPLES_WAITING_MAX = 1_000;
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration POLL = Duration.ofSeconds(5);
 
   private final ManagerAccess manager;
@@ -33,7 +33,7 @@ final class UsageFeed implements LineSource {
   /// The last message about each unreachable node; for the reader only.
   private final Map<String, String> missing = new TreeMap<>();
 
-  private long lookedNanos = System.nanoTime() - LOOK_EVERY.toNanos();
+  private long polledNanos = System.nanoTime() - POLL_INTERVAL.toNanos();
   private volatile boolean isClosed;
 
   UsageFeed(ManagerAccess manager, InstantSource clock) {
@@ -45,21 +45,21 @@ final class UsageFeed implements LineSource {
   public Optional<List<String>> next(Duration atMost) throws InterruptedException {
     long deadline = System.nanoTime() + atMost.toNanos();
     while (true) {
-      look();
+      pollNodes();
       var left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
-      var found = samples.next(left.compareTo(LOOK_EVERY) < 0 ? left : LOOK_EVERY);
+      var found = samples.next(left.compareTo(POLL_INTERVAL) < 0 ? left : POLL_INTERVAL);
       if (found.isEmpty() || !found.get().isEmpty() || left.isZero()) {
         return found;
       }
     }
   }
 
-  private void look() {
+  private void pollNodes() {
     long now = System.nanoTime();
-    if (now - lookedNanos < LOOK_EVERY.toNanos()) {
+    if (now - polledNanos < POLL_INTERVAL.toNanos()) {
       return;
     }
-    lookedNanos = now;
+    polledNanos = now;
     for (var node : manager.state().nodes().values()) {
       var unavailable = UsageEndpoints.unavailable(node, clock);
       if (unavailable.isPresent()) {

@@ -53,19 +53,19 @@ public final class DryRunView {
   }
 
   private static String detail(Node before, Node now) {
-    var said = new ArrayList<String>();
+    var parts = new ArrayList<String>();
     if (before.spec().availability() != now.spec().availability()) {
-      said.add(
+      parts.add(
           "availability %s -> %s"
               .formatted(before.spec().availability().wire(), now.spec().availability().wire()));
     }
     if (before.spec().role() != now.spec().role()) {
-      said.add("role %s -> %s".formatted(before.spec().role().wire(), now.spec().role().wire()));
+      parts.add("role %s -> %s".formatted(before.spec().role().wire(), now.spec().role().wire()));
     }
     if (!before.spec().labels().equals(now.spec().labels())) {
-      said.add("labels %s -> %s".formatted(before.spec().labels(), now.spec().labels()));
+      parts.add("labels %s -> %s".formatted(before.spec().labels(), now.spec().labels()));
     }
-    return String.join(", ", said);
+    return String.join(", ", parts);
   }
 
   private static String detail(Task before, Task now) {

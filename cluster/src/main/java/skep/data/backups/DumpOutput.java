@@ -111,10 +111,10 @@ final class DumpOutput extends InputStream {
         hasOutput |= bytes.length > 0;
       }
       case ExecEvent.Exited(var code) -> {
-        var said = errors.toString().strip().replaceAll("\\s+", " ");
+        var stderr = errors.toString().strip().replaceAll("\\s+", " ");
         if (code != 0) {
           throw new IOException(
-              "the command exited with code " + code + (said.isEmpty() ? "" : ": " + said));
+              "the command exited with code " + code + (stderr.isEmpty() ? "" : ": " + stderr));
         }
         if (!hasOutput) {
           throw new IOException("the command printed nothing; it must write the dump to stdout");

@@ -32,7 +32,7 @@ final class ChildProcess implements AutoCloseable {
   private final AtomicReference<Optional<IOException>> failure =
       new AtomicReference<>(Optional.empty());
 
-  /// Says why work must not go on.
+  /// Says why work must not continue.
   @FunctionalInterface
   interface Guard {
     Guard NONE = () -> {};

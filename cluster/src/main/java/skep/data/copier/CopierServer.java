@@ -270,11 +270,11 @@ public final class CopierServer {
         throw new IOException("the copy is no longer held");
       }
       // A repository or a cache may be on this disk. A backup must still work when space is short.
-      long floor = Math.min(disk.reserveBytes(empty), disk.freeBytes(empty) / 2);
+      long minFreeBytes = Math.min(disk.reserveBytes(empty), disk.freeBytes(empty) / 2);
       Guard guard =
           () -> {
             daemon.requireConnected();
-            if (disk.freeBytes(store.root()) < floor) {
+            if (disk.freeBytes(store.root()) < minFreeBytes) {
               store.roomGuard().check();
             }
           };

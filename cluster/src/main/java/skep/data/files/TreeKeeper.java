@@ -25,7 +25,7 @@ import skep.tree.TreeExchange;
 final class TreeKeeper {
   private static final System.Logger LOG = System.getLogger(TreeKeeper.class.getName());
 
-  /// Parameter of a manager's request: the other one does not look further.
+  /// Parameter of a manager's request: the receiver must not ask other managers.
   private static final String OWN_ONLY = "own";
 
   private final TreeStore store;
@@ -94,10 +94,9 @@ final class TreeKeeper {
 
   private void send(TransferGrant grant, TransferStream stream) throws IOException {
     var id = grant.param(TreeExchange.TREE);
-    boolean looksFurther = state.get().isPresent() && !grant.param(OWN_ONLY).equals("true");
+    boolean asksOthers = state.get().isPresent() && !grant.param(OWN_ONLY).equals("true");
     var exchange = exchange(stream);
-    exchange.send(
-        looksFurther ? obtain(id) : store.find(id).orElseThrow(TreeKeeper::missing), store);
+    exchange.send(asksOthers ? obtain(id) : store.find(id).orElseThrow(TreeKeeper::missing), store);
     exchange.end();
   }
 

@@ -151,8 +151,8 @@ public final class CopyJobs {
 
   /// The instant is within the round, whatever the node's clock says.
   private static void replaceCopy(
-      Draft draft, Standby standby, CopyJob job, Instant said, Instant now) {
-    var notEarly = said.isBefore(standby.triedAt()) ? standby.triedAt() : said;
+      Draft draft, Standby standby, CopyJob job, Instant reported, Instant now) {
+    var notEarly = reported.isBefore(standby.triedAt()) ? standby.triedAt() : reported;
     var copy =
         new StandbyCopy(
             job.copy(),

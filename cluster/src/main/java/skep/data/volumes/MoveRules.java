@@ -18,7 +18,7 @@ import skep.store.ClusterState;
 /// What a move requires, checked when it is requested and again in each phase that can still be
 /// given up for free. Texts are a cause, a semicolon, and the way out.
 ///
-/// @param fit the scheduler's answer
+/// @param fit the scheduler's result
 public record MoveRules(CopyFacts facts, NodeFit fit) {
   /// What a move needs to know of the scheduler.
   @FunctionalInterface
@@ -27,7 +27,7 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
     Optional<String> refusal(ClusterState state, List<Task> tasks, Node node);
   }
 
-  /// Why the move cannot go on. A node that only reconnects is no reason.
+  /// Why the move cannot continue. A node that only reconnects is not a reason.
   public Optional<String> obstacle(VolumeMove move) {
     var homes = facts.homes(move.volumes());
     var target = facts.state().node(move.target().nodeId());

@@ -37,7 +37,7 @@ import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
 
-/// Converts Docker's answers to the types of the port.
+/// Converts Docker's responses to the types of the port.
 final class DockerAnswers {
   private static final long NANO_CPUS = 1_000_000_000L;
 
@@ -50,13 +50,13 @@ final class DockerAnswers {
 
   private DockerAnswers() {}
 
-  static TaskContainer container(InspectContainerResponse said) {
-    var state = said.getState();
-    var labels = Optional.ofNullable(said.getConfig().getLabels()).orElse(Map.of());
+  static TaskContainer container(InspectContainerResponse inspected) {
+    var state = inspected.getState();
+    var labels = Optional.ofNullable(inspected.getConfig().getLabels()).orElse(Map.of());
     var phase = phase(text(state.getStatus()));
     var changedAt = phase == Phase.EXITED ? state.getFinishedAt() : state.getStartedAt();
     return new TaskContainer(
-        said.getId(),
+        inspected.getId(),
         labels.getOrDefault(Labels.TASK_ID, ""),
         phase,
         state.getHealth() == null ? Health.NONE : health(text(state.getHealth().getStatus())),
@@ -65,12 +65,14 @@ final class DockerAnswers {
         text(state.getError()),
         instant(text(changedAt)),
         BoundPorts.of(
-            said.getNetworkSettings() == null ? null : said.getNetworkSettings().getPorts(),
+            inspected.getNetworkSettings() == null
+                ? null
+                : inspected.getNetworkSettings().getPorts(),
             labels),
-        address(said, labels.getOrDefault(Labels.FIRST_NETWORK, "")),
-        written(said),
+        address(inspected, labels.getOrDefault(Labels.FIRST_NETWORK, "")),
+        written(inspected),
         failedCheck(state.getHealth()),
-        DockerImages.ofContainer(text(said.getImageId()), labels),
+        DockerImages.ofContainer(text(inspected.getImageId()), labels),
         false);
   }
 
@@ -95,8 +97,8 @@ final class DockerAnswers {
   }
 
   /// Sorted, because Docker lists mounts in another order each time.
-  private static List<String> written(InspectContainerResponse said) {
-    return Optional.ofNullable(said.getMounts()).orElse(List.of()).stream()
+  private static List<String> written(InspectContainerResponse inspected) {
+    return Optional.ofNullable(inspected.getMounts()).orElse(List.of()).stream()
         .filter(mount -> Boolean.TRUE.equals(mount.getRW()))
         .map(mount -> text(mount.getName() == null ? mount.getSource() : mount.getName()))
         .sorted()
@@ -104,8 +106,8 @@ final class DockerAnswers {
   }
 
   /// The address in the network `first`, or else in the first by name; empty in the host's network.
-  private static String address(InspectContainerResponse said, String first) {
-    var settings = said.getNetworkSettings();
+  private static String address(InspectContainerResponse inspected, String first) {
+    var settings = inspected.getNetworkSettings();
     if (settings == null || settings.getNetworks() == null) {
       return "";
     }
@@ -149,9 +151,9 @@ final class DockerAnswers {
 
   static NodeDescription description(Info info) {
     var plugins = new ArrayList<Plugin>();
-    var said = Optional.ofNullable(info.getPlugins()).orElse(Map.of());
+    var available = Optional.ofNullable(info.getPlugins()).orElse(Map.of());
     for (var type : List.of("Log", "Network", "Volume")) {
-      for (var name : Optional.ofNullable(said.get(type)).orElse(List.of())) {
+      for (var name : Optional.ofNullable(available.get(type)).orElse(List.of())) {
         plugins.add(new Plugin(type, name));
       }
     }

@@ -63,8 +63,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private final String clusterId;
   private final DockerClient client;
 
-  /// A client without a time limit for answers.
-  private final DockerClient patient;
+  /// A client without a response timeout.
+  private final DockerClient untimedClient;
 
   private final DockerStreams streams;
   private final HeldOutputs outputs;
@@ -95,7 +95,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
     this.files = new TaskFiles(FILES.resolve(clusterId));
     this.client =
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)));
-    this.patient = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
+    this.untimedClient =
+        DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
     this.store = new DockerImageStore(client, config, clusterId);
     this.images = new DockerImages(client, threads, store::pulled);
     this.disks = new DockerDisks(config, threads);
@@ -110,7 +111,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             clusterId,
             () -> firstUserId,
             store.localTags()::of);
-    this.streams = new DockerStreams(client, patient, config, clusterId, threads);
+    this.streams = new DockerStreams(client, untimedClient, config, clusterId, threads);
     this.outputs = new HeldOutputs(config);
   }
 
@@ -151,7 +152,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
     volumes.close();
     try {
       client.close();
-      patient.close();
+      untimedClient.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -188,17 +189,17 @@ public final class DockerEngine implements Engine, AutoCloseable {
         () -> {
           var found = new ArrayList<TaskContainer>();
           for (var id : ids(Map.of(Labels.SWARM_ID, clusterId))) {
-            look(id).ifPresent(found::add);
+            inspectIfPresent(id).ifPresent(found::add);
           }
           files.sweep(false, this::taskIds);
           return List.copyOf(found);
         });
   }
 
-  private Optional<TaskContainer> look(String containerId) {
+  private Optional<TaskContainer> inspectIfPresent(String containerId) {
     try {
-      var said = client.inspectContainerCmd(containerId).exec();
-      return Optional.of(exits.explained(health.container(said)));
+      var inspected = client.inspectContainerCmd(containerId).exec();
+      return Optional.of(exits.explained(health.container(inspected)));
     } catch (NotFoundException goneMeanwhile) {
       return Optional.empty();
     }
@@ -270,7 +271,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
       return TaskContainer.created(id, task.id());
     } catch (ConflictException taken) {
       var own = Map.of(Labels.SWARM_ID, clusterId, Labels.TASK_ID, task.id());
-      return ids(own).stream().findFirst().flatMap(this::look).orElseThrow(() -> taken);
+      return ids(own).stream().findFirst().flatMap(this::inspectIfPresent).orElseThrow(() -> taken);
     }
   }
 
@@ -321,7 +322,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public AutoCloseable watchNetworks(Runnable changed) {
-    return DockerWatch.ofNetworks(patient, changed);
+    return DockerWatch.ofNetworks(untimedClient, changed);
   }
 
   @Override
@@ -339,7 +340,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
     return asyncRun(
             () -> {
               try {
-                patient
+                untimedClient
                     .stopContainerCmd(containerId)
                     .withTimeout(Math.toIntExact(grace.toSeconds()))
                     .exec();
@@ -409,6 +410,6 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public AutoCloseable watch(EngineListener listener) {
-    return DockerWatch.ofTasks(patient, clusterId, listener);
+    return DockerWatch.ofTasks(untimedClient, clusterId, listener);
   }
 }

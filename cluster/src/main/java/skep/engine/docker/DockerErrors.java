@@ -13,7 +13,7 @@ import skep.engine.Engine.EngineException;
 final class DockerErrors {
   private static final int SERVER_ERROR = 500;
 
-  /// Said by `iptables` when one of Docker's chains is missing. Docker makes them at its start
+  /// Printed by `iptables` when one of Docker's chains is missing. Docker makes them at its start
   /// only.
   private static final String NO_CHAIN = "No chain/target/match by that name";
 
@@ -42,12 +42,12 @@ final class DockerErrors {
       case EngineException known -> known;
       case NotFoundException gone ->
           new EngineException(EngineException.Kind.NOT_FOUND, words(gone));
-      case DockerException said ->
+      case DockerException refusal ->
           new EngineException(
-              said.getHttpStatus() < SERVER_ERROR || answers(client)
+              refusal.getHttpStatus() < SERVER_ERROR || answers(client)
                   ? EngineException.Kind.REFUSED
                   : EngineException.Kind.UNREACHABLE,
-              words(said));
+              words(refusal));
       case IllegalArgumentException bad ->
           new EngineException(EngineException.Kind.REFUSED, words(bad));
       case RuntimeException other ->
@@ -66,8 +66,8 @@ final class DockerErrors {
 
   /// The engine's own message, or what it means for the operator.
   static String words(RuntimeException error) {
-    var said = message(String.valueOf(error.getMessage()));
-    return said.contains("iptables") && said.contains(NO_CHAIN) ? RULES_GONE : said;
+    var detail = message(String.valueOf(error.getMessage()));
+    return detail.contains("iptables") && detail.contains(NO_CHAIN) ? RULES_GONE : detail;
   }
 
   /// Without docker-java's prefix `Status 404: {"message":"..."}`.
@@ -75,8 +75,8 @@ final class DockerErrors {
     int brace = text.indexOf('{');
     if (text.startsWith("Status ") && brace > 0) {
       try {
-        var answer = JSONB.type(Object.class).fromJson(text.substring(brace));
-        if (answer instanceof Map<?, ?> fields && fields.get("message") instanceof String message) {
+        var body = JSONB.type(Object.class).fromJson(text.substring(brace));
+        if (body instanceof Map<?, ?> fields && fields.get("message") instanceof String message) {
           return message.strip();
         }
       } catch (JsonException | IllegalStateException noJson) {

@@ -125,7 +125,7 @@ final class DockerExec implements ExecProcess {
       if (!connection.complete(open)) {
         return;
       }
-      open.read(this::heard);
+      open.read(this::onOutput);
       events.put(new ExecEvent.Exited(exitCode()));
       events.end();
     } catch (InterruptedException e) {
@@ -133,8 +133,8 @@ final class DockerExec implements ExecProcess {
       events.fail(new EngineException(EngineException.Kind.UNREACHABLE, "interrupted"));
     } catch (IOException e) {
       failed(new EngineException(EngineException.Kind.REFUSED, String.valueOf(e.getMessage())));
-    } catch (RuntimeException said) { // docker-java's have no other common type
-      failed(DockerErrors.of(client, said));
+    } catch (RuntimeException refusal) { // docker-java's have no other common type
+      failed(DockerErrors.of(client, refusal));
     }
   }
 
@@ -178,7 +178,7 @@ final class DockerExec implements ExecProcess {
     events.fail(why);
   }
 
-  private void heard(boolean isError, byte[] bytes) throws InterruptedException {
+  private void onOutput(boolean isError, byte[] bytes) throws InterruptedException {
     for (int at = 0; at < bytes.length; at += PIECE_BYTES_MAX) {
       var piece = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + PIECE_BYTES_MAX));
       awaitRoom();

@@ -89,7 +89,7 @@ final class DockerExits {
   private List<Event> events() {
     var now = OffsetDateTime.parse(String.valueOf(client.infoCmd().exec().getSystemTime()));
     var events = new CopyOnWriteArrayList<Event>();
-    try (var stream = new Answers<Event>(events::add)) {
+    try (var stream = new ResponseStream<Event>(events::add)) {
       client
           .eventsCmd()
           .withSince("1")

@@ -214,8 +214,8 @@ final class DockerImages {
     if (!auth.isEmpty()) {
       command.withAuthConfig(DockerAnswers.auth(auth));
     }
-    try (var answers = new Answers<>(pull::heard)) {
-      command.exec(answers).awaitEnd();
+    try (var responses = new ResponseStream<>(pull::onProgress)) {
+      command.exec(responses).awaitEnd();
     } catch (IOException unclosed) {
       throw new UncheckedIOException(unclosed);
     } catch (RuntimeException error) { // docker-java wraps every transport error in one
@@ -276,11 +276,11 @@ final class DockerImages {
       return error;
     }
 
-    void heard(PullResponseItem item) {
+    void onProgress(PullResponseItem item) {
       responded.complete(true);
-      var said = item.getErrorDetail();
-      if (said != null && said.getMessage() != null) {
-        error = Optional.of(said.getMessage());
+      var errorDetail = item.getErrorDetail();
+      if (errorDetail != null && errorDetail.getMessage() != null) {
+        error = Optional.of(errorDetail.getMessage());
       }
       var detail = item.getProgressDetail();
       if (detail == null || item.getId() == null || !"Downloading".equals(item.getStatus())) {

@@ -221,9 +221,9 @@ final class DockerNetworks {
                     .withIpamConfig(addresses)
                     .withAliases(network.names().toArray(String[]::new)))
             .exec();
-      } catch (DockerException said) {
-        if (!String.valueOf(said.getMessage()).contains("already exists in network")) {
-          throw said;
+      } catch (DockerException e) {
+        if (!String.valueOf(e.getMessage()).contains("already exists in network")) {
+          throw e;
         }
       }
     }

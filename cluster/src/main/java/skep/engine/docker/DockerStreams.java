@@ -42,11 +42,11 @@ import skep.model.SocketAccess;
 
 /// Logs, commands and usage of one engine's containers. Calls block on virtual threads.
 ///
-/// @param patient a client without a time limit for answers
+/// @param untimedClient a client without a response timeout
 /// @param config the engine's address, for requests that docker-java does not support
 record DockerStreams(
     DockerClient client,
-    DockerClient patient,
+    DockerClient untimedClient,
     DockerClientConfig config,
     String clusterId,
     ExecutorService threads)
@@ -62,10 +62,10 @@ record DockerStreams(
     var frames = new LogFrames();
     var opened = new CompletableFuture<Closeable>();
     var feed = new QueueFeed<LogPiece>(LINES_WAITING_MAX, () -> close(opened));
-    var answers = new Answers<Frame>(frame -> put(frames.pieces(frame), request, feed));
-    opened.complete(answers);
+    var responses = new ResponseStream<Frame>(frame -> put(frames.pieces(frame), request, feed));
+    opened.complete(responses);
     var command =
-        patient
+        untimedClient
             .logContainerCmd(containerId)
             .withTimestamps(true)
             .withFollowStream(request.isFollowing())
@@ -78,16 +78,16 @@ record DockerStreams(
     request.tail().ifPresentOrElse(command::withTail, command::withTailAll);
     threads.execute(
         () -> {
-          try (answers) {
-            command.exec(answers).awaitEnd();
+          try (responses) {
+            command.exec(responses).awaitEnd();
             feed.end();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             feed.fail(new EngineException(EngineException.Kind.UNREACHABLE, "interrupted"));
           } catch (IOException | RuntimeException lost) { // docker-java's have no other type
             feed.fail(
-                lost instanceof RuntimeException said
-                    ? DockerErrors.of(client, said)
+                lost instanceof RuntimeException failure
+                    ? DockerErrors.of(client, failure)
                     : new EngineException(
                         EngineException.Kind.UNREACHABLE, String.valueOf(lost.getMessage())));
           }
@@ -204,7 +204,7 @@ record DockerStreams(
   /// readings a second apart and computes the same difference.
   static final class DockerStats {
     private static final Jsonb JSONB = Jsonb.builder().build();
-    private static final int ANSWER_BYTES_MAX = 1 << 20;
+    private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
     private DockerStats() {}
 
@@ -212,7 +212,7 @@ record DockerStreams(
     static Optional<ContainerUsage> read(
         DockerClientConfig config, String containerId, String taskId) {
       try (var wire = DockerWire.dial(config)) {
-        // HTTP/1.0: the answer is not chunked, and the connection ends after it.
+        // HTTP/1.0: the response is not chunked, and the connection ends after it.
         var request =
             "GET /containers/%s/stats?stream=false&one-shot=true HTTP/1.0\r\nHost: docker\r\n\r\n"
                 .formatted(containerId);
@@ -220,7 +220,7 @@ record DockerStreams(
         wire.out().flush();
         var response = new HttpReader(wire.in());
         return response.status() == 200
-            ? parsed(new String(response.stream().readNBytes(ANSWER_BYTES_MAX), UTF_8), taskId)
+            ? parsed(new String(response.stream().readNBytes(RESPONSE_BYTES_MAX), UTF_8), taskId)
             : Optional.empty();
       } catch (IOException silent) {
         return Optional.empty();

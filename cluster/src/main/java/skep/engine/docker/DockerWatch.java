@@ -54,7 +54,7 @@ final class DockerWatch implements AutoCloseable {
             events
                 .withEventTypeFilter(EventType.CONTAINER)
                 .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId)),
-        event -> heard(event, listener),
+        event -> dispatch(event, listener),
         listener::reachable);
   }
 
@@ -128,7 +128,7 @@ final class DockerWatch implements AutoCloseable {
 
   /// Returns when the stream ends.
   private void follow(boolean isReachable) throws InterruptedException {
-    try (var stream = new Answers<>(onEvent)) {
+    try (var stream = new ResponseStream<>(onEvent)) {
       var _ = filter.apply(client.eventsCmd()).exec(stream);
       stream.awaitStart();
       if (!isReachable) {
@@ -140,7 +140,7 @@ final class DockerWatch implements AutoCloseable {
     }
   }
 
-  private static void heard(Event event, EngineListener listener) {
+  private static void dispatch(Event event, EngineListener listener) {
     var action = event.getAction();
     var actor = event.getActor();
     if (action == null || actor == null || actor.getAttributes() == null) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration of docker-java's clients, with one JSON mapper for all of them.
 ///
-/// docker-java's default is a new mapper for each client, which reads every object of an answer
-/// three times to fill `getRawValues()`. This one reads an answer once, and skips the large parts
+/// docker-java's default is a new mapper for each client, which reads every object of a response
+/// three times to fill `getRawValues()`. This one reads a response once, and skips the large parts
 /// that skep does not use. Their getters return null, and raw values are empty.
 final class EngineConfig extends DockerClientConfigDelegate {
   private static final ObjectMapper MAPPER =

@@ -31,7 +31,7 @@ import skep.model.ModelJson;
 /// HTTP transport of docker-java's client, with a connection for each request. docker-java's own
 /// transport brings an HTTP client of 1,400 classes, a third of which every daemon would load.
 ///
-/// @param silence longest time without a byte of the answer; none: no limit
+/// @param silence longest time without a byte of the response; none: no limit
 record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
     implements DockerHttpClient {
 
@@ -45,7 +45,7 @@ record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
       try {
         send(request, wire);
         var in = silence.isPresent() ? new TimedInput(wire, silence.get()) : wire.in();
-        return new Answer(wire, new HttpReader(in));
+        return new EngineResponse(wire, new HttpReader(in));
       } catch (IOException | RuntimeException failed) {
         wire.close();
         throw failed;
@@ -169,11 +169,11 @@ record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
 
   @Override
   public void close() {
-    // each answer closes its own connection
+    // each response closes its own connection
   }
 
-  /// The connection stays open until the answer is closed.
-  private record Answer(DockerWire wire, HttpReader reader) implements Response {
+  /// The connection stays open until the response is closed.
+  private record EngineResponse(DockerWire wire, HttpReader reader) implements Response {
     @Override
     public int getStatusCode() {
       return reader.status();

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import skep.client.MountSources.HostPath;
 import skep.tree.Utf8Paths;
 
-/// Looks at paths of the Engine's host.
+/// Checks paths on the Engine's host.
 record HostPaths(DockerClient client) {
   private static final Pattern SHARED =
       Pattern.compile(

@@ -419,7 +419,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
                   .toList());
     }
 
-    /// Programs that may wait for an answer run on a thread of their own.
+    /// Programs that may wait for a response run on a thread of their own.
     private Function<List<String>, CompletableFuture<Printed>> inNetworks(Task task) {
       return words -> CompletableFuture.supplyAsync(() -> overlay.run(task, words), threads);
     }

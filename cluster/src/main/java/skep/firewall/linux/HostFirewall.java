@@ -45,7 +45,7 @@ public final class HostFirewall implements AutoCloseable {
     this.state = host.mayFilter() ? FirewallState.UNREAD : FirewallState.NONE;
   }
 
-  /// @param onFailure told when a bug has ended the thread
+  /// @param onFailure called when a bug has ended the thread
   public static HostFirewall start(Consumer<Throwable> onFailure) {
     var firewall = new HostFirewall(new LinuxFirewallHost());
     firewall.thread.setUncaughtExceptionHandler((_, bug) -> onFailure.accept(bug));

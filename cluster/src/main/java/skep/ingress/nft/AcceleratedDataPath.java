@@ -26,7 +26,7 @@ import skep.loop.EventLoop;
 /// seconds. They stay when the daemon stops, as the proxy process does. Needs Linux and root.
 public final class AcceleratedDataPath implements DataPath {
   private static final System.Logger LOG = System.getLogger(AcceleratedDataPath.class.getName());
-  private static final Duration LOOK_AFTER = Duration.ofSeconds(4);
+  private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(4);
 
   private final DataPath proxy;
   private final String nodeId;
@@ -35,7 +35,7 @@ public final class AcceleratedDataPath implements DataPath {
   private final Firewall firewall = new Firewall();
   private final KernelPath kernel = new KernelPath(firewall);
   private boolean isKeepingSources;
-  private boolean isLookingAfter;
+  private boolean isRepairScheduled;
   private boolean isClosed;
   private Optional<String> trouble = Optional.empty();
 
@@ -103,7 +103,7 @@ public final class AcceleratedDataPath implements DataPath {
     return served;
   }
 
-  /// Removes routes that need the client's address when it is not available: their answers would be
+  /// Removes routes that need the client's address when it is not available: their replies would be
   /// lost, and a task that relies on the address must not get a wrong one.
   private IngressTable withSources(IngressTable table, List<PortProblem> problems) {
     var keeping =
@@ -114,7 +114,7 @@ public final class AcceleratedDataPath implements DataPath {
     }
     var failure = keepSources();
     if (failure.isEmpty()) {
-      lookAfterLater();
+      scheduleRepair();
       return table;
     }
     for (var route : keeping) {
@@ -145,7 +145,7 @@ public final class AcceleratedDataPath implements DataPath {
                       "served by the proxy, not by nftables: " + why)));
     }
     if (!wanted.ports().isEmpty()) {
-      lookAfterLater();
+      scheduleRepair();
     }
   }
 
@@ -168,24 +168,24 @@ public final class AcceleratedDataPath implements DataPath {
     }
   }
 
-  private void lookAfterLater() {
-    if (!isLookingAfter) {
-      isLookingAfter = true;
-      var _ = loop.schedule(LOOK_AFTER, this::lookAfter);
+  private void scheduleRepair() {
+    if (!isRepairScheduled) {
+      isRepairScheduled = true;
+      var _ = loop.schedule(REPAIR_INTERVAL, this::repair);
     }
   }
 
-  private synchronized void lookAfter() {
-    isLookingAfter = false;
+  private synchronized void repair() {
+    isRepairScheduled = false;
     if (isClosed) {
       return;
     }
-    tell(kernel.lookAfter());
+    tell(kernel.repair());
     if (isKeepingSources) {
       keepSources().ifPresent(why -> LOG.log(Level.WARNING, "client-address=keep: " + why));
     }
     if (isKeepingSources || kernel.isBusy()) {
-      lookAfterLater();
+      scheduleRepair();
     }
   }
 

@@ -30,7 +30,7 @@ record Acceleration(List<Port> ports, List<PortProblem> problems) {
     }
   }
 
-  /// @param isLocal whether the task is on this node, so its answers return through here and the
+  /// @param isLocal whether the task is on this node, so its replies return through here and the
   ///   client can keep its address
   record Destination(String ip, int port, boolean isLocal) {}
 

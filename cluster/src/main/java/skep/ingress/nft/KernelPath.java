@@ -49,7 +49,7 @@ final class KernelPath {
   }
 
   /// Restores rules that were removed, for example by a restarted firewall.
-  Optional<String> lookAfter() {
+  Optional<String> repair() {
     forgetTheDead();
     if (loaded.isEmpty()) {
       return Optional.empty();

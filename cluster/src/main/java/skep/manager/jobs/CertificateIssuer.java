@@ -38,7 +38,7 @@ public final class CertificateIssuer implements Store.Listener {
 
   private static final Duration BUG_PAUSE = Duration.ofMinutes(10);
 
-  /// Authorities limit orders; and a worker needs memory.
+  /// CAs limit orders, and each worker needs memory.
   private static final int STEPS_MAX = 4;
 
   private final EventLoop loop;
@@ -98,11 +98,11 @@ public final class CertificateIssuer implements Store.Listener {
   }
 
   private void tick() {
-    look();
+    check();
     loop.schedule(PERIOD, this::tick);
   }
 
-  private void look() {
+  private void check() {
     if (!leader.isReady()) {
       isDirty = true;
       return;
@@ -125,8 +125,8 @@ public final class CertificateIssuer implements Store.Listener {
     }
   }
 
-  /// Whether the account or the authority that the step needs is there. Two steps at once would
-  /// each make one.
+  /// Whether the account or the CA that the step needs is there. Two steps at once would each make
+  /// one.
   private boolean hasKeys(CertificateStep step) {
     var state = store.state();
     if (step instanceof CertificateStep.Issue) {

@@ -59,28 +59,28 @@ public final class GroupMembership implements Store.Listener {
   @Override
   public void applied(ClusterState before, ClusterState after, Batch batch) {
     if (batch.isAbout(Node.KIND)) {
-      look();
+      check();
     }
   }
 
   @Override
   public void groupChanged(GroupView group) {
-    look();
+    check();
   }
 
   private void tick() {
-    look();
+    check();
     loop.schedule(RETRY, this::tick);
   }
 
-  private void look() {
+  private void check() {
     if (!leader.isReady()) {
       dialBack.stop();
       return;
     }
     var group = members.group();
     var nodes = store.state().nodes().values();
-    dialBack.look(newcomers(group, List.copyOf(nodes)));
+    dialBack.check(newcomers(group, List.copyOf(nodes)));
     if (!isChanging) {
       new MembershipPlan(group, nodes, dialBack.answering())
           .next(tried, lastSuccessor)
@@ -98,7 +98,7 @@ public final class GroupMembership implements Store.Listener {
   private void dialled(Node node, String raftId, String message) {
     var known =
         store.state().node(node.id()).flatMap(Node::managerStatus).map(ManagerStatus::message);
-    if (known.filter(said -> !said.equals(message)).isPresent()) {
+    if (known.filter(previous -> !previous.equals(message)).isPresent()) {
       LOG.log(
           message.isEmpty() ? Level.INFO : Level.WARNING,
           () ->
@@ -107,7 +107,7 @@ public final class GroupMembership implements Store.Listener {
                       node.hostname(), node.id(), message.isEmpty() ? "can be dialled" : message));
       leader.managerSeen(node.id(), raftId, message);
     }
-    look();
+    check();
   }
 
   private void carryOut(Step step) {
@@ -130,7 +130,7 @@ public final class GroupMembership implements Store.Listener {
                           // After a transfer of leadership, this manager is about to learn that it
                           // no longer leads.
                           if (!(step instanceof Step.HandOver)) {
-                            look();
+                            check();
                           }
                         }));
   }
@@ -209,7 +209,7 @@ public final class GroupMembership implements Store.Listener {
   /// belong to another host. Runs on the leader's loop.
   static final class DialBack {
     private static final Duration AGAIN = Duration.ofMillis(500);
-    private static final Duration PATIENT_AGAIN = Duration.ofSeconds(2);
+    private static final Duration SLOW_RETRY = Duration.ofSeconds(2);
 
     /// Time for a new manager to start before it is reported as unreachable.
     private static final Duration GRACE = Duration.ofSeconds(5);
@@ -248,7 +248,7 @@ public final class GroupMembership implements Store.Listener {
     /// Tests the managers that are due, and forgets all others.
     ///
     /// @param wanted the current new managers
-    void look(Collection<Node> wanted) {
+    void check(Collection<Node> wanted) {
       newcomers.keySet().retainAll(wanted.stream().map(DialBack::raftId).toList());
       for (var node : wanted) {
         var newcomer = newcomers.computeIfAbsent(raftId(node), _ -> new Newcomer(loop.nanoTime()));
@@ -260,7 +260,7 @@ public final class GroupMembership implements Store.Listener {
 
     /// Stops all tests: this manager no longer leads.
     void stop() {
-      look(List.of());
+      check(List.of());
     }
 
     /// Raft ids of managers that answered recently.
@@ -276,12 +276,12 @@ public final class GroupMembership implements Store.Listener {
     }
 
     private boolean isDue(Newcomer newcomer) {
-      var pause = isPatient(newcomer) ? PATIENT_AGAIN : AGAIN;
+      var pause = isPastGrace(newcomer) ? SLOW_RETRY : AGAIN;
       long length = (newcomer.isAnswering ? FRESH : pause).toNanos();
       return newcomer.dialledNanos.filter(at -> loop.nanoTime() - at < length).isEmpty();
     }
 
-    private boolean isPatient(Newcomer newcomer) {
+    private boolean isPastGrace(Newcomer newcomer) {
       return loop.nanoTime() - newcomer.sinceNanos > GRACE.toNanos();
     }
 
@@ -300,7 +300,7 @@ public final class GroupMembership implements Store.Listener {
       newcomer.isDialling = false;
       newcomer.dialledNanos = Optional.of(loop.nanoTime());
       newcomer.isAnswering = failure.isEmpty();
-      if (newcomers.get(raftId) == newcomer && (newcomer.isAnswering || isPatient(newcomer))) {
+      if (newcomers.get(raftId) == newcomer && (newcomer.isAnswering || isPastGrace(newcomer))) {
         listener.dialled(
             node,
             raftId,

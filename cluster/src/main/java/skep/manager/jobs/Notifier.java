@@ -108,7 +108,7 @@ public final class Notifier implements Store.Listener {
 
   private void tick() {
     if (leader.isReady()) {
-      store.state().object(Webhook.KIND, Webhook.ID).ifPresent(this::look);
+      store.state().object(Webhook.KIND, Webhook.ID).ifPresent(this::check);
     } else {
       changes = new TreeMap<>();
       reports = SwarmReports.NONE;
@@ -129,7 +129,7 @@ public final class Notifier implements Store.Listener {
     return ProblemList.of(services, state.nodes().values(), certificates, reports, loop.now());
   }
 
-  private void look(Webhook webhook) {
+  private void check(Webhook webhook) {
     if (ticks++ % TICKS_PER_REPORT == 0) {
       var _ = reporter.get().thenAccept(latest -> loop.execute(() -> reported(latest)));
     }
@@ -158,7 +158,7 @@ public final class Notifier implements Store.Listener {
     }
   }
 
-  /// When this fails, the next look comes to the same result.
+  /// When this fails, the next check comes to the same result.
   private void write(Webhook webhook) {
     isWriting = true;
     var _ =

@@ -21,7 +21,7 @@ public final class QuorumNotifier {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /// An election, or a daemon that restarts, is over by then.
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(20);
 
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
@@ -32,7 +32,7 @@ public final class QuorumNotifier {
   private Optional<Instant> lostSince = Optional.empty();
 
   /// Whether the receiver knows of the loss.
-  private boolean isTold;
+  private boolean isNotified;
 
   private boolean isSending;
   private Instant nextTry = Instant.EPOCH;
@@ -54,7 +54,7 @@ public final class QuorumNotifier {
     switch (LeaderStatus.of(group)) {
       case LeaderStatus.Lost(var quorum, var _) -> {
         lostSince = lostSince.or(() -> Optional.of(now));
-        if (!isTold && isFirst(group) && !now.isBefore(lostSince.get().plus(PATIENCE))) {
+        if (!isNotified && isFirst(group) && !now.isBefore(lostSince.get().plus(GRACE_PERIOD))) {
           send(
               "no-quorum",
               ("the swarm has no quorum: %d of %d managers answer, %d are needed;"
@@ -63,7 +63,7 @@ public final class QuorumNotifier {
         }
       }
       case LeaderStatus.Led _ -> {
-        if (isTold) {
+        if (isNotified) {
           send("recovered", "the swarm has its quorum again");
         } else {
           lostSince = Optional.empty();
@@ -104,7 +104,7 @@ public final class QuorumNotifier {
                           isSending = false;
                           boolean isDropped = retries.record(delivery, loop.now()).isPresent();
                           if (isDropped || delivery.problem().isEmpty()) {
-                            isTold = !isTold;
+                            isNotified = !isNotified;
                             nextTry = Instant.EPOCH;
                           }
                         }));

@@ -38,12 +38,12 @@ public final class BackupRequests {
     /// Ends the schedule. The repository stays known.
     record EndSchedule() implements BackupChange {}
 
-    /// The answer is the run's id.
+    /// The result is the run's id.
     ///
     /// @param options empty: those of the stored plan
     record StartRun(SortedMap<String, String> options) implements BackupChange {}
 
-    /// The answer is the run's id.
+    /// The result is the run's id.
     record CancelRun() implements BackupChange {}
 
     /// Notes a backup that a client has written to a file.

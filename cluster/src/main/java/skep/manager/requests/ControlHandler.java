@@ -118,7 +118,7 @@ public final class ControlHandler {
       case ControlRequest.ForgetManager(var id, var raftId) -> roles().forget(id, raftId, now);
       case ControlRequest.UpdateNode(var name, var version, var spec) ->
           updateNode(name, version, spec);
-      case ControlRequest.AwaitNode(var name, var patience) -> awaitNode(name, patience);
+      case ControlRequest.AwaitNode(var name, var timeout) -> awaitNode(name, timeout);
       case ControlRequest.RemoveNode(var name, var force) -> removeNode(name, force);
     };
   }
@@ -594,21 +594,21 @@ public final class ControlHandler {
       } catch (IllegalArgumentException notAnAddress) {
         throw new ControlException(
             Kind.INVALID,
-            "label %s=%s: '%s' is no IP address (several: separated by commas)"
+            "label %s=%s: '%s' is not an IP address (several: separated by commas)"
                 .formatted(IngressRouter.ADDRESS_LABEL, label, address.strip()));
       }
     }
   }
 
-  private String awaitNode(String name, Duration patience) {
+  private String awaitNode(String name, Duration timeout) {
     var node = Lookup.node(draft.state(), name);
-    if (patience.isNegative() || patience.compareTo(NodeStatus.LONGEST_AWAITED) > 0) {
+    if (timeout.isNegative() || timeout.compareTo(NodeStatus.LONGEST_AWAITED) > 0) {
       throw new ControlException(
           Kind.INVALID,
           "a restart is waited for 0 to %d s".formatted(NodeStatus.LONGEST_AWAITED.toSeconds()));
     }
     // Who upgrades a node allows it more time than its daemon asks for when it ends.
-    var until = now.plus(patience);
+    var until = now.plus(timeout);
     var latest =
         node.status()
             .awaitedUntil()

@@ -68,7 +68,7 @@ public sealed interface ControlRequest {
     }
   }
 
-  /// Returns a service or a stack to a kept revision. The answer is that of {@link DeployStack}.
+  /// Returns a service or a stack to a kept revision. The result is that of {@link DeployStack}.
   record RollBack(String name, boolean isStack, long number) implements ControlRequest {}
 
   /// Stores a login in place of the registry's earlier one.
@@ -111,7 +111,7 @@ public sealed interface ControlRequest {
     }
   }
 
-  /// Makes the stack have these objects. The answer is {@link
+  /// Makes the stack have these objects. The result is {@link
   /// skep.client.StackDocument.StackChanges} as JSON.
   ///
   /// @param prunes whether to remove the stack's other objects
@@ -194,12 +194,12 @@ public sealed interface ControlRequest {
   /// Adds a node whose certificate has just been signed.
   record AddNode(Node node) implements ControlRequest {}
 
-  /// A promoted node is ready to become a manager. The answer is the raft id to use: the one in
+  /// A promoted node is ready to become a manager. The result is the raft id to use: the one in
   /// `manager`, unless the node already has one. An empty answer means that the node should be a
   /// worker.
   record AppointManager(String nodeId, ManagerStatus manager) implements ControlRequest {}
 
-  /// A manager advertises other addresses. The answer is its raft id.
+  /// A manager advertises other addresses. The result is its raft id.
   record MoveManager(String nodeId, ManagerStatus manager) implements ControlRequest {}
 
   /// Begins the removal of a manager's raft id from the group. The id must never come back.
@@ -214,7 +214,7 @@ public sealed interface ControlRequest {
   record UpdateNode(String node, long version, NodeSpec spec) implements ControlRequest {}
 
   /// A node's daemon is about to restart. The node is not marked Down during this time.
-  record AwaitNode(String node, Duration patience) implements ControlRequest {}
+  record AwaitNode(String node, Duration timeout) implements ControlRequest {}
 
   record RemoveNode(String node, boolean force) implements ControlRequest {}
 }

@@ -81,14 +81,14 @@ final class StackDeployment {
     prune(Config.KIND, wanted.configs().stream().map(FileSpec::name).toList());
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(draft.state(), spec)));
-    var answer = new StackChanges(changes, unchanged, warnings);
-    requireOneEntry(draft, answer);
-    return answer;
+    var result = new StackChanges(changes, unchanged, warnings);
+    requireOneEntry(draft, result);
+    return result;
   }
 
-  /// Refuses changes of services that do not fit into one entry of the log, with the answer.
-  static void requireOneEntry(Draft draft, StackChanges answer) {
-    long bytes = ModelJson.bytes(answer).length;
+  /// Refuses changes of services that do not fit into one entry of the log, with the response.
+  static void requireOneEntry(Draft draft, StackChanges result) {
+    long bytes = ModelJson.bytes(result).length;
     for (var action : draft.batch().actions()) {
       if (action instanceof StoreAction.Put(Service service)) {
         bytes += ModelJson.bytes(service).length;

@@ -29,7 +29,7 @@ public record HostPort(String host, int port) {
         return port;
       }
     } catch (NumberFormatException notANumber) {
-      // said below, as for a number out of range
+      // reported below, like a number out of range
     }
     throw new IllegalArgumentException("\"" + text + "\" is not a port (1-65535)");
   }

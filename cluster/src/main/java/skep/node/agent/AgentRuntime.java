@@ -66,7 +66,7 @@ public final class AgentRuntime implements AutoCloseable {
   private final Agent agent;
   private final UnaryOperator<String> dialled;
   private final ContainerCalls desk;
-  private final ReverseCallClient answers;
+  private final ReverseCallClient reverseCalls;
   private final Transfers transfers;
   private final RegistryCalls registries;
   private final NodeFiles files;
@@ -160,7 +160,7 @@ public final class AgentRuntime implements AutoCloseable {
             InstantSource.system(),
             means.ingress().requestLog(),
             new VolumeCalls(means.engine().volumes(), this::reportVolumes));
-    this.answers = new ReverseCallClient(tls.mutual(Set.of(NodeRole.MANAGER)));
+    this.reverseCalls = new ReverseCallClient(tls.mutual(Set.of(NodeRole.MANAGER)));
     this.connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
     this.dialer =
         new RefusedNode(
@@ -225,7 +225,7 @@ public final class AgentRuntime implements AutoCloseable {
   private void answer(String address, AgentMessage.Call call) {
     Thread.ofVirtual()
         .name("skep-answer")
-        .start(() -> answers.answer(dialled.apply(address), call.id(), response(call)));
+        .start(() -> reverseCalls.answer(dialled.apply(address), call.id(), response(call)));
   }
 
   private ApiResponse response(AgentMessage.Call call) {
@@ -298,7 +298,7 @@ public final class AgentRuntime implements AutoCloseable {
     copier.close();
     files.close();
     desk.close();
-    answers.close();
+    reverseCalls.close();
     loop.close();
     connector.close();
     means.close();

@@ -30,7 +30,7 @@ import skep.session.SessionLink.SessionHandler;
 /// the clock alone is taken, and only for a message.
 final class RefusedNode implements SessionConnector {
   private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(5);
-  private static final int ANSWER_SECONDS = 4;
+  private static final int RESPONSE_SECONDS = 4;
 
   private final SessionConnector connector;
   private final SwarmTls tls;
@@ -57,11 +57,11 @@ final class RefusedNode implements SessionConnector {
   public CompletableFuture<SessionLink> connect(String address, SessionHandler handler) {
     return connector
         .connect(address, handler)
-        .whenComplete((_, failure) -> look(address, Optional.ofNullable(failure)));
+        .whenComplete((_, failure) -> check(address, Optional.ofNullable(failure)));
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private void look(String address, Optional<Throwable> failure) {
+  private void check(String address, Optional<Throwable> failure) {
     if (failure.isEmpty()) {
       reason = "";
       return;
@@ -110,7 +110,9 @@ final class RefusedNode implements SessionConnector {
   private Optional<Standing> standing(SSLContext context, String address) {
     try (var client = new JoinClient(context)) {
       return Optional.of(
-          client.standing(address, tls.identity().nodeId()).get(ANSWER_SECONDS, TimeUnit.SECONDS));
+          client
+              .standing(address, tls.identity().nodeId())
+              .get(RESPONSE_SECONDS, TimeUnit.SECONDS));
     } catch (ExecutionException | TimeoutException _) {
       return Optional.empty();
     } catch (InterruptedException e) {

@@ -55,7 +55,7 @@ public record Founding(
     NodeIdentity identity, SavedNode saved, ControlRequest.InitCluster firstEntry) {
   private static final Duration LEADING_LIMIT = Duration.ofSeconds(20);
 
-  /// @param minExpiry the shortest life of certificates that may be asked for
+  /// @param minExpiry the shortest certificate validity that may be requested
   /// @throws ControlException when an address or a setting is no good
   public static Founding of(InitRequest request, Addresses addresses, Duration minExpiry) {
     var listen = addresses.listen(request.listenAddr());

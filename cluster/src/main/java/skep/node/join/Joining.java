@@ -37,9 +37,9 @@ import skep.pem.CaException;
 /// root alone.
 ///
 /// @param saved the new member's own notes
-/// @param epoch the life of the swarm that was joined
+/// @param epoch of the swarm that was joined
 public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
-  private static final int ANSWER_SECONDS = 20;
+  private static final int RESPONSE_SECONDS = 20;
 
   /// The first TLS handshake of a JVM takes seconds on a slow host.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -71,8 +71,8 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
                 request.availability(),
                 advertise.toString(),
                 Feature.LEVEL);
-        var answer = ask(manager.toString(), token, ask);
-        var joined = member(key, answer, listen, advertise);
+        var response = ask(manager.toString(), token, ask);
+        var joined = member(key, response, listen, advertise);
         return new Joining(
             joined.identity(), joined.saved().withDataPath(dataPath), joined.epoch());
       } catch (IOException e) {
@@ -94,9 +94,9 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
   }
 
   private static JoinAnswer ask(String address, JoinToken token, JoinAsk ask) throws IOException {
-    try (var stranger = new JoinClient(SwarmTls.fetchingRoot(), CONNECT_TIMEOUT)) {
-      var root = token.verifiedRoot(await(stranger.rootPem(address)));
-      refuseWrongClock(address, await(stranger.standing(address, "")));
+    try (var unauthenticated = new JoinClient(SwarmTls.fetchingRoot(), CONNECT_TIMEOUT)) {
+      var root = token.verifiedRoot(await(unauthenticated.rootPem(address)));
+      refuseWrongClock(address, await(unauthenticated.standing(address, "")));
       try (var trusting =
           new JoinClient(SwarmTls.trusting(root, InstantSource.system()), CONNECT_TIMEOUT)) {
         return await(trusting.join(address, ask));
@@ -116,9 +116,9 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
             });
   }
 
-  private static <T> T await(CompletableFuture<T> answer) throws IOException {
+  private static <T> T await(CompletableFuture<T> response) throws IOException {
     try {
-      return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+      return response.get(RESPONSE_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof ControlException refusal) {
         throw refusal;
@@ -128,7 +128,8 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
               + "; check the address, that the manager runs, and that firewalls allow its port",
           e);
     } catch (TimeoutException e) {
-      throw new IOException("the manager did not answer within %d s".formatted(ANSWER_SECONDS), e);
+      throw new IOException(
+          "the manager did not answer within %d s".formatted(RESPONSE_SECONDS), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while joining", e);
@@ -150,19 +151,19 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
     return reason;
   }
 
-  private static Joining member(NodeKey key, JoinAnswer answer, HostPort listen, HostPort advertise)
-      throws IOException {
+  private static Joining member(
+      NodeKey key, JoinAnswer response, HostPort listen, HostPort advertise) throws IOException {
     try {
-      var certificate = NodeCertificate.fromPem(answer.chainPem(), answer.rootsPem());
+      var certificate = NodeCertificate.fromPem(response.chainPem(), response.rootsPem());
       var saved =
           new SavedNode(
               listen.toString(),
               advertise.toString(),
-              answer.managers(),
-              answer.raftId(),
-              answer.role() == NodeRole.MANAGER ? answer.founders() : List.of(),
-              answer.raftPeers());
-      return new Joining(NodeIdentity.of(key, certificate), saved, answer.epoch());
+              response.managers(),
+              response.raftId(),
+              response.role() == NodeRole.MANAGER ? response.founders() : List.of(),
+              response.raftPeers());
+      return new Joining(NodeIdentity.of(key, certificate), saved, response.epoch());
     } catch (CaException e) {
       throw new IOException("the manager's answer cannot be used: " + e.getMessage(), e);
     }

@@ -82,22 +82,22 @@ public record Restoring(
     };
   }
 
-  /// The newest life of the swarm that anybody tells of.
+  /// The newest epoch of the swarm that any peer reports.
   private static Epoch epoch(
       Backup backup, List<String> managers, NodeIdentity identity, InstantSource clock) {
     var tls = new SwarmTls(identity, _ -> false, clock);
     var newest = backup.epoch();
     try (var client = new GroupClient(tls.mutual(Set.of(NodeRole.MANAGER)))) {
-      var answers = new ArrayList<CompletableFuture<Optional<PeerReport>>>();
+      var reports = new ArrayList<CompletableFuture<Optional<PeerReport>>>();
       for (var address : managers) {
-        answers.add(
+        reports.add(
             client
                 .ask(address, backup.epoch())
                 .thenApply(Optional::of)
                 .exceptionally(_ -> Optional.empty()));
       }
-      for (var answer : answers) {
-        var report = answer.join();
+      for (var pending : reports) {
+        var report = pending.join();
         if (report.filter(PeerReport::hasQuorum).isPresent()) {
           throw ControlException.rpc(
               Kind.PRECONDITION,

@@ -90,9 +90,9 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
     return addresses;
   }
 
-  private void learn(Epoch heard) {
-    if (heard.isNewerThan(manager.epoch())) {
-      onOutdated.accept(heard);
+  private void learn(Epoch reported) {
+    if (reported.isNewerThan(manager.epoch())) {
+      onOutdated.accept(reported);
     }
   }
 

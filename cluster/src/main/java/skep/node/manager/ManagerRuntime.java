@@ -81,9 +81,9 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   private static final int STOP_SECONDS = 5;
 
   /// Longer than the log takes to give up on an entry.
-  private static final int ANSWER_SECONDS = 12;
+  private static final int RESPONSE_SECONDS = 12;
 
-  private static final Duration WEBHOOK_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration WEBHOOK_TIMEOUT = Duration.ofSeconds(10);
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -96,7 +96,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   private final GroupConnections connections;
   private final LeaderLoop leader;
   private final Dispatcher dispatcher;
-  private final ReverseCalls answers;
+  private final ReverseCalls reverseCalls;
   private final EventLog events;
   private final NodeServer server;
   private final QuorumWatch quorum;
@@ -116,11 +116,11 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   /// @param keys of this node's disk, unlocked
-  /// @param ended told when the manager stopped by itself
+  /// @param ended called when the manager stopped by itself
   /// @param onTrust told what the swarm's trust rests on when that changes; answers which nodes it
   ///   shut out
   /// @param onPeers told the raft addresses of all managers, by raft id, when they change
-  /// @param epochs newest life of the swarm this node has seen
+  /// @param epochs newest epoch of the swarm this node has seen
   /// @param onFailure told that one of the manager's loops has ended: it must be closed
   public record Wiring(
       NodeSettings settings,
@@ -171,7 +171,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       // Listeners first: the group tells them of its log's state as soon as it starts.
       leader = new LeaderLoop(managerLoop, store, new RandomIds(RANDOM));
       dispatcher = new Dispatcher(managerLoop, store, leader, epoch);
-      answers = new ReverseCalls(dispatcher::call);
+      reverseCalls = new ReverseCalls(dispatcher::call);
       events = new EventLog(store.state(), InstantSource.system());
       store.addListener(events);
       connections =
@@ -194,7 +194,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               new AcmeWorker(RANDOM, InstantSource.system()),
               new RandomIds(RANDOM))
           .start();
-      var webhook = new WebhookSender(WEBHOOK_PATIENCE);
+      var webhook = new WebhookSender(WEBHOOK_TIMEOUT);
       new Notifier(
               managerLoop,
               store,
@@ -215,7 +215,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     }
   }
 
-  /// A log that is new begins in the life this node joined; one that is ahead of what the node has
+  /// A log that is new begins in the epoch this node joined; one that is ahead of what the node has
   /// noted down was made to begin a new epoch just before a crash.
   private static Epoch epochOf(RaftLog log, EpochFile epochs) throws IOException {
     if (!log.isInitialized()) {
@@ -248,7 +248,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
             new SwarmAdmission(this, wiring.tls()),
             wiring.api(),
             reports,
-            answers,
+            reverseCalls,
             new WebSocketSessions(managerLoop, dispatcher)::configure,
             this::isMember));
   }
@@ -274,8 +274,8 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   @Override
-  public CertificateLife certificate() {
-    return new CertificateLife(tls.identity().issuedAt(), tls.identity().expiry());
+  public CertificateValidity certificate() {
+    return new CertificateValidity(tls.identity().issuedAt(), tls.identity().expiry());
   }
 
   private String nameOf(String raftId) {
@@ -298,8 +298,8 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   /// A loop that stands still answers nobody; nobody waits for it for ever.
-  private static <T> CompletableFuture<T> answered(CompletableFuture<T> answer) {
-    return answer.orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS);
+  private static <T> CompletableFuture<T> answered(CompletableFuture<T> result) {
+    return result.orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override
@@ -319,7 +319,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
 
   @Override
   public NodeCalls nodeCalls() {
-    return answers;
+    return reverseCalls;
   }
 
   @Override
@@ -348,7 +348,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     return isReadOnly;
   }
 
-  /// The life of the swarm this manager belongs to.
+  /// The epoch of the swarm this manager belongs to.
   public Epoch epoch() {
     return epoch;
   }

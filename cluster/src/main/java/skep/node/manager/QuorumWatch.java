@@ -11,8 +11,8 @@ import skep.view.GroupView;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
 
-/// Looks at the manager group again and again: keeps the age of what this manager knows, and says
-/// in the log when the group's state changes. Runs on the manager's loop.
+/// Polls the manager group: tracks the age of this manager's state, and reports in the log when the
+/// group's state changes. Runs on the manager's loop.
 final class QuorumWatch {
   private static final System.Logger LOG = System.getLogger(QuorumWatch.class.getName());
   private static final Duration PERIOD = Duration.ofMillis(250);
@@ -34,7 +34,7 @@ final class QuorumWatch {
   }
 
   void start() {
-    loop.execute(this::look);
+    loop.execute(this::check);
   }
 
   /// When this manager's state was last known to be the newest. Any thread.
@@ -43,7 +43,7 @@ final class QuorumWatch {
     return sight.get().sinceConfirmed().map(now::minus).orElse(confirmed);
   }
 
-  private void look() {
+  private void check() {
     var seen = sight.get();
     seen.sinceConfirmed().ifPresent(age -> confirmed = loop.now().minus(age));
     var shape = shape(seen);
@@ -51,7 +51,7 @@ final class QuorumWatch {
       known = shape;
       LOG.log(level(seen), () -> QuorumText.line(seen, nameOf));
     }
-    loop.schedule(PERIOD, this::look);
+    loop.schedule(PERIOD, this::check);
   }
 
   private static Level level(GroupView seen) {

@@ -22,11 +22,11 @@ public record Surveyor(ManagerRuntime manager) {
     var ids = new TreeSet<>(addresses.keySet());
     manager.group().members().forEach(member -> ids.add(member.id()));
     ids.remove(manager.group().self());
-    var answers = new ArrayList<CompletableFuture<Survey.Row>>();
-    answers.add(row(manager.group().self(), ownAddress(), manager.reports().own()));
+    var pendingRows = new ArrayList<CompletableFuture<Survey.Row>>();
+    pendingRows.add(row(manager.group().self(), ownAddress(), manager.reports().own()));
     for (var id : ids) {
       var address = addresses.getOrDefault(id, "");
-      answers.add(
+      pendingRows.add(
           row(
               id,
               address,
@@ -34,8 +34,8 @@ public record Surveyor(ManagerRuntime manager) {
                   ? CompletableFuture.failedFuture(ControlException.noLeader())
                   : manager.reports().ask(address)));
     }
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> summary(answers.stream().map(CompletableFuture::join).toList()));
+    return CompletableFuture.allOf(pendingRows.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> summary(pendingRows.stream().map(CompletableFuture::join).toList()));
   }
 
   private Optional<Node> node(String raftId) {
@@ -54,13 +54,13 @@ public record Surveyor(ManagerRuntime manager) {
   }
 
   private CompletableFuture<Survey.Row> row(
-      String id, String address, CompletableFuture<PeerReport> answer) {
+      String id, String address, CompletableFuture<PeerReport> pending) {
     var node = node(id);
     boolean isVoter =
         manager.group().members().stream()
             .filter(member -> member.id().equals(id))
             .anyMatch(GroupView.Member::voter);
-    return answer
+    return pending
         .thenApply(Optional::of)
         .exceptionally(_ -> Optional.empty())
         .thenApply(

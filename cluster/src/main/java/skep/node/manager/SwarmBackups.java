@@ -16,7 +16,7 @@ import skep.store.StoreCodec;
 /// Puts a state of the swarm into a backup. A state is immutable, so it is whole at one revision
 /// whatever goes on meanwhile.
 public final class SwarmBackups {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private SwarmBackups() {}
 
@@ -29,7 +29,7 @@ public final class SwarmBackups {
     return manager
         .readBarrier()
         .copy()
-        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
             (state, failure) ->
                 failure == null
@@ -60,7 +60,7 @@ public final class SwarmBackups {
             StoreCodec.snapshot(state).stream().map(chunk -> new String(chunk, UTF_8)).toList()));
   }
 
-  /// @throws ControlException when it is no state of the swarm it is said to be
+  /// @throws ControlException when it is not a state of the swarm that it names
   public static ClusterState state(Backup backup) {
     try {
       var state =

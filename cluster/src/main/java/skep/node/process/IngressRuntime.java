@@ -106,19 +106,19 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   @Override
   public CompletableFuture<List<PortFault>> serve(IngressTable table) {
-    var answer = new CompletableFuture<List<PortFault>>();
+    var result = new CompletableFuture<List<PortFault>>();
     loop.execute(
         () -> {
           try {
             hasProxyChanged = false;
-            answer.complete(apply(table));
+            result.complete(apply(table));
             keep(table);
           } catch (RuntimeException | Error bug) {
-            answer.completeExceptionally(bug);
+            result.completeExceptionally(bug);
             throw bug;
           }
         });
-    return answer;
+    return result;
   }
 
   @Override
@@ -192,7 +192,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
             guarded = wanted;
             applyGuard();
           }
-          lookAfterGuard();
+          repairGuard();
         });
   }
 
@@ -235,7 +235,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   /// Restores rules that were removed, for example by a restarted firewall, and reads which hosts
   /// were blocked.
-  private void lookAfterGuard() {
+  private void repairGuard() {
     if (guardTimer.isPresent()) {
       return;
     }
@@ -254,7 +254,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
                   if (found.isEmpty()) {
                     applyGuard();
                   }
-                  lookAfterGuard();
+                  repairGuard();
                 }));
   }
 

@@ -7,7 +7,7 @@ import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.seal.PrivateFiles;
 
-/// The newest life of the swarm this node has seen: `epoch.json` in the state directory. It only
+/// The newest epoch of the swarm this node has seen: `epoch.json` in the state directory. It only
 /// ever grows, whatever the manager's log beside it says. Missing: the first. Thread-safe.
 public final class EpochFile {
   public static final String NAME = "epoch.json";

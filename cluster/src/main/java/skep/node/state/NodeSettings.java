@@ -28,8 +28,7 @@ import skep.overlay.Overlay;
 /// @param overlay makes the overlay networks of a member, from its engine and its node id; closed
 ///   like the engine
 /// @param version of skep
-/// @param minCertExpiry the shortest life of certificates that may be asked for; tests know no
-///   patience
+/// @param minCertExpiry the shortest certificate validity that may be requested; tests lower it
 /// @param commands runs the command lines of operators on this host
 /// @param onOutside ends the processes that outlive a daemon; called when the node starts in no
 ///   swarm, or has forgotten its swarm
@@ -59,7 +58,7 @@ public record NodeSettings(
     this(state, socket, hostname, engine, ingress, version, CaConfig.MIN_EXPIRY);
   }
 
-  /// The same with another shortest life of certificates.
+  /// A copy with another minimum certificate validity.
   public NodeSettings(
       Path state,
       Path socket,

@@ -22,11 +22,11 @@ import skep.seal.PrivateFiles;
 ///
 /// @param listen `host:port` of the swarm port
 /// @param advertise `host:port` that others dial
-/// @param managers `host:port` of the managers last heard of
+/// @param managers `host:port` of the last known managers
 /// @param raftId this manager's id in the group; empty on a worker, and on a manager that has its
 ///   node's id for one
 /// @param founders raft ids the manager group began with; empty on a worker
-/// @param raftPeers `host:port` of the raft transport of each manager last heard of, by raft id
+/// @param raftPeers `host:port` of the raft transport of each last known manager, by raft id
 /// @param dataPath address that overlay networks use; empty: the advertised one
 /// @param interfaces name of the interface by address, as last seen, for the interfaces that this
 ///   node uses; see {@link skep.node.AddressChange}
@@ -81,14 +81,14 @@ public record SavedNode(
     PrivateFiles.write(directory.resolve(FILE), ModelJson.write(this));
   }
 
-  public SavedNode withManagers(List<String> heard) {
+  public SavedNode withManagers(List<String> addresses) {
     return new SavedNode(
-        listen, advertise, heard, raftId, founders, raftPeers, dataPath, interfaces);
+        listen, advertise, addresses, raftId, founders, raftPeers, dataPath, interfaces);
   }
 
-  public SavedNode withRaftPeers(SortedMap<String, String> heard) {
+  public SavedNode withRaftPeers(SortedMap<String, String> addresses) {
     return new SavedNode(
-        listen, advertise, managers, raftId, founders, heard, dataPath, interfaces);
+        listen, advertise, managers, raftId, founders, addresses, dataPath, interfaces);
   }
 
   public SavedNode withDataPath(String address) {
@@ -139,14 +139,14 @@ public record SavedNode(
   }
 
   /// The same node as the manager it is to be from now on.
-  public SavedNode asManager(JoinAnswer answer) {
+  public SavedNode asManager(JoinAnswer response) {
     return new SavedNode(
         listen,
         advertise,
-        answer.managers(),
-        answer.raftId(),
-        answer.founders(),
-        answer.raftPeers(),
+        response.managers(),
+        response.raftId(),
+        response.founders(),
+        response.raftPeers(),
         dataPath,
         interfaces);
   }

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// Asks other resolvers, from the host's network namespace. Blocks; thread-safe.
 final class Forwarder {
   /// Docker's resolver gives up after 4 s.
-  private static final Duration PATIENCE = Duration.ofMillis(3_500);
+  private static final Duration TIMEOUT = Duration.ofMillis(3_500);
 
   private static final int SERVERS_MAX = 3;
   private static final int PORT = 53;
@@ -54,7 +54,7 @@ final class Forwarder {
     }
     var last = Optional.<byte[]>empty();
     int count = Math.min(asked.size(), SERVERS_MAX);
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     for (int i = 0; i < count; i++) {
       long share = (end - System.nanoTime()) / (count - i);
       try {

@@ -88,7 +88,7 @@ public final class NetworkNamespace implements OverlayResolver.Opener {
     private static final short CTA_MARK = 8;
     private static final short CTA_MARK_MASK = 21;
     private static final int REQUEST_BYTES = 36;
-    private static final int ANSWER_BYTES = 256;
+    private static final int REPLY_BYTES = 256;
     private static final int ERROR_AT = 16;
 
     private static final MemorySegment OPEN = NativeCalls.function("open");
@@ -116,11 +116,11 @@ public final class NetworkNamespace implements OverlayResolver.Opener {
         int fd = libc.call(SOCKET, AF_NETLINK, SOCK_RAW_CLOEXEC, NETLINK_NETFILTER);
         check(fd, failure);
         try {
-          var memory = libc.arena().allocate(ANSWER_BYTES, 8);
+          var memory = libc.arena().allocate(REPLY_BYTES, 8);
           for (int mark : marks) {
             memory.asByteBuffer().put(request(mark));
             check(libc.call(SEND, fd, memory.address(), REQUEST_BYTES, 0), failure);
-            check(libc.call(RECV, fd, memory.address(), ANSWER_BYTES, 0), failure);
+            check(libc.call(RECV, fd, memory.address(), REPLY_BYTES, 0), failure);
             check(memory.get(JAVA_INT, ERROR_AT), failure);
           }
           return true;

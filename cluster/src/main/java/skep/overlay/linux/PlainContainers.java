@@ -46,7 +46,7 @@ final class PlainContainers implements AutoCloseable {
 
   private OverlayTable table = OverlayTable.EMPTY;
   private Optional<AutoCloseable> watch = Optional.empty();
-  private boolean isLookPlanned;
+  private boolean isScanScheduled;
   private volatile List<AttachedContainer> attached = List.of();
 
   /// @param whenChanged called when {@link #attached} has changed
@@ -79,12 +79,12 @@ final class PlainContainers implements AutoCloseable {
     return attached;
   }
 
-  /// Looks again. Costs nothing while the node has no attachable network.
+  /// Scans the containers again. Costs nothing while the node has no attachable network.
   void look(OverlayTable now) {
     table = now;
     boolean isAttachable = now.networks().stream().anyMatch(each -> each.settings().isAttachable());
     if (isAttachable && watch.isEmpty()) {
-      watch = Optional.of(engine.watchNetworks(() -> loop.execute(this::lookSoon)));
+      watch = Optional.of(engine.watchNetworks(() -> loop.execute(this::scanSoon)));
     }
     if (isAttachable) {
       look();
@@ -94,9 +94,9 @@ final class PlainContainers implements AutoCloseable {
     }
   }
 
-  private void lookSoon() {
-    if (!isLookPlanned) {
-      isLookPlanned = true;
+  private void scanSoon() {
+    if (!isScanScheduled) {
+      isScanScheduled = true;
       AFTER_EVENT.forEach(delay -> loop.schedule(delay, this::look));
       var _ =
           engine
@@ -107,7 +107,7 @@ final class PlainContainers implements AutoCloseable {
   }
 
   private void look() {
-    isLookPlanned = false;
+    isScanScheduled = false;
     var _ =
         engine
             .plainContainers()

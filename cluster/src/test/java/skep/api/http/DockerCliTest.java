@@ -115,7 +115,7 @@ class DockerCliTest {
         (node, _, _) ->
             CompletableFuture.completedFuture(
                 ApiResponse.lines(
-                    new OneAnswer(
+                    new OneResponse(
                         List.of(
                             ModelJson.write(
                                 LogLine.of(
@@ -135,10 +135,10 @@ class DockerCliTest {
   }
 
   /// All lines at once.
-  private static final class OneAnswer implements LineSource {
+  private static final class OneResponse implements LineSource {
     private List<String> lines;
 
-    OneAnswer(List<String> lines) {
+    OneResponse(List<String> lines) {
       this.lines = lines;
     }
 

@@ -24,7 +24,7 @@ import skep.model.ModelJson;
 
 /// Tags of images become digests, by the registries that the node's engine asks.
 class ImageEndpointsTest {
-  private static final String ANSWER =
+  private static final String RESPONSE =
       """
       {"Descriptor":{"mediaType":"m","digest":"sha256:ab","size":5},\
       "Platforms":[{"architecture":"amd64","os":"linux"},{"architecture":"arm","os":"linux"}]}\
@@ -49,13 +49,13 @@ class ImageEndpointsTest {
   private List<ResolvedImage> resolve(String... images) {
     var questions = List.of(images).stream().map(image -> new TaggedImage(image, "e30=")).toList();
     var body = ModelJson.write(new ResolveImages(questions));
-    var answer = ApiClient.unix(api.socket).post("/skep/images/resolve", body, "r");
-    return ModelJson.readList(ResolvedImage.class, answer.body());
+    var response = ApiClient.unix(api.socket).post("/skep/images/resolve", body, "r");
+    return ModelJson.readList(ResolvedImage.class, response.body());
   }
 
   @Test
   void a_tag_becomes_a_digest_with_the_logins_of_the_client() {
-    engine.on("GET /distribution/reg.local%3A5000/a/web%3A1/json", 200, ANSWER);
+    engine.on("GET /distribution/reg.local%3A5000/a/web%3A1/json", 200, RESPONSE);
 
     var image = resolve("reg.local:5000/a/web:1").getFirst();
 
@@ -65,7 +65,7 @@ class ImageEndpointsTest {
   }
 
   @Test
-  void no_such_image_differs_from_no_answer() {
+  void no_such_image_differs_from_no_response() {
     engine
         .on("GET /distribution/web%3A2/json", 404, "{\"message\":\"manifest unknown\"}")
         .on("GET /distribution/own%3A1/json", 401, "{\"message\":\"denied: access\\nmore\"}");
@@ -91,7 +91,7 @@ class ImageEndpointsTest {
           respond(
               out,
               isFirst ? 500 : 200,
-              isFirst ? "{\"message\":\"toomanyrequests: wait\"}" : ANSWER);
+              isFirst ? "{\"message\":\"toomanyrequests: wait\"}" : RESPONSE);
         });
 
     assertThat(resolve("busy.local/a:1").getFirst().digest()).isEqualTo("sha256:ab");
@@ -124,7 +124,7 @@ class ImageEndpointsTest {
     assertThat(node.handle(update).join().text())
         .contains("tasks keep running reg.local/a:1@sha256:01", "no route");
 
-    engine.on("GET /distribution/reg.local/a%3A1/json", 200, ANSWER);
+    engine.on("GET /distribution/reg.local/a%3A1/json", 200, RESPONSE);
     assertThat(node.handle(update).join().status()).isEqualTo(200);
     assertThat(api.manager.submitted.getLast().toString()).contains("reg.local/a:1@sha256:ab");
   }
@@ -134,7 +134,7 @@ class ImageEndpointsTest {
     engine.on("GET /distribution/slow.local/a%3A1/json", (_, out) -> out.close());
     assertThat(resolve("slow.local/a:1").getFirst().error()).isNotEmpty();
 
-    engine.on("GET /distribution/slow.local/a%3A1/json", 200, ANSWER);
+    engine.on("GET /distribution/slow.local/a%3A1/json", 200, RESPONSE);
     assertThat(resolve("slow.local/a:1").getFirst().digest()).isEqualTo("sha256:ab");
     assertThatExceptionOfType(ApiException.class)
         .isThrownBy(() -> ApiClient.unix(api.socket).post("/skep/images/resolve", "[]", "r"));

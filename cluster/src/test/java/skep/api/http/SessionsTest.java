@@ -161,7 +161,7 @@ class SessionsTest {
     assertThat(client.isQuiet()).isTrue();
   }
 
-  /// Notes what a handler is told; waits at most 5 s for the next.
+  /// Records a handler's events, and waits at most 5 s for the next.
   private static final class Ear implements SessionHandler {
     private final BlockingQueue<String> queue = new ArrayBlockingQueue<>(1_000);
     private final CompletableFuture<SessionLink> link = new CompletableFuture<>();
@@ -187,8 +187,8 @@ class SessionsTest {
     }
 
     String next() throws InterruptedException {
-      var told = queue.poll(LIMIT_SECONDS, SECONDS);
-      return told == null ? "nothing came" : told;
+      var event = queue.poll(LIMIT_SECONDS, SECONDS);
+      return event == null ? "nothing came" : event;
     }
 
     boolean isQuiet() {

@@ -54,12 +54,12 @@ class UnixApiServerTest {
 
   @Test
   void an_answer_arrives_with_its_headers() {
-    var answer = client.get("/v1.51/nodes/alpha");
+    var response = client.get("/v1.51/nodes/alpha");
 
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("content-type")).contains("application/json");
-    assertThat(answer.isLinearizable()).isTrue();
-    assertThat(answer.body()).contains("\"Hostname\":\"alpha\"");
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.header("content-type")).contains("application/json");
+    assertThat(response.isLinearizable()).isTrue();
+    assertThat(response.body()).contains("\"Hostname\":\"alpha\"");
   }
 
   @Test

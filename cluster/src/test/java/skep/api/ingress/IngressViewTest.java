@@ -23,7 +23,7 @@ import skep.store.ClusterState;
 import skep.store.StoreAction;
 import skep.store.StoredObjects;
 
-/// What is said of a port, from what each node said of it.
+/// The view of a port, built from each node's report.
 class IngressViewTest {
   private static final PublishedPort PORT = PublishedPort.tcp(8080);
 

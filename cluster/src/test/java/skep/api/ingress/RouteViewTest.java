@@ -36,7 +36,7 @@ import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 import skep.watch.SwarmReports;
 
-/// What people and Prometheus are told of HTTP routes.
+/// The views and metrics of HTTP routes.
 class RouteViewTest {
   private static final Match MATCH = new Match("a.test", "/");
 

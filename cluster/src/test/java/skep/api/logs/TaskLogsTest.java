@@ -43,7 +43,7 @@ class TaskLogsTest {
   private final List<String> asked = new CopyOnWriteArrayList<>();
 
   /// What each node answers, in turn.
-  private final Map<String, Deque<LineSource>> answers = new ConcurrentHashMap<>();
+  private final Map<String, Deque<LineSource>> responses = new ConcurrentHashMap<>();
 
   private final SwarmApi api =
       new SwarmApi(
@@ -60,7 +60,7 @@ class TaskLogsTest {
     manager.nodes =
         (id, request, _) -> {
           asked.add(id + " " + request.path() + " " + request.query());
-          var next = Optional.ofNullable(answers.get(id)).map(Deque::poll);
+          var next = Optional.ofNullable(responses.get(id)).map(Deque::poll);
           return next.isPresent()
               ? CompletableFuture.completedFuture(ApiResponse.lines(next.get()))
               : CompletableFuture.failedFuture(
@@ -77,7 +77,7 @@ class TaskLogsTest {
   }
 
   private void answers(String nodeId, String... lines) {
-    answers
+    responses
         .computeIfAbsent(nodeId, _ -> new ArrayDeque<>())
         .add(new Scripted(new ArrayDeque<>(List.of(lines))));
   }

@@ -59,7 +59,7 @@ class TimeMergeTest {
   }
 
   @Test
-  void a_silent_lane_holds_up_the_others_for_its_patience_only() throws Exception {
+  void a_silent_lane_holds_up_the_others_for_the_maximum_delay_only() throws Exception {
     var merge = new TimeMerge<>(TimeMergeTest::at, Duration.ofMillis(50));
     var a = merge.lane();
     merge.lane();

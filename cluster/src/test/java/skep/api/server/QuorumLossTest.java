@@ -45,8 +45,8 @@ class QuorumLossTest {
   /// Waits for a leader far longer than any test here takes.
   private final SwarmApi api = api(Await.LIMIT.multipliedBy(10));
 
-  private SwarmApi api(Duration patience) {
-    return new SwarmApi(node, this::call, InstantSource.fixed(NOW), Runnable::run, "0.1", patience);
+  private SwarmApi api(Duration timeout) {
+    return new SwarmApi(node, this::call, InstantSource.fixed(NOW), Runnable::run, "0.1", timeout);
   }
 
   private CompletableFuture<ApiResponse> call(String address, ApiRequest request, Duration limit) {
@@ -132,7 +132,7 @@ class QuorumLossTest {
   }
 
   @Test
-  void what_became_of_a_write_whose_leader_was_lost_is_said_to_be_unknown() {
+  void what_became_of_a_write_whose_leader_was_lost_is_reported_as_unknown() {
     manager.setGroup(SampleSwarm.ledBy("n1"));
     manager.refusal = Optional.of(new StoreException.OutcomeUnknown("lost its majority"));
     CompletableFuture.delayedExecutor(100, java.util.concurrent.TimeUnit.MILLISECONDS)
@@ -159,7 +159,7 @@ class QuorumLossTest {
   }
 
   @Test
-  void what_a_manager_without_a_leader_does_not_have_is_not_said_to_be_missing() {
+  void what_a_manager_without_a_leader_does_not_have_is_not_reported_as_missing() {
     var response = call("GET", "/services/nosuch");
 
     assertThat(LeaderRetry.refusal(response)).contains(Kind.NO_QUORUM);
@@ -266,10 +266,10 @@ class QuorumLossTest {
 
   @Test
   void a_worker_remembers_what_it_was_told() {
-    var told = call("GET", "/skep/status");
+    var status = call("GET", "/skep/status");
     node.manager = Optional.empty();
     peers.put("10.0.0.1:2377 /skep/manager", says(report("n2", "leader", "led")));
-    peers.put("10.0.0.1:2377 /skep/status", CompletableFuture.completedFuture(told));
+    peers.put("10.0.0.1:2377 /skep/status", CompletableFuture.completedFuture(status));
     call("GET", "/skep/status");
     peers.clear();
 

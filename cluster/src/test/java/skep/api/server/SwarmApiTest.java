@@ -59,7 +59,7 @@ class SwarmApiTest {
   private final FakeNode node = new FakeNode();
   private final FakeManager manager = new FakeManager(SampleSwarm.ledBy("n1"));
   private final List<ApiRequest> forwarded = new ArrayList<>();
-  private CompletableFuture<ApiResponse> leaderAnswer =
+  private CompletableFuture<ApiResponse> leaderResponse =
       CompletableFuture.completedFuture(ApiResponse.plain(200, "from the leader"));
   private CompletableFuture<ApiResponse> managersReport =
       CompletableFuture.completedFuture(ApiResponse.json(200, ledReport()));
@@ -71,7 +71,7 @@ class SwarmApiTest {
               return managersReport;
             }
             forwarded.add(request);
-            return leaderAnswer;
+            return leaderResponse;
           },
           InstantSource.fixed(NOW),
           Runnable::run,
@@ -534,7 +534,7 @@ class SwarmApiTest {
   }
 
   @Test
-  void the_leader_answers_after_a_barrier_and_marks_the_answer() {
+  void the_leader_answers_after_a_barrier_and_marks_the_response() {
     var response = get("/nodes");
 
     assertThat(response.headers())
@@ -591,7 +591,7 @@ class SwarmApiTest {
   @Test
   void a_follower_whose_leader_is_gone_answers_reads_itself() {
     manager.setGroup(SampleSwarm.ledBy("n2"));
-    leaderAnswer =
+    leaderResponse =
         CompletableFuture.failedFuture(new ControlException(Kind.NO_LEADER, "nobody there"));
 
     assertThat(get("/nodes").headers()).containsEntry("Skep-Linearizable", "false");

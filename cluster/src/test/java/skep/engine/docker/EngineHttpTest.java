@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// {@link DockerEngineTest} has the transport work with a real engine. This one is an engine that
-/// stops in the middle of an answer.
+/// stops in the middle of a response.
 class EngineHttpTest {
   private ServerSocket engine;
 
@@ -57,7 +57,7 @@ class EngineHttpTest {
   }
 
   @Test
-  void silence_in_the_middle_of_an_answer_is_a_time_out() throws IOException {
+  void silence_in_the_middle_of_a_response_is_a_time_out() throws IOException {
     var body = body("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf", true);
 
     assertThat(body.readNBytes(4)).asString().isEqualTo("half");

@@ -64,7 +64,7 @@ final class GroupMembershipTest {
   }
 
   @Test
-  void a_newcomer_that_cannot_be_dialled_has_no_vote_and_it_is_said_why() {
+  void a_newcomer_that_cannot_be_dialled_has_no_vote_and_the_reason_is_reported() {
     undialled.add("n2");
     start("n1", "n2");
 

@@ -56,7 +56,7 @@ final class QuorumNotifierTest {
   }
 
   @Test
-  void a_lost_quorum_is_told_once_and_so_is_its_return() {
+  void a_lost_quorum_is_reported_once_and_so_is_its_return() {
     world.runFor(Duration.ofMinutes(1));
     assertThat(got).isEmpty();
 
@@ -70,7 +70,7 @@ final class QuorumNotifierTest {
   }
 
   @Test
-  void a_short_loss_is_not_told() {
+  void a_short_loss_is_not_reported() {
     group = leaderless();
     world.runFor(Duration.ofSeconds(15));
     group = SampleSwarm.ledBy("n1");
@@ -80,7 +80,7 @@ final class QuorumNotifierTest {
   }
 
   @Test
-  void a_loss_that_does_not_arrive_is_told_again() {
+  void a_loss_that_does_not_arrive_is_reported_again() {
     problem = "nothing answers at its address";
     group = leaderless();
     world.runFor(Duration.ofMinutes(2));

@@ -58,7 +58,7 @@ class NewEpochTest {
   }
 
   @Test
-  void after_a_lost_quorum_the_other_managers_are_workers_that_were_not_heard_of_yet() {
+  void after_a_lost_quorum_the_other_managers_are_workers_that_were_not_seen_yet() {
     var before = swarm();
 
     var after =
@@ -86,7 +86,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_manager_that_never_learnt_of_itself_cannot_go_on_alone() {
+  void a_manager_that_never_learnt_of_itself_cannot_continue_alone() {
     assertThatThrownBy(() -> NewEpoch.remaining(swarm(), "m7"))
         .hasMessageContaining("never caught up");
   }

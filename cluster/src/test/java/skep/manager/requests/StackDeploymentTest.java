@@ -87,11 +87,11 @@ class StackDeploymentTest {
 
   /// The changes, one a line, or the refusal.
   private String deploy(String yaml) throws ComposeException {
-    var answer = submit("shop", yaml);
+    var response = submit("shop", yaml);
     world.runFor(MOMENT);
-    return answer.isCompletedExceptionally()
-        ? "refused: " + answer.exceptionNow().getMessage()
-        : ModelJson.read(StackChanges.class, answer.resultNow()).changes().stream()
+    return response.isCompletedExceptionally()
+        ? "refused: " + response.exceptionNow().getMessage()
+        : ModelJson.read(StackChanges.class, response.resultNow()).changes().stream()
             .map(change -> change.action() + " " + change.name())
             .collect(joining("\n"));
   }

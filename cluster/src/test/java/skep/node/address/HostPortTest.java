@@ -35,7 +35,7 @@ final class HostPortTest {
 
   @ParameterizedTest
   @CsvSource({"0.0.0.0, true", "::, true", "0:0:0:0:0:0:0:0, true", "10.0.0.1, false"})
-  void all_addresses_are_told_from_one(String host, boolean isAny) {
+  void all_addresses_are_distinguished_from_one(String host, boolean isAny) {
     assertThat(new HostPort(host, 1).isAny()).isEqualTo(isAny);
   }
 }

@@ -170,9 +170,9 @@ class OverlayResolverTest {
     assertThat(ask(APP + "21", APP, "db", DnsQuery.A)).isEqualTo(BACK + "2");
     assertThat(ask(APP + "31", APP, "db", DnsQuery.A)).isEqualTo("code 3");
     assertThat(ask(BACK + "41", BACK, "web", DnsQuery.A)).isEqualTo("code 3");
-    try (var stranger = client(BACK + "41")) {
-      stranger.setSoTimeout(200);
-      assertThat(ask(stranger, APP, "web", DnsQuery.A)).isEqualTo("silence");
+    try (var outsider = client(BACK + "41")) {
+      outsider.setSoTimeout(200);
+      assertThat(ask(outsider, APP, "web", DnsQuery.A)).isEqualTo("silence");
     }
     assertThat(ask(APP + "21", APP, "2.2.77.127.in-addr.arpa", DnsQuery.PTR)).isEqualTo("db.back.");
   }

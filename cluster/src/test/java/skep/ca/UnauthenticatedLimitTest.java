@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.model.Limits;
 
-class StrangerLimitTest {
+class UnauthenticatedLimitTest {
   private long now;
   private final List<String> ended = new ArrayList<>();
   private final StrangerLimit<String> limit = new StrangerLimit<>(() -> now);

@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 /// Collects the items of a streamed answer from Docker. Unlike docker-java's own callbacks, it
 /// passes errors to the caller instead of logging each with a stack trace. Called by docker-java's
 /// thread; another thread waits.
-final class Answers<T> implements ResultCallback<T> {
+final class ResponseStream<T> implements ResultCallback<T> {
   private final Consumer<T> listener;
   private final CompletableFuture<Closeable> started = new CompletableFuture<>();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-  Answers(Consumer<T> listener) {
+  ResponseStream(Consumer<T> listener) {
     this.listener = listener;
   }
 
@@ -25,7 +25,7 @@ final class Answers<T> implements ResultCallback<T> {
     await(started);
   }
 
-  /// Waits for the end of the answer; throws Docker's error, if any.
+  /// Waits for the end of the response; throws Docker's error, if any.
   void awaitEnd() throws InterruptedException {
     await(ended);
   }

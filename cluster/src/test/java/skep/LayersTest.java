@@ -28,9 +28,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/// Holds the floors and the purity of the core, by reading the compiled classes. A new package must
-/// be given its floor here. A rule that matches no class fails.
-class FloorsTest {
+/// Enforces the layers and the purity of the core, by reading the compiled classes. A new package
+/// must be given its layer here. A rule that matches no class fails.
+class LayersTest {
   private static final String NODE = "node";
   private static final String ADAPTERS = "adapters";
   private static final String LOOPS = "loops and ports";
@@ -153,7 +153,7 @@ class FloorsTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
-          // has a floors test of its own
+          // has a layers test of its own
           .importPackages("skep");
 
   /// Written by avaje-jsonb at compile time: adapters and their registry. Nested classes count with
@@ -200,7 +200,7 @@ class FloorsTest {
   }
 
   @Test
-  void every_package_has_a_floor() {
+  void every_package_has_a_layer() {
     check(
         classes()
             .should()
@@ -244,7 +244,7 @@ class FloorsTest {
   }
 
   @Test
-  void floors_depend_only_on_lower_floors() {
+  void layers_depend_only_on_lower_layers() {
     check(
         layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
@@ -518,6 +518,6 @@ class FloorsTest {
   }
 
   private static JavaClass outermost(JavaClass type) {
-    return type.getEnclosingClass().map(FloorsTest::outermost).orElse(type);
+    return type.getEnclosingClass().map(LayersTest::outermost).orElse(type);
   }
 }

@@ -28,7 +28,7 @@ import skep.model.Limits;
 
 /// What hosts without a certificate cost a daemon that runs with the options of `launch.sh`.
 @Tag("slow")
-final class StrangersMemoryTest {
+final class UnauthenticatedMemoryTest {
   private static final int STRANGERS = 5_000;
   private static final int MEGABYTES_MAX = 30;
 
