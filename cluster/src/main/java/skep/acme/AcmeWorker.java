@@ -43,8 +43,8 @@ public final class AcmeWorker implements CertificateWorker {
 
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(90);
 
-  /// From a router that does not let its own network in, nobody answers although the host is
-  /// reachable: after so many checks the CA itself has to try.
+  /// Behind a router without hairpin NAT, the check fails although the host is reachable. After
+  /// this many checks, the CA tries anyway.
   private static final int SILENT_CHECKS = 3;
 
   private static final Duration ACCOUNT_PAUSE = Duration.ofMinutes(10);

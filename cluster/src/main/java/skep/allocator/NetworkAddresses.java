@@ -214,7 +214,7 @@ public final class NetworkAddresses {
 
   /// What has addresses in one network.
   private static final class Users {
-    /// Of services, and of containers that are not tasks.
+    /// The addresses of services, and of containers that are not tasks.
     private final List<String> addresses = new ArrayList<>();
 
     private final List<Task> tasks = new ArrayList<>();

@@ -100,7 +100,7 @@ public record LogQuery(
     return pattern.isEmpty() || pattern.get().isIn(line);
   }
 
-  /// Of the request that a node answers.
+  /// The path of the request to a node.
   public String path() {
     return route.isPresent() ? "/local/requests" : "/local/logs";
   }

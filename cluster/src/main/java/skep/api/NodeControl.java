@@ -72,7 +72,7 @@ public interface NodeControl {
   /// are {@link skep.manager.requests.ControlException}s.
   interface RecoveryControl {
 
-    /// Asks every known manager for its state. Refused on a node that is no manager.
+    /// Asks every known manager for its state. Refused on a node that is not a manager.
     CompletableFuture<Survey> survey();
 
     /// Begins a new epoch with this manager alone. Refused while there is a majority, or while a

@@ -26,7 +26,8 @@ public final class NextRoot {
   ///
   /// @param certificatePem one CA certificate
   /// @param keyPem its EC key, PKCS#8
-  /// @throws CaException when the certificate is no CA, does not match the key, or is not valid now
+  /// @throws CaException when the certificate is not a CA, does not match the key, or is not valid
+  ///   now
   public static RootRotation given(
       RootKey old, String certificatePem, String keyPem, Instant now, SecureRandom random)
       throws CaException {

@@ -14,7 +14,7 @@ import skep.model.RouteSpec;
 import skep.routing.IngressRouter;
 import skep.store.ClusterState;
 
-/// Tells people whether the clients of a route get a certificate, and what is in the way.
+/// Describes whether the clients of a route get a certificate, and what prevents it.
 public final class RouteCertificates {
   private final Collection<Certificate> all;
   private final CertificateChoice choice;

@@ -25,7 +25,7 @@ public final class VolumeCalls {
     this.report = report;
   }
 
-  /// Of the volume `name`, or of all.
+  /// The usage of the volume `name`, or of all volumes.
   ApiResponse usage(AgentMessage.Call call) throws InterruptedException {
     var name = call.query().getOrDefault("name", "");
     return ApiResponse.json(

@@ -34,7 +34,7 @@ final class NodeTables {
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private boolean isReleasePlanned;
 
-  /// @param onReleased told node and task when the node is to hear that the task is to stop
+  /// @param onReleased called with node and task when the stop order may be sent
   NodeTables(EventLoop loop, Store store, BiConsumer<String, String> onReleased) {
     this.loop = loop;
     this.store = store;

@@ -74,7 +74,7 @@ public interface Engine {
     return CompletableFuture.completedFuture(List.of());
   }
 
-  /// Attaches a container that is no task of the swarm to a network.
+  /// Attaches a container that is not a task of the swarm to a network.
   default CompletableFuture<Void> connect(Connection connection) {
     return CompletableFuture.failedFuture(withoutPlainContainers());
   }
@@ -152,7 +152,7 @@ public interface Engine {
     return TaskStreams.NONE;
   }
 
-  /// A container that is no task of the swarm.
+  /// A container that is not a task of the swarm.
   ///
   /// @param resolvConf the file that it has as `/etc/resolv.conf`
   /// @param places one for each attachable network of the swarm that it is in

@@ -5,7 +5,7 @@ import skep.client.NodeDisks;
 
 /// The disks of an engine's host. Thread-safe.
 public interface EngineDisks {
-  /// Has the node's description also report a full disk under skep's state directory.
+  /// Makes the node's description also report a full disk under skep's state directory.
   void watchState(Path directory);
 
   /// Blocks for up to two seconds; a longer measurement goes on for the next call.

@@ -12,7 +12,7 @@ import skep.api.http.MetricsServer;
 import skep.model.MetricsAddress;
 
 /// The TCP port on which this node answers `GET /metrics`, while the swarm has one. A port that is
-/// taken is tried again, and told once.
+/// taken is tried again, and reported once.
 final class MetricsPort implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(MetricsPort.class.getName());
   private static final Duration RETRY = Duration.ofSeconds(10);

@@ -27,7 +27,7 @@ final class NodeThread implements AutoCloseable {
 
   private volatile boolean isClosing;
 
-  /// Fails with {@link ControlException} for what the caller can be told.
+  /// Fails with {@link ControlException} for errors that the caller may see.
   <T extends @Nullable Object> CompletableFuture<T> run(Callable<T> body) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -74,7 +74,7 @@ final class NodeThread implements AutoCloseable {
     }
   }
 
-  /// Not at all when the daemon is stopping.
+  /// Does nothing when the daemon is stopping.
   void later(Runnable task) {
     try {
       thread.execute(
@@ -93,8 +93,8 @@ final class NodeThread implements AutoCloseable {
         .execute(() -> later(task));
   }
 
-  /// What is under way comes to its end, if that is near: a manager that is interrupted while it
-  /// closes leaves its port behind. What has not begun is left undone.
+  /// Waits briefly for the running task, because a manager that is interrupted while it closes
+  /// leaves its port behind. Queued tasks are dropped.
   @Override
   public void close() {
     isClosing = true;

@@ -61,7 +61,7 @@ final class Renewal implements AutoCloseable {
 
   /// Signer of certificates.
   interface Signer {
-    /// @throws IOException when nobody does
+    /// @throws IOException when no manager signs
     JoinAnswer renew(String csrPem) throws IOException, InterruptedException;
   }
 
@@ -72,7 +72,7 @@ final class Renewal implements AutoCloseable {
     /// @param hasNewKey whether peers see another certificate, not only other roots
     void certified(NodeIdentity identity, boolean hasNewKey);
 
-    /// What the node is to be, in the word of a leader that gave it a certificate.
+    /// Receives the node's role from the leader that signed its certificate.
     void answered(JoinAnswer answer);
   }
 
@@ -82,7 +82,7 @@ final class Renewal implements AutoCloseable {
   record Issued(NodeIdentity identity, JoinAnswer answer) {}
 
   /// @param directory where the identity is kept, its key sealed with `dataKey`
-  /// @param onFailure told that this has ended by a bug: it must be closed
+  /// @param onFailure called when a bug has stopped this; then call `close`
   Renewal(
       SwarmTls tls,
       Path directory,
@@ -128,8 +128,8 @@ final class Renewal implements AutoCloseable {
     };
   }
 
-  /// Has the node trust `rootsPem` with a certificate of `issuer`: at once when it has one, else as
-  /// soon as a manager signs.
+  /// Makes the node trust `rootsPem` with a certificate of `issuer`: at once when it has one, else
+  /// as soon as a manager signs.
   ///
   /// @param issuer base64 of the public key of the root that signs
   void adopt(String rootsPem, String issuer) {

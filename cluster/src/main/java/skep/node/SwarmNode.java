@@ -63,7 +63,7 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   private final Recovery recovery;
   private final AddressKeeper addresses;
 
-  /// @param onUnstoppable told why only a new process can help this node
+  /// @param onUnstoppable receives the reason why the process must restart
   SwarmNode(NodeSettings settings, Consumer<String> onUnstoppable) {
     this.settings = settings;
     this.directory = new StateDirectory(settings.state());

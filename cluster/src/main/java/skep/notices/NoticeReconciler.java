@@ -37,7 +37,7 @@ public final class NoticeReconciler {
   private static final Duration FAILURE = Duration.ofSeconds(30);
   private static final Duration OTHER = Duration.ofMinutes(1);
 
-  /// The event when there is no trouble.
+  /// The event when there is no problem.
   private static final String NONE = "";
 
   private static final String DISK_FULL = "disk-full";
@@ -55,7 +55,7 @@ public final class NoticeReconciler {
   private final SortedMap<String, String> troubles = new TreeMap<>();
   private final List<Notice> notices = new ArrayList<>();
 
-  /// The begin or the end of a trouble that is not told yet.
+  /// The start or end of a problem that is not reported yet.
   public record TroubleChange(String event, Instant since) {}
 
   /// @param webhook with the new notices
@@ -164,7 +164,7 @@ public final class NoticeReconciler {
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
   }
 
-  /// A trouble that the receiver knows of is no longer in the list. Nothing is sent about a node,
+  /// A problem that the receiver knows of is no longer in the list. Nothing is sent about a node,
   /// service or certificate that was removed.
   private void end(String key) {
     var kind = key.substring(0, key.indexOf('/'));
@@ -243,7 +243,7 @@ public final class NoticeReconciler {
     return true;
   }
 
-  /// Tells a trouble, or its end, if the receiver does not know of it and it has lasted.
+  /// Reports a problem, or its end, if the receiver does not know of it and it has lasted.
   private void compare(About object, String event, String text) {
     var subject = object.key();
     var known = webhook.troubles().getOrDefault(subject, NONE);

@@ -78,7 +78,7 @@ public interface Overlay {
   /// they cannot be.
   CompletableFuture<TaskNetworks> join(Task task);
 
-  /// Attaches a container that is no task to a network of this node. Fails with {@link
+  /// Attaches a container that is not a task to a network of this node. Fails with {@link
   /// EngineException}: NOT_FOUND when the node has no such network or container.
   ///
   /// @param connection its network may be a name, an id or the beginning of an id
@@ -112,7 +112,7 @@ public interface Overlay {
   ///   they have changed since
   default void onProblems(Consumer<SortedMap<String, String>> listener) {}
 
-  /// @param owner told when this has ended by a bug: it must be closed, and another made
+  /// @param owner called when a bug has stopped this; it must then be closed and replaced
   default void onFailure(Consumer<Throwable> owner) {}
 
   /// Whether this has ended by a bug.

@@ -156,7 +156,7 @@ public final class RaftGroup {
 
   /// Removes `id` from the group. A leader that removes itself stops when the change is committed.
   /// A removed manager is *not* notified by the group: it must be stopped, and its id never used
-  /// again. Completes at once if it is no member. The last voter cannot be removed.
+  /// again. Completes at once if it is not a member. The last voter cannot be removed.
   public CompletableFuture<Void> remove(String id) {
     return change(id, MembershipChangeMode.REMOVE_MEMBER);
   }

@@ -74,7 +74,7 @@ public record Outage(List<Node> nodes, String label, boolean isDrain) {
         .toList();
   }
 
-  /// Of the nodes whose votes, data and images are gone.
+  /// The ids of the nodes whose votes, data and images are gone.
   List<String> lostIds() {
     return isDrain ? List.of() : ids();
   }

@@ -61,7 +61,7 @@ public final class Revisions {
             spec));
   }
 
-  /// The part of a spec that a revision keeps. A restart or a new login is no revision.
+  /// The part of a spec that a revision keeps. A restart or a new login is not a revision.
   static ServiceSpec kept(ServiceSpec spec) {
     return spec.withTaskTemplate(spec.taskTemplate().redacted().withForceUpdate(0));
   }

@@ -21,8 +21,8 @@ public final class AuthServices {
 
   /// The service behind an address; empty if nodes dial its host themselves.
   ///
-  /// @throws IllegalArgumentException if the host names no service or several, and is no DNS name
-  ///   either. A guess could ask a server that admits everybody
+  /// @throws IllegalArgumentException if the host names no service or several, and is not a DNS
+  ///   name either. A guess could ask a server that admits everybody
   public static Optional<Service> of(ClusterState state, AuthAddress address) {
     var all = state.services().values().stream().filter(each -> isNamed(each, address)).toList();
     var exact = all.stream().filter(each -> each.name().equalsIgnoreCase(nameIn(address))).toList();

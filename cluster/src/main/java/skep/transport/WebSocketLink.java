@@ -39,7 +39,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
   /// Nothing more may be sent.
   private final AtomicBoolean closing = new AtomicBoolean();
 
-  /// The handler was told, or will never be.
+  /// Whether the handler was notified of the close, or never will be.
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private final AtomicInteger queuedMessages = new AtomicInteger();
@@ -62,7 +62,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
     this.peerNodeId = peerNodeId;
   }
 
-  /// Completes on the loop, after the handler was told.
+  /// Completes on the loop, after the handler was notified.
   CompletableFuture<SessionLink> opened() {
     return opened;
   }

@@ -46,7 +46,7 @@ import skep.model.ModelJson;
 import skep.reconcile.World;
 import skep.text.Value;
 
-/// The protocol, against Let's Encrypt's own authority for tests.
+/// The protocol, against Let's Encrypt's test CA.
 @Tag("lab")
 class AcmeWorkerTest {
   private static final String HOST = "app.example.com";
@@ -219,7 +219,7 @@ class AcmeWorkerTest {
   }
 
   @Test
-  void a_failed_check_is_told_in_the_authoritys_words_and_waits() throws Exception {
+  void a_failed_check_is_reported_in_the_cas_words_and_waits() throws Exception {
     var silent = step(new CertificateStep.PlaceOrder("silent.example.com", Optional.empty()));
     ANSWERS.replace("swarm1", List.of());
     var failed = step(new CertificateStep.Ask(silent));
@@ -248,7 +248,7 @@ class AcmeWorkerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"asked", "ready", "finalized"})
-  void a_leader_that_dies_while_the_authority_works_costs_no_order(String last) throws Exception {
+  void a_leader_that_dies_while_the_ca_works_costs_no_order(String last) throws Exception {
     long before = pebble.orders();
     route("80");
     var order = step(planned().getFirst()).order().orElseThrow();
@@ -259,7 +259,7 @@ class AcmeWorkerTest {
               && !client.read(order.url()).json().get("status").text().equals("ready");
           i++) {
         assertThat(i).isLessThan(200);
-        Thread.sleep(50); // until the authority has looked
+        Thread.sleep(50); // until the CA has validated
       }
       if (last.equals("finalized")) {
         var keys = new WebKey(new SecureRandom());
@@ -328,7 +328,7 @@ class AcmeWorkerTest {
   }
 
   @Test
-  void the_authority_gets_a_new_address() throws Exception {
+  void the_ca_gets_a_new_address() throws Exception {
     var _ = step(new CertificateStep.PlaceOrder(HOST, Optional.empty()));
     for (var email : List.of("new@example.com", "")) {
       configure(new AcmeConfig(email, pebble.config().url(), pebble.config().caPem()));

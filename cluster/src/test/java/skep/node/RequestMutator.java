@@ -236,7 +236,7 @@ final class RequestMutator {
     return request.toByteArray();
   }
 
-  /// Bytes that are no HTTP at all, or begin like it.
+  /// Bytes that are not HTTP at all, or begin like it.
   byte[] garbage() {
     var bytes = new byte[random.nextInt(2000)];
     random.nextBytes(bytes);

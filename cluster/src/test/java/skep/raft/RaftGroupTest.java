@@ -198,11 +198,11 @@ class RaftGroupTest {
   }
 
   @Test
-  void a_stranger_with_another_ca_sees_nobody() throws IOException {
+  void a_peer_with_another_ca_sees_nobody() throws IOException {
     startAll(FOUNDERS);
     leader().write("secret=1");
 
-    try (var stranger =
+    try (var foreign =
         JGroupsTransport.open(
             new JGroupsConfig(
                 "n9",
@@ -214,7 +214,7 @@ class RaftGroupTest {
       leader().write("secret=2");
       until(() -> leader().group.status().commitIndex() > rounds);
 
-      assertThat(stranger.reachable()).containsExactly("n9");
+      assertThat(foreign.reachable()).containsExactly("n9");
       assertThat(leader().group.status().reachable()).doesNotContain("n9");
     }
   }
@@ -269,7 +269,7 @@ class RaftGroupTest {
   }
 
   @Test
-  void managers_of_an_earlier_life_are_not_heard_and_are_told() throws IOException {
+  void managers_of_an_earlier_epoch_are_ignored_and_notified() throws IOException {
     startAll(FOUNDERS);
     leader().write("a=1");
     until(() -> managers.values().stream().allMatch(m -> "1".equals(m.state.get("a"))));

@@ -445,7 +445,7 @@ final class ClusterRun {
       var image = service.spec().taskTemplate().containerSpec().image();
       long wanted = service.spec().mode().replicas();
       boolean isRunnable = image.equals("web");
-      // A task whose image is no good waits, dead, for its delay to pass.
+      // A task whose image is invalid waits, dead, for its delay to pass.
       var live =
           state.tasksOfService(service.id()).values().stream()
               .filter(

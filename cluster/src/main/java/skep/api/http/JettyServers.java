@@ -45,7 +45,7 @@ final class JettyServers {
     var http = new HttpConfiguration();
     http.setSendServerVersion(false);
     http.setSendDateHeader(false);
-    // Else each connection that is kept gets a cache of its own.
+    // Otherwise each persistent connection gets its own cache.
     http.setHeaderCacheSize(0);
     // `//services` means `/services`, as in Docker.
     http.setUriCompliance(

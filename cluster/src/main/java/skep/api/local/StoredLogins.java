@@ -11,7 +11,7 @@ import skep.client.RegistryRequests;
 import skep.client.RegistryRequests.RegistryResponse;
 import skep.model.ModelJson;
 
-/// Has the leader ask a registry with the swarm's login, which so never reaches this node. Blocks.
+/// Asks a registry through the leader, so the swarm's login never reaches this node. Blocks.
 record StoredLogins(SwarmApi swarm) {
   /// The response to Docker's `GET /distribution/NAME/json`; empty if the swarm has no login for
   /// the image, or the leader cannot be asked.

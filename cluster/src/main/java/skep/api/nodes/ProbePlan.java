@@ -196,7 +196,7 @@ final class ProbePlan {
                     new Probe(Probe.EGRESS, node.name(), network.name(), network.bridge(), 0, 0)));
   }
 
-  /// The node's own IPv4 address in a network; empty if it is no member.
+  /// The node's own IPv4 address in a network; empty if it is not a member.
   private static String leg(OverlayNetwork network, Node node) {
     return network
         .member(node.id())

@@ -17,10 +17,10 @@ import skep.client.ApiException.ErrorBody;
 import skep.client.ProbeReport;
 import skep.model.ModelJson;
 
-/// Has every ready node run its probes, and streams one {@link ProbeReport} for each. It is a
+/// Runs the probes on every ready node, and streams one {@link ProbeReport} for each. It is a
 /// stream because probes that time out take longer than a forwarded request may.
 public final class ProbeStream implements LineSource {
-  /// Of the request to a node.
+  /// The path of the request to a node.
   public static final String PATH = "/local/probes";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -59,7 +59,7 @@ public record UsageEndpoints(InstantSource clock) {
         .thenApply(nodes -> ApiResponse.json(200, new UsageReport(clock.instant(), nodes)));
   }
 
-  /// Of all nodes, sorted by id.
+  /// The usage of all nodes, sorted by id.
   CompletableFuture<List<NodeUsage>> sample(ManagerAccess manager) {
     var state = manager.state();
     var asked = new TreeMap<String, CompletableFuture<NodeUsage>>();

@@ -35,7 +35,7 @@ final class SyncPlan {
 
   /// What a volume has. Links are never followed.
   interface Present {
-    /// Empty also if a parent is no directory. Sockets and the like are {@link
+    /// Empty also if a parent is not a directory. Sockets and the like are {@link
     /// TreeEntry#UNTRACKED}.
     Optional<TreeEntry> find(String path) throws IOException;
 

@@ -14,7 +14,7 @@ import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.text.Value;
 
-/// What nodes are told about volumes.
+/// The orders about volumes that are sent to nodes.
 public final class NodeOrders {
   private NodeOrders() {}
 

@@ -138,7 +138,7 @@ final class DockerExec implements ExecProcess {
     }
   }
 
-  /// The output also ends when the Engine restarts, which is no success.
+  /// The output also ends when the Engine restarts, which is not a success.
   private int exitCode() throws IOException, InterruptedException {
     for (int i = 0; i < EXIT_POLLS_MAX; i++) {
       var code = subject.inspect().exitCode();

@@ -47,7 +47,7 @@ final class DockerImages {
   /// Why the last pull of each cached tag failed.
   private final Map<String, String> pullErrors = new ConcurrentHashMap<>();
 
-  /// @param onPulled told each pulled image, and whether the Engine had none of that name before
+  /// @param onPulled receives each pulled image, and whether its name is new to the Engine
   DockerImages(DockerClient client, Executor threads, BiConsumer<String, Boolean> onPulled) {
     this.onPulled = onPulled;
     this.client = client;

@@ -46,7 +46,7 @@ final class DockerWatch implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("docker-events").start(this::run);
   }
 
-  /// Tells `listener` of the swarm's own containers.
+  /// Notifies `listener` of the swarm's own containers.
   static DockerWatch ofTasks(DockerClient client, String clusterId, EngineListener listener) {
     return new DockerWatch(
         client,
@@ -71,8 +71,8 @@ final class DockerWatch implements AutoCloseable {
         whenBack(changed));
   }
 
-  /// Tells `removed` the name of each removed volume. Calls `changed` after that, when a volume was
-  /// created, and when the engine is back.
+  /// Calls `removed` with the name of each removed volume. Calls `changed` after that, when a
+  /// volume was created, and when the engine is back.
   static DockerWatch ofVolumes(DockerClient client, Consumer<String> removed, Runnable changed) {
     return new DockerWatch(
         client,

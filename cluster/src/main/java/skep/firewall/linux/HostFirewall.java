@@ -104,7 +104,7 @@ public final class HostFirewall implements AutoCloseable {
   }
 
   void reconcile() {
-    // A daemon that has just started must not delete rules that it has not been told about yet.
+    // A daemon that has just started must not delete rules before it has its tables.
     boolean isInformed =
         hasLeft || (member.isPresent() && published.isPresent() && !nodes.isEmpty());
     boolean isManaged = host.isManaged();

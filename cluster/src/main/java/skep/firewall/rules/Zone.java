@@ -57,7 +57,7 @@ public record Zone(
     return !field(listing, "interfaces").isEmpty() || !field(listing, "sources").isEmpty();
   }
 
-  /// Of a zone or a service. firewalld refuses services that include each other.
+  /// The ports of a zone or a service. firewalld refuses services that include each other.
   private static List<PortRange> ports(String listing, UnaryOperator<String> services) {
     var ports = new ArrayList<PortRange>();
     for (var port : field(listing, "ports")) {

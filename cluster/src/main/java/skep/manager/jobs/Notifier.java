@@ -143,7 +143,7 @@ public final class Notifier implements Store.Listener {
     }
     received.retainAll(webhook.waiting().stream().map(Notice::id).toList());
     var next = webhook.without(received).withProblem(problem);
-    // Some troubles end with time alone.
+    // Some problems end with time alone.
     if (isDirty || !changes.isEmpty() || !webhook.troubles().isEmpty()) {
       isDirty = false;
       var plan =

@@ -449,7 +449,7 @@ public final class ControlHandler {
   }
 
   /// `spec` with the digest that `known` has for the same tag. A registry that does not answer now
-  /// is no reason to replace tasks.
+  /// is not a reason to replace tasks.
   private static ServiceSpec pinnedLike(ServiceSpec known, ServiceSpec spec) {
     var image = known.taskTemplate().containerSpec().image();
     var template = spec.taskTemplate();
@@ -607,7 +607,7 @@ public final class ControlHandler {
           Kind.INVALID,
           "a restart is waited for 0 to %d s".formatted(NodeStatus.LONGEST_AWAITED.toSeconds()));
     }
-    // Who upgrades a node allows it more time than its daemon asks for when it ends.
+    // An upgrade allows the node more time than its daemon asks for at shutdown.
     var until = now.plus(timeout);
     var latest =
         node.status()

@@ -248,7 +248,7 @@ final class MoveRequests {
     return move.id();
   }
 
-  /// Has the node delete data that an installed copy replaced.
+  /// Makes the node delete data that an installed copy replaced.
   String prune(String copyId) {
     var copy =
         state

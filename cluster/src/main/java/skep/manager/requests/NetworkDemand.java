@@ -33,7 +33,7 @@ record NetworkDemand(long least, long usual, long ample) {
         virtual + 2 * possible + members);
   }
 
-  /// Of all services that are in the network.
+  /// The demand of all services in the network.
   static NetworkDemand of(ClusterState state, Network network) {
     var services =
         state.services().values().stream()

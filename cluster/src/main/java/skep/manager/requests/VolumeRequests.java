@@ -303,7 +303,7 @@ final class VolumeRequests {
     return result;
   }
 
-  /// Forgets a volume. An unknown name is no error: the caller has just deleted the last copy.
+  /// Forgets a volume. An unknown name is not an error: the caller has just deleted the last copy.
   String remove(String name) {
     VolumeGuards.checkNotMoving(state, name);
     var users = facts.usersIncludingStopped(name).stream().map(Service::name).toList();

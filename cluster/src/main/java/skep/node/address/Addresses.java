@@ -42,7 +42,7 @@ public final class Addresses {
     try {
       var found = new ArrayList<Local>();
       for (var net : NetworkInterface.networkInterfaces().toList()) {
-        // Bridges of the engine itself are no way to this host.
+        // Bridges of the engine itself do not lead to this host.
         boolean isEngineBridge =
             net.getName().startsWith("docker")
                 || net.getName().startsWith("br-")

@@ -6,7 +6,7 @@ package skep.node.address;
 public record HostPort(String host, int port) {
 
   /// @param text `host`, `host:port` or `[ipv6]:port`
-  /// @throws IllegalArgumentException when the port is no port
+  /// @throws IllegalArgumentException when the port is not a port
   public static HostPort parse(String text, int defaultPort) {
     int colon = text.lastIndexOf(':');
     boolean isBracketed = text.startsWith("[");

@@ -26,8 +26,8 @@ import skep.session.SessionLink.SessionHandler;
 /// that this node does not believe: the node was removed, its certificate has expired, or a clock
 /// is wrong. The handshake itself only fails.
 ///
-/// That a node was removed is believed only of a manager whose certificate is good; of anybody else
-/// the clock alone is taken, and only for a message.
+/// Only a manager with a valid certificate is believed when it says that this node was removed.
+/// From other peers only the clock is used, for a message.
 final class RefusedNode implements SessionConnector {
   private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(5);
   private static final int RESPONSE_SECONDS = 4;
@@ -40,7 +40,7 @@ final class RefusedNode implements SessionConnector {
       new AtomicLong(System.nanoTime() - BETWEEN_QUESTIONS.toNanos());
   private volatile String reason = "";
 
-  /// @param onRemoved told, once or more often, on any thread
+  /// @param onRemoved called at least once, on any thread
   RefusedNode(SessionConnector connector, SwarmTls tls, InstantSource clock, Runnable onRemoved) {
     this.connector = connector;
     this.tls = tls;

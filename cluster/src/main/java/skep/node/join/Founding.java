@@ -56,7 +56,7 @@ public record Founding(
   private static final Duration LEADING_LIMIT = Duration.ofSeconds(20);
 
   /// @param minExpiry the shortest certificate validity that may be requested
-  /// @throws ControlException when an address or a setting is no good
+  /// @throws ControlException when an address or a setting is invalid
   public static Founding of(InitRequest request, Addresses addresses, Duration minExpiry) {
     var listen = addresses.listen(request.listenAddr());
     var advertise = addresses.advertise(request.advertiseAddr(), listen);

@@ -46,7 +46,7 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
 
   /// Tries the managers in order.
   ///
-  /// @throws ControlException when the swarm refuses or an address is no good
+  /// @throws ControlException when the swarm refuses or an address is invalid
   /// @throws IOException when no manager can be reached
   public static Joining join(JoinRequest request, Addresses addresses) throws IOException {
     if (request.remoteAddrs().isEmpty()) {

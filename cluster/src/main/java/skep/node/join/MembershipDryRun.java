@@ -17,7 +17,7 @@ import skep.pem.CaException;
 /// @param addresses of this host
 public record MembershipDryRun(String hostname, Addresses addresses) {
 
-  /// @throws ControlException when an address is no good
+  /// @throws ControlException when an address is invalid
   public DryRun init(InitRequest request) {
     if (request.forceNewCluster()) {
       throw new ControlException(
@@ -34,7 +34,7 @@ public record MembershipDryRun(String hostname, Addresses addresses) {
         change("create", "node", hostname, "its manager, at " + advertise));
   }
 
-  /// @throws ControlException when the token or an address is no good
+  /// @throws ControlException when the token or an address is invalid
   public DryRun join(JoinRequest request) {
     try {
       JoinToken.parse(request.joinToken());

@@ -61,7 +61,7 @@ final class QuorumWatch {
     };
   }
 
-  /// What is worth a line when it changes: not the ages in it.
+  /// The view without its ages. A change in it is logged.
   private static String shape(GroupView seen) {
     var missing = new TreeSet<String>();
     seen.missing().forEach(member -> missing.add(member.id()));

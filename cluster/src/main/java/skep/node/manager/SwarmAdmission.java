@@ -89,7 +89,7 @@ public final class SwarmAdmission implements Admission {
   @Override
   public CompletableFuture<JoinAnswer> renew(String nodeId, RenewAsk ask) {
     if (!manager.group().isLeader()) {
-      // Not handed on: the leader would see this manager's certificate and sign for this manager.
+      // Not forwarded: the leader would see this manager's certificate and sign for this manager.
       return CompletableFuture.failedFuture(ControlException.noLeader());
     }
     return manager
@@ -153,7 +153,7 @@ public final class SwarmAdmission implements Admission {
                     Kind.NOT_IN_SWARM, "this manager is still catching up, try again soon"));
   }
 
-  /// As join tokens pin it: while the root is being changed, still the old one.
+  /// The root that join tokens pin. During a rotation it is still the old one.
   public static RootCa rootCa(ClusterState state) {
     var key = rootKey(state);
     try {

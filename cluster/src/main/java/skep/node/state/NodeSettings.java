@@ -84,7 +84,7 @@ public record NodeSettings(
 
   /// The daemon's socket: `SKEP_HOST` (`unix:///path`), else `/run/skep/skep.sock`.
   ///
-  /// @throws IllegalArgumentException when `SKEP_HOST` is no unix socket
+  /// @throws IllegalArgumentException when `SKEP_HOST` is not a unix socket
   public static Path socketOf(Map<String, String> environment) {
     var host = environment.getOrDefault("SKEP_HOST", "unix:///run/skep/skep.sock");
     if (!host.startsWith("unix://")) {

@@ -25,7 +25,7 @@ public final class TrustKeeper implements AutoCloseable {
   private final Supplier<NodeRole> role;
 
   /// @param keys unlocked
-  /// @param onFailure told that the disk does not follow any more
+  /// @param onFailure called when the files can no longer be updated
   public TrustKeeper(
       RemovedNodes removed, KeyFile keys, Supplier<NodeRole> role, Consumer<Throwable> onFailure) {
     this.loop = new ThreadLoop("skep-trust", onFailure);
@@ -42,7 +42,7 @@ public final class TrustKeeper implements AutoCloseable {
     return shutOut(key.removedNodes().keySet());
   }
 
-  /// What a manager told this node. Managers know better themselves.
+  /// Applies the trust that a manager sent. Managers use their own state instead.
   public void follow(AgentMessage.Trust trust) {
     if (role.get() == NodeRole.WORKER) {
       shutOut(trust.removed());

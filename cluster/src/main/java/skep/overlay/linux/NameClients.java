@@ -24,7 +24,7 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
   /// @param ips its addresses by network id
   /// @param servers to forward other names to; empty: those of the host. Only tasks that an earlier
   ///   version started have any
-  /// @param taskId empty if it is no task or an earlier version started it; likewise `serviceId`
+  /// @param taskId empty if it is not a task or an earlier version started it; likewise `serviceId`
   /// @param links names of services by the alias that only this client uses, in lower case
   /// @param hasNextResolver whether it asks another resolver when this one refuses
   /// @param isInternal whether it has no way out, so that no query may leave for it

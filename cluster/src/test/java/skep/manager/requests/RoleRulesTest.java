@@ -21,8 +21,8 @@ import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 
 /// Who may be demoted and removed. Managers are written `NAME[!][?][-][~]`: `!` does not answer,
-/// `?` has no vote (learns), `-` is no member of the group, `~` is to be a worker; upper case: its
-/// node is down.
+/// `?` has no vote (learns), `-` is not a member of the group, `~` is to be a worker; upper case:
+/// its node is down.
 class RoleRulesTest {
   private static final String QUORUM =
       "can't remove member from the raft: this would result in a loss of quorum";
