@@ -273,9 +273,9 @@ public final class Agent {
     }
   }
 
-  private NodeDescription withOwnParts(NodeDescription reported) {
-    return reported
-        .withHostname(reported.hostname().isEmpty() ? config.hostname() : reported.hostname())
+  private NodeDescription withOwnParts(NodeDescription given) {
+    return given
+        .withHostname(given.hostname().isEmpty() ? config.hostname() : given.hostname())
         .withDataPath(overlay.dataPath().map(path -> path.at(config.dataPath())))
         .withTlsInfo(tlsInfo)
         .withHeapBytes(config.heapBytes())

@@ -45,8 +45,7 @@ final class IngressSubscriber {
   private AgentMessage.IngressTraffic lastTraffic = NOTHING;
   private Optional<AgentMessage.IngressServed> lastServed = Optional.empty();
 
-  /// Empty until a manager has sent the nodes. Until then, the rules of the previous daemon stay in
-  /// force.
+  /// Empty until a manager has sent the nodes; meanwhile the previous daemon's rules apply.
   private Optional<SortedSet<String>> nodes = Optional.empty();
 
   private SortedSet<PublishedPort> taskPorts = new TreeSet<>();

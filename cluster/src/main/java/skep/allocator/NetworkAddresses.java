@@ -27,8 +27,7 @@ import skep.store.ClusterState;
 /// where an address was.
 public final class NetworkAddresses {
 
-  /// In an attachable network, each node gives at least this many addresses to containers started
-  /// by hand.
+  /// Minimum addresses per node for standalone containers in an attachable network.
   private static final int NODE_RANGE = 8;
 
   private final ClusterState state;

@@ -81,8 +81,7 @@ public interface ManagerAccess {
   /// Creates two new tokens for this swarm; not stored yet.
   JoinTokens newJoinTokens();
 
-  /// A manager's report for other managers, with or without a leader. Any thread may call it; never
-  /// blocks.
+  /// A manager's report for other managers, with or without a leader. Thread-safe; never blocks.
   interface GroupReporter {
 
     /// @param asker epoch of the manager that asks; this manager may learn of a newer one

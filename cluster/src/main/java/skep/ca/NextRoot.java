@@ -26,8 +26,7 @@ public final class NextRoot {
   ///
   /// @param certificatePem one CA certificate
   /// @param keyPem its EC key, PKCS#8
-  /// @throws CaException when the certificate is not a CA, does not match the key, or is not valid
-  ///   now
+  /// @throws CaException if the certificate is not a CA, does not match the key, or is not valid
   public static RootRotation given(
       RootKey old, String certificatePem, String keyPem, Instant now, SecureRandom random)
       throws CaException {

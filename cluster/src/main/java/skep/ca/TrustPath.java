@@ -15,8 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Verifies that a chain leads to one of the swarm's roots. No other CA is trusted, such as those
-/// of the JDK.
+/// Verifies that a chain leads to one of the swarm's roots. The JDK's CAs are not trusted.
 final class TrustPath {
   private static final int MAX_LENGTH = 4;
 

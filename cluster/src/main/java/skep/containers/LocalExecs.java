@@ -25,8 +25,7 @@ import skep.engine.TaskStreams.ExecRequest;
 import skep.model.ModelJson;
 import skep.session.AgentMessage;
 
-/// Commands that users run in this node's containers. A command is ended when nobody reads its
-/// output.
+/// Commands that users run in this node's containers. A command ends when its output is not read.
 final class LocalExecs implements AutoCloseable {
   private static final int AT_ONCE_MAX = 64;
   private static final int ID_BYTES = 16;

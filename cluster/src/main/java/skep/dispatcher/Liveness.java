@@ -59,8 +59,7 @@ final class Liveness {
   /// @param timeoutNanos as long as the node was away, so a fast host gets no more than usual
   private record WarmUp(int heartbeatsLeft, long timeoutNanos) {}
 
-  /// @param isColdStart whether this is the first leader that this manager has seen since it
-  ///   started
+  /// @param isColdStart whether this is the first leader since this manager started
   Liveness(EventLoop loop, Store store, Supplier<Duration> heartbeat, boolean isColdStart) {
     this.loop = loop;
     this.store = store;

@@ -130,8 +130,7 @@ final class NodeSession {
     return engineGoneNanos.filter(since -> nowNanos - since >= limitNanos).isPresent();
   }
 
-  /// Whether the node was marked Down although its agent answers, because its engine is
-  /// unreachable.
+  /// Whether the node is Down only because its engine is unreachable.
   boolean isCalledDown() {
     return isCalledDown;
   }

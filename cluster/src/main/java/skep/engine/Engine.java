@@ -56,8 +56,7 @@ public interface Engine {
   /// The bridge networks of this swarm on this engine.
   CompletableFuture<List<BridgeNetwork>> networks();
 
-  /// Creates a bridge network unless it exists. Refused if the engine has another network of that
-  /// name.
+  /// Creates a bridge network unless it exists. Refused if another network has that name.
   CompletableFuture<Void> createNetwork(BridgeNetwork network);
 
   /// Removes a bridge network if it exists. Refused while a running container is in it.

@@ -184,8 +184,7 @@ public final class FailureRecorder {
     return Stream.concat(known.stream(), more).distinct().limit(max).toList();
   }
 
-  /// The entry of the service's last failure, if that was recent and nobody has changed the service
-  /// since.
+  /// The entry of the service's last failure, if it is recent and the service is unchanged since.
   private Optional<HistoryEntry> open(Service service, String action) {
     return newest(HistorySeries.TASKS, service, Instant.MIN)
         .filter(last -> last.action().equals(action))

@@ -183,8 +183,7 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
     return thread;
   }
 
-  /// Bugs that this process has logged, by exception and place. Each cause is logged once with its
-  /// stack trace.
+  /// Logged bugs, by exception and place. Each stack trace is logged only once.
   public static final class KnownCauses {
     private static final int KEPT_MAX = 1_000;
     private static final Set<String> KNOWN = ConcurrentHashMap.newKeySet();

@@ -21,8 +21,7 @@ final class Leadership {
   private boolean isHeld;
   private boolean isReady;
 
-  /// @param onReady called with the state after each read barrier, when {@link #isReady} has become
-  ///   true
+  /// @param onReady receives the state after each read barrier, once {@link #isReady} is true
   Leadership(EventLoop loop, Store store, Consumer<ClusterState> onReady) {
     this.loop = loop;
     this.store = store;

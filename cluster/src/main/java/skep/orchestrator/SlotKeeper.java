@@ -22,8 +22,7 @@ import skep.routing.AuthServices;
 /// predecessor has stopped (stop-first), so a slot never runs twice on nodes that answer. In a
 /// start-first update, the predecessor runs until its replacement does.
 final class SlotKeeper {
-  /// How long a replacement waits for its predecessor, in addition to the predecessor's stop grace
-  /// period.
+  /// How long a replacement waits for its predecessor beyond the stop grace period.
   static final Duration STOP_MARGIN = Duration.ofMinutes(1);
 
   private final Inputs inputs;

@@ -14,12 +14,12 @@ final class EpochFilter {
 
   private final Epoch own;
   private final RaftPorts ports;
-  private final AtomicReference<Epoch> newestSeen;
+  private final AtomicReference<Epoch> newest;
 
   EpochFilter(Epoch own, RaftPorts ports) {
     this.own = own;
     this.ports = ports;
-    this.newestSeen = new AtomicReference<>(own);
+    this.newest = new AtomicReference<>(own);
   }
 
   byte[] outgoing(byte[] message) {
@@ -43,8 +43,7 @@ final class EpochFilter {
 
   /// Called once for each newer epoch.
   private void outdated(Epoch newer) {
-    var before =
-        newestSeen.getAndAccumulate(newer, (old, seen) -> seen.isNewerThan(old) ? seen : old);
+    var before = newest.getAndAccumulate(newer, (old, seen) -> seen.isNewerThan(old) ? seen : old);
     if (newer.isNewerThan(before)) {
       LOG.log(Level.WARNING, "this manager is of epoch {0}, the swarm is in {1}", own, newer);
       ports.loop().execute(() -> ports.listener().outdated(newer));

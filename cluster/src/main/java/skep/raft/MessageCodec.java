@@ -156,8 +156,7 @@ final class MessageCodec {
         .i64(m.getFlowControlSequenceNumber());
     for (var entry : m.getLogEntries()) {
       if (out.size() > BATCH_BYTES) {
-        // MicroRaft limits a batch only by count. A request with fewer entries is valid: the
-        // response
+        // MicroRaft limits a batch only by count. A shorter request is valid: the response
         // says which entries were received.
         break;
       }

@@ -12,8 +12,7 @@ public interface RaftTransport {
   /// Size limit of a message, which also limits the memory that a peer can use.
   int MAX_MESSAGE_BYTES = 8 << 20;
 
-  /// Sends `message` without waiting; never blocks, and never throws for an unknown or unreachable
-  /// target.
+  /// Sends `message`. Never blocks, and never throws for an unknown or unreachable target.
   void send(String targetId, byte[] message);
 
   /// Sends `messages` (by target) after each `period`, from a thread of the transport, for at most

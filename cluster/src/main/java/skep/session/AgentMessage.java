@@ -367,8 +367,7 @@ public sealed interface AgentMessage {
   @Json
   record ReportTaken(@Json.Property("Number") long number) implements FromManager {}
 
-  /// Response to a {@link Heartbeat}. An agent that gets none for three periods tries another
-  /// manager.
+  /// Response to a {@link Heartbeat}. After three periods without one, an agent changes manager.
   record HeartbeatTaken() implements FromManager {}
 
   /// The roots that the node must trust, sent when its description shows other ones, or when nodes

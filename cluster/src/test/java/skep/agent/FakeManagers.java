@@ -114,8 +114,7 @@ final class FakeManagers implements SessionConnector {
           AgentMessage.IngressTraffic _,
           AgentMessage.CertificatesServed _,
           AgentMessage.OverlayServed _ -> {}
-      case AgentMessage.FromManager unexpected ->
-          throw new AssertionError("an agent sent " + unexpected);
+      case AgentMessage.FromManager wrong -> throw new AssertionError("an agent sent " + wrong);
     }
   }
 

@@ -96,17 +96,16 @@ final class DataWorld {
     report();
     var draft = new Draft(world.state());
     var group = SampleGroup.group("n1", RaftRole.LEADER, 1, Optional.of("n1"), 0, List.of());
-    var response =
-        new ControlHandler(draft, world.now(), () -> "id" + ++ids, group).handle(request);
+    var result = new ControlHandler(draft, world.now(), () -> "id" + ++ids, group).handle(request);
     world.commit(draft);
     world.settle();
-    return response;
+    return result;
   }
 
   String ask(ControlRequest request) {
-    var response = send(request);
+    var result = send(request);
     run();
-    return response;
+    return result;
   }
 
   static ControlRequest stack(ServiceSpec... services) {

@@ -179,10 +179,7 @@ final class RaftWorld {
           .append(manager.id)
           .append(' ')
           .append(
-              manager
-                  .incarnation
-                  .map(incarnation -> incarnation.group.status().toString())
-                  .orElse("down"));
+              manager.instance.map(instance -> instance.group.status().toString()).orElse("down"));
     }
     return text.toString();
   }
@@ -213,8 +210,8 @@ final class RaftWorld {
   final class Manager implements RaftListener {
     final String id;
     final SimDisk disk = new SimDisk();
-    private Optional<Incarnation> incarnation = Optional.empty();
-    private int incarnations;
+    private Optional<Instance> instance = Optional.empty();
+    private int starts;
 
     /// As its log said when it ran last.
     private SortedSet<String> voters = new TreeSet<>();
@@ -231,15 +228,14 @@ final class RaftWorld {
     /// Of the last entry when the disk was last forced.
     private long durableIndex;
 
-    private record Incarnation(
-        SimLoop loop, RaftGroup group, RaftLog log, History.Machine machine) {}
+    private record Instance(SimLoop loop, RaftGroup group, RaftLog log, History.Machine machine) {}
 
     private Manager(String id) {
       this.id = id;
     }
 
     boolean isRunning() {
-      return incarnation.isPresent();
+      return instance.isPresent();
     }
 
     GroupStatus status() {
@@ -258,8 +254,8 @@ final class RaftWorld {
       return running().loop;
     }
 
-    private Incarnation running() {
-      return incarnation.orElseThrow();
+    private Instance running() {
+      return instance.orElseThrow();
     }
 
     void start() {
@@ -303,8 +299,8 @@ final class RaftWorld {
                   log,
                   machine,
                   this,
-                  world.random(id + "/" + ++incarnations)));
-      incarnation = Optional.of(new Incarnation(loop, group, log, machine));
+                  world.random(id + "/" + ++starts)));
+      instance = Optional.of(new Instance(loop, group, log, machine));
     }
 
     /// A learner may be about to get a vote, and then be needed.
@@ -314,7 +310,7 @@ final class RaftWorld {
 
     /// By the last list in its log, committed or not.
     private SortedSet<String> voters() {
-      incarnation
+      instance
           .flatMap(running -> running.log.state().members())
           .ifPresent(
               view -> {
@@ -333,7 +329,7 @@ final class RaftWorld {
     }
 
     void crash() {
-      incarnation.ifPresent(
+      instance.ifPresent(
           running -> {
             network.disconnect(id);
             world.crash(running.loop);
@@ -341,7 +337,7 @@ final class RaftWorld {
             disk.crash(random);
             hasLog |= running.log.isInitialized();
           });
-      incarnation = Optional.empty();
+      instance = Optional.empty();
     }
 
     void write() {

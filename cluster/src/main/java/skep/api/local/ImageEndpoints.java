@@ -135,8 +135,7 @@ final class ImageEndpoints {
                     .filter(image -> ImageName.isPinned(image, tagged)));
   }
 
-  /// Without a digest from the registry, the request goes on as it is and the response has a
-  /// warning.
+  /// Without a digest from the registry, the request is unchanged and the response warns.
   private CompletableFuture<ApiResponse> resolving(
       ApiRequest request,
       Value spec,

@@ -74,8 +74,7 @@ public final class NodeApi {
     return !dialer.equals(EngineDialer.NONE);
   }
 
-  /// Whether the engine answers this request alone: skep has nothing under the first part of its
-  /// path.
+  /// Whether only the engine handles this request: skep has no route under its first segment.
   public boolean isForEngine(String path) {
     var segments = Route.segments(ApiVersion.stripped(path));
     return hasEngine()

@@ -9,8 +9,7 @@ import skep.text.JsonText;
 import skep.text.Value;
 
 /// What a container may do that got the socket for reading: a list of allowed requests, and what
-/// their responses leave out. Join tokens, keys, data of configs, logs and files are in none of
-/// them.
+/// their responses leave out. Join tokens, keys, config data, logs and files are never included.
 final class ReadOnlyRequests {
   private static final String ANY = "{}";
 
@@ -55,8 +54,7 @@ final class ReadOnlyRequests {
     return true;
   }
 
-  /// The document with the names of environment variables and without their values, which often are
-  /// passwords.
+  /// The document without the values of environment variables, which are often passwords.
   static Value withoutValues(Value document) {
     return switch (document) {
       case Value.Items(var items) ->

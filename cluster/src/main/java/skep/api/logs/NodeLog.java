@@ -18,8 +18,7 @@ import skep.client.LogLine;
 import skep.model.ModelJson;
 import skep.model.Task;
 
-/// One node's part of a merged log: sends the request and copies the response into a lane.
-/// Thread-safe.
+/// One node's part of a merged log: copies the node's response into a lane. Thread-safe.
 final class NodeLog {
   /// Time limit for the beginning of a response.
   private static final Duration LIMIT = Duration.ofSeconds(5);

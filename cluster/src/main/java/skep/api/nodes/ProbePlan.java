@@ -134,8 +134,7 @@ final class ProbePlan {
                     Probe.NAME, node.name(), service.name(), leg(network, node), DNS_PORT, 0));
   }
 
-  /// Not those for which the node reports a fault. Behind NAT, a node may not reach its own
-  /// address.
+  /// Skips those with a reported fault. Behind NAT, a node may not reach its own address.
   private Stream<Probe> ports(Node node, Node next) {
     var faults =
         Optional.ofNullable(facts.nodes().get(next.id())).map(NodeFacts::faults).orElse(List.of());

@@ -21,8 +21,7 @@ import skep.manager.requests.ControlException.Kind;
 import skep.model.Node.ManagerStatus;
 import skep.view.GroupView;
 
-/// Forwards requests to managers that can answer them, even if others are killed, stopped or
-/// unreachable.
+/// Forwards requests to a manager that can answer them, skipping dead or unreachable ones.
 record RequestForwarder(PeerCalls peers, ManagerReports reports) {
   /// Time limit for a manager that was just reachable. After that the request is sent again, with
   /// the same request id.

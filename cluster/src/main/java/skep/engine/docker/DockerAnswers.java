@@ -50,13 +50,13 @@ final class DockerAnswers {
 
   private DockerAnswers() {}
 
-  static TaskContainer container(InspectContainerResponse inspected) {
-    var state = inspected.getState();
-    var labels = Optional.ofNullable(inspected.getConfig().getLabels()).orElse(Map.of());
+  static TaskContainer container(InspectContainerResponse detail) {
+    var state = detail.getState();
+    var labels = Optional.ofNullable(detail.getConfig().getLabels()).orElse(Map.of());
     var phase = phase(text(state.getStatus()));
     var changedAt = phase == Phase.EXITED ? state.getFinishedAt() : state.getStartedAt();
     return new TaskContainer(
-        inspected.getId(),
+        detail.getId(),
         labels.getOrDefault(Labels.TASK_ID, ""),
         phase,
         state.getHealth() == null ? Health.NONE : health(text(state.getHealth().getStatus())),
@@ -65,14 +65,12 @@ final class DockerAnswers {
         text(state.getError()),
         instant(text(changedAt)),
         BoundPorts.of(
-            inspected.getNetworkSettings() == null
-                ? null
-                : inspected.getNetworkSettings().getPorts(),
+            detail.getNetworkSettings() == null ? null : detail.getNetworkSettings().getPorts(),
             labels),
-        address(inspected, labels.getOrDefault(Labels.FIRST_NETWORK, "")),
-        written(inspected),
+        address(detail, labels.getOrDefault(Labels.FIRST_NETWORK, "")),
+        written(detail),
         failedCheck(state.getHealth()),
-        DockerImages.ofContainer(text(inspected.getImageId()), labels),
+        DockerImages.ofContainer(text(detail.getImageId()), labels),
         false);
   }
 
@@ -97,8 +95,8 @@ final class DockerAnswers {
   }
 
   /// Sorted, because Docker lists mounts in another order each time.
-  private static List<String> written(InspectContainerResponse inspected) {
-    return Optional.ofNullable(inspected.getMounts()).orElse(List.of()).stream()
+  private static List<String> written(InspectContainerResponse detail) {
+    return Optional.ofNullable(detail.getMounts()).orElse(List.of()).stream()
         .filter(mount -> Boolean.TRUE.equals(mount.getRW()))
         .map(mount -> text(mount.getName() == null ? mount.getSource() : mount.getName()))
         .sorted()
@@ -106,8 +104,8 @@ final class DockerAnswers {
   }
 
   /// The address in the network `first`, or else in the first by name; empty in the host's network.
-  private static String address(InspectContainerResponse inspected, String first) {
-    var settings = inspected.getNetworkSettings();
+  private static String address(InspectContainerResponse detail, String first) {
+    var settings = detail.getNetworkSettings();
     if (settings == null || settings.getNetworks() == null) {
       return "";
     }

@@ -13,8 +13,7 @@ import skep.engine.Engine.EngineException;
 final class DockerErrors {
   private static final int SERVER_ERROR = 500;
 
-  /// Printed by `iptables` when one of Docker's chains is missing. Docker makes them at its start
-  /// only.
+  /// Printed by `iptables` when one of Docker's chains is missing. Only its start creates them.
   private static final String NO_CHAIN = "No chain/target/match by that name";
 
   private static final String RULES_GONE =

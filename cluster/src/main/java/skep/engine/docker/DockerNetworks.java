@@ -197,8 +197,7 @@ final class DockerNetworks {
     }
   }
 
-  /// Attaches a container that has not started yet to its other networks. Attaching it again has no
-  /// effect.
+  /// Attaches a container that has not started yet to its other networks. Idempotent.
   void connect(String containerId, TaskNetworks networks, boolean isPublished) {
     if (networks.attachments().isEmpty()) {
       return;

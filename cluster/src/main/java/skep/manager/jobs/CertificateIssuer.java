@@ -125,8 +125,7 @@ public final class CertificateIssuer implements Store.Listener {
     }
   }
 
-  /// Whether the account or the CA that the step needs is there. Two steps at once would each make
-  /// one.
+  /// Whether the step's account or CA exists. Two concurrent steps would each create one.
   private boolean hasKeys(CertificateStep step) {
     var state = store.state();
     if (step instanceof CertificateStep.Issue) {
@@ -154,8 +153,7 @@ public final class CertificateIssuer implements Store.Listener {
                         }));
   }
 
-  /// Stores results, again if the log did not take them: what was ordered must not be ordered
-  /// twice.
+  /// Stores results and retries failed writes, so that no certificate is ordered twice.
   private void keep(CertificateStep step, String requestId, List<ClusterObject> objects) {
     var _ =
         leader

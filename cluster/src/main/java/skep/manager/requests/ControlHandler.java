@@ -58,8 +58,7 @@ public final class ControlHandler {
   /// A deployment checks the volumes of its services together, when all are in the draft.
   private final boolean isInDeployment;
 
-  /// @param group the managers as the leader sees them now, to refuse changes that would lose the
-  ///   quorum
+  /// @param group the leader's view of the managers, to refuse changes that lose the quorum
   public ControlHandler(Draft draft, Instant now, Supplier<String> ids, GroupView group) {
     this(draft, now, ids, group, false);
   }

@@ -219,8 +219,7 @@ final class VolumeRequests {
     }
   }
 
-  /// Names of the services that get the new home. Those that constraints keep elsewhere keep their
-  /// own.
+  /// Names of the services that get the new home. Those constrained elsewhere keep their own.
   private List<String> movedServices(Volume volume, Node node, Optional<String> only) {
     var users = facts.usersOf(volume.name());
     if (only.isPresent()) {
