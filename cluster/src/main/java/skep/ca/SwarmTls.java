@@ -7,6 +7,7 @@ import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,10 +16,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -30,10 +34,10 @@ import skep.pem.CaException;
 /// TLS 1.3 between the nodes of a swarm: for members ({@link #mutual}, {@link #welcoming}), and for
 /// hosts that are about to join (the static factories).
 ///
-/// Each context is created once. Each handshake reads the current identity, so {@link #update}
-/// replaces certificate, key and roots at run time. Open connections keep what they negotiated;
-/// code that removes or demotes a node closes its connections. Sessions are never resumed, because
-/// resumption would skip all checks. Thread-safe.
+/// Each handshake reads the current identity, so {@link #update} replaces certificate, key and
+/// roots at run time. Open connections keep what they negotiated, so clients that reuse connections
+/// follow {@link #forManagers}, and managers close outdated ones. Sessions are never resumed,
+/// because resumption would skip all checks. Thread-safe.
 public final class SwarmTls {
   /// The JDK neither issues nor keeps session tickets that would live longer than the 7 days
   /// allowed by RFC 8446 (4.6.1). There is no other way to disable tickets for one context.
@@ -46,6 +50,7 @@ public final class SwarmTls {
   private final Predicate<String> removedNodes;
   private final InstantSource clock;
   private volatile RotatingKey.Generations generations;
+  private @Nullable SSLContext forManagers;
 
   /// @param removedNodes whether a node was removed from the swarm although its certificate is
   ///   still valid. Called in each handshake, on its thread, so it must not block
@@ -58,6 +63,30 @@ public final class SwarmTls {
   /// Uses `identity` for all new handshakes: its certificate, key and roots.
   public synchronized void update(NodeIdentity identity) {
     generations = new RotatingKey.Generations(identity, generations.current());
+    forManagers = null;
+  }
+
+  /// For clients that keep connections to managers. Returns the same context until the next {@link
+  /// #update}; a connection that was opened with an earlier one must not be reused.
+  public synchronized SSLContext forManagers() {
+    if (forManagers == null) {
+      forManagers = mutual(Set.of(NodeRole.MANAGER));
+    }
+    return forManagers;
+  }
+
+  /// Whether the peer of an open connection was verified with a root that is no longer trusted.
+  public boolean hasUntrustedRoot(SSLSession session) {
+    try {
+      var chain = Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast);
+      var opened = Instant.ofEpochMilli(session.getCreationTime());
+      TrustPath.check(chain.toList(), identity().roots(), opened);
+      return false;
+    } catch (SSLPeerUnverifiedException _) {
+      return false; // a host that joins, or an unfinished handshake
+    } catch (CertificateException _) {
+      return true;
+    }
   }
 
   public NodeIdentity identity() {
@@ -73,8 +102,7 @@ public final class SwarmTls {
   }
 
   /// For the port where hosts join. A client may omit its certificate, but an invalid one is
-  /// refused. The server must check {@link PeerIdentity#of(javax.net.ssl.SSLSession)} before it
-  /// serves a member.
+  /// refused. The server must check {@link PeerIdentity#of(SSLSession)} before it serves a member.
   public SSLContext welcoming(Set<NodeRole> peerRoles) {
     var roles = EnumSet.copyOf(peerRoles);
     return context(new RotatingKey(() -> generations, false), peersOf(roles));

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,7 +23,6 @@ import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
-import skep.model.Node.NodeRole;
 import skep.node.state.NodeSettings;
 import skep.node.state.StateDirectory;
 
@@ -144,7 +142,7 @@ public final class Daemon implements AutoCloseable {
       if (client == null || tls != tlsOfClient) {
         close();
         tlsOfClient = tls;
-        client = new ForwardClient(tls.mutual(Set.of(NodeRole.MANAGER)));
+        client = new ForwardClient(tls::forManagers);
       }
       return Optional.of(client);
     }

@@ -565,6 +565,7 @@ final class Membership {
         now -> {
           now.agent().certified(identity.tlsInfo());
           now.manager().filter(_ -> hasNewKey).ifPresent(ManagerRuntime::reconnect);
+          now.manager().ifPresent(ManagerRuntime::checkRoots);
         });
   }
 

@@ -6,14 +6,12 @@ import static skep.Await.LIMIT_SECONDS;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import skep.api.ApiRequest;
 import skep.api.http.ForwardClient;
 import skep.engine.EngineDialer;
-import skep.model.Node.NodeRole;
 
 /// Requests that come over the swarm port, whatever certificate they have, never reach the Docker
 /// Engine of the node that receives them.
@@ -30,7 +28,7 @@ class EngineStaysLocalTest extends NodesTest {
 
   private int ask(String node, String method, String path) throws Exception {
     var tls = daemon(node).node().tls().orElseThrow();
-    try (var client = new ForwardClient(tls.mutual(Set.of(NodeRole.MANAGER)))) {
+    try (var client = new ForwardClient(tls::forManagers)) {
       var request =
           new ApiRequest(
               method,

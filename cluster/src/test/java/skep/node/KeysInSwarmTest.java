@@ -10,7 +10,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.assertj.core.api.AutoCloseableSoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,20 +29,30 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.Await;
 import skep.agent.Ingress;
 import skep.api.Admission.RenewAsk;
+import skep.api.ApiRequest;
+import skep.api.ApiRequest.Origin;
+import skep.api.ApiResponse;
+import skep.api.ApiResponse.Body;
+import skep.api.ApiResponse.LineSource;
 import skep.api.ManagerAccess;
 import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.api.SampleSwarm;
+import skep.api.http.ForwardClient;
+import skep.api.http.GroupClient;
 import skep.api.http.JoinClient;
+import skep.ca.SwarmTls;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
+import skep.client.TransferRequest;
 import skep.engine.embedded.EmbeddedEngine;
 import skep.model.Cluster;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.ClusterSpec.EncryptionConfig;
 import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -49,6 +62,7 @@ import skep.model.Task.TaskState;
 import skep.node.state.NodeSettings;
 import skep.seal.UnlockKey;
 import skep.store.ClusterState;
+import skep.transfer.Transfers;
 
 /// Certificates, roots and locks of whole swarms in this process, with real sockets and disks.
 @Tag("lab")
@@ -245,6 +259,125 @@ final class KeysInSwarmTest {
 
     update(cluster().spec().withWorkerAccess(Optional.empty()), "");
     assertThat(cluster().spec().workersMay()).isEqualTo(WorkerAccess.READ);
+  }
+
+  @Test
+  void a_worker_that_forwards_requests_while_it_is_promoted_has_a_managers_rights()
+      throws Exception {
+    form(ClusterSpec.defaults(), false);
+    join(2, "worker");
+    transfers(1).register("name", (grant, stream) -> stream.writeText(grant.sourceName()));
+    assertThatExceptionOfType(ApiException.class).isThrownBy(() -> api(2).get("/nodes"));
+
+    setRole(2, NodeRole.MANAGER);
+    await(
+        "it votes",
+        () -> {
+          api(2).get("/skep/status");
+          return manager(1).group().quorum().voters() == 2;
+        });
+
+    createAt(2, "web", 1);
+    try (var stream = transfers(2).open(new TransferRequest("node1", "name", Map.of()))) {
+      assertThat(stream.readText()).isEqualTo("node2");
+    }
+  }
+
+  @Test
+  void a_worker_that_leaves_and_joins_as_a_manager_has_a_managers_rights() throws Exception {
+    form(ClusterSpec.defaults(), false);
+    join(2, "worker");
+    assertThatExceptionOfType(ApiException.class).isThrownBy(() -> api(2).get("/nodes"));
+
+    api(2).post("/swarm/leave", "", "leave");
+    join(2, "manager");
+    await("it votes", () -> manager(1).group().quorum().voters() == 2);
+
+    createAt(2, "web", 1);
+  }
+
+  @Test
+  void a_demoted_managers_certificate_has_a_workers_rights() throws Exception {
+    form(ClusterSpec.defaults(), false);
+    join(2, "manager");
+    await("it votes", () -> manager(1).group().quorum().voters() == 2);
+    var before = certificateOf(2);
+    var asLeader = new Origin.Forwarded(id(1), NodeRole.MANAGER);
+    try (var client = new ForwardClient(before::forManagers);
+        var group = new GroupClient(before::forManagers);
+        var events = events(client);
+        var softly = new AutoCloseableSoftAssertions()) {
+      assertThat(get(client, "/swarm", asLeader).text()).contains("SKEPTKN");
+
+      setRole(2, NodeRole.WORKER);
+      await("it is a worker", () -> certificateOf(2).identity().role() == NodeRole.WORKER);
+
+      softly.assertThat(endsWithin(events, Duration.ofSeconds(10))).as("stream ends").isTrue();
+      softly.assertThat(get(client, "/swarm", new Origin.Local()).status()).isEqualTo(503);
+      softly.assertThat(get(client, "/swarm", asLeader).status()).as("forwards").isEqualTo(503);
+      group.ask(address(1), new Epoch(2, "later")).get(LIMIT_SECONDS, TimeUnit.SECONDS);
+      watch(() -> daemon(1).node().manager().isEmpty(), Duration.ofSeconds(1));
+      softly.assertThat(daemon(1).node().manager().isPresent()).as("still manages").isTrue();
+    }
+  }
+
+  @Test
+  void a_connection_under_the_old_root_ends_after_a_rotation() throws Exception {
+    form(ClusterSpec.defaults().withWorkerAccess(Optional.of(WorkerAccess.READ)), false);
+    join(2, "worker");
+    var oldRoot = rootKey().certificatePem();
+    try (var client = new ForwardClient(certificateOf(2)::forManagers);
+        var events = events(client)) {
+      update(cluster().spec().withCaConfig(new CaConfig(Optional.empty(), "", "", 1)), "");
+      await("the root is changed", () -> !rootKey().certificatePem().equals(oldRoot));
+
+      assertThat(endsWithin(events, Duration.ofSeconds(30))).isTrue();
+    }
+    assertThat(api(2).get("/nodes").body()).contains("node1", "node2");
+    createAt(1, "web", 2);
+  }
+
+  /// The node's present certificate, which does not change when the node gets another.
+  private SwarmTls certificateOf(int number) {
+    var identity = daemon(number).node().tls().orElseThrow().identity();
+    return new SwarmTls(identity, _ -> false, InstantSource.system());
+  }
+
+  private ApiResponse get(ForwardClient client, String path, Origin origin) {
+    var request = new ApiRequest("GET", path, new TreeMap<>(), new TreeMap<>(), "", origin);
+    return client.call(address(1), request, Await.LIMIT).join();
+  }
+
+  private LineSource events(ForwardClient client) {
+    return ((Body.Lines) get(client, "/events", new Origin.Local()).body()).source();
+  }
+
+  private static boolean endsWithin(LineSource lines, Duration limit) throws InterruptedException {
+    long deadline = System.nanoTime() + limit.toNanos();
+    while (System.nanoTime() < deadline) {
+      if (lines.next(Duration.ofMillis(100)).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Transfers transfers(int number) {
+    return daemon(number).node().transfers().orElseThrow();
+  }
+
+  private String id(int number) {
+    return daemon(number).node().info().join().nodeId();
+  }
+
+  private void setRole(int number, NodeRole role) {
+    await("all are ready", () -> ready() == daemons.size());
+    var node = state().node(id(number)).orElseThrow();
+    api(1)
+        .post(
+            "/nodes/%s/update?version=%d".formatted(node.id(), node.version().index()),
+            ModelJson.write(node.spec().withRole(role)),
+            "role-" + System.nanoTime());
   }
 
   private static ClusterSpec settings(Duration certificateLife) {

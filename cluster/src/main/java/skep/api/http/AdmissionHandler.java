@@ -6,18 +6,15 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.eclipse.jetty.server.Request;
 import skep.api.Admission;
 import skep.api.Admission.JoinAsk;
 import skep.api.Admission.RenewAsk;
 import skep.api.ApiResponse;
-import skep.ca.PeerIdentity;
 import skep.ca.StrangerLimit;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.ModelJson;
-import skep.model.Node.NodeRole;
 
 /// Endpoints for joining nodes: `GET /ca/root`, `GET /ca/standing` and `POST /ca/join` without a
 /// certificate, `POST /ca/renew` (body: {@link RenewAsk}) for members.
@@ -33,13 +30,13 @@ final class AdmissionHandler extends ResponseHandler {
   private static final long PATIENCE_SECONDS = 25;
 
   private final Admission admission;
-  private final Predicate<PeerIdentity> isMember;
+  private final PeerRoles roles;
   private final FailureLimit failures = new FailureLimit(System::nanoTime);
 
-  AdmissionHandler(Admission admission, Predicate<PeerIdentity> isMember, Responder responder) {
+  AdmissionHandler(Admission admission, PeerRoles roles, Responder responder) {
     super(responder);
     this.admission = admission;
-    this.isMember = isMember;
+    this.roles = roles;
   }
 
   @Override
@@ -65,7 +62,7 @@ final class AdmissionHandler extends ResponseHandler {
 
   /// Every invalid join request counts as a failed attempt of its address.
   private ApiResponse join(Request request) throws IOException {
-    var manager = member(request).filter(peer -> peer.role() == NodeRole.MANAGER);
+    var manager = peer(request).filter(roles::isManager);
     // A manager's statement about its client is trusted, because its certificate is, and it could
     // sign others.
     var client =
@@ -94,7 +91,7 @@ final class AdmissionHandler extends ResponseHandler {
   }
 
   private ApiResponse renew(Request request) throws IOException {
-    var peer = member(request);
+    var peer = peer(request).filter(roles::isMember);
     if (peer.isEmpty()) {
       return ApiResponse.error(401, "the certificate of a node of this swarm is needed");
     }
@@ -103,10 +100,6 @@ final class AdmissionHandler extends ResponseHandler {
       var answer = admission.renew(peer.get().nodeId(), ask);
       return await(answer.thenApply(renewed -> ApiResponse.json(200, renewed)), PATIENCE_SECONDS);
     }
-  }
-
-  private Optional<PeerIdentity> member(Request request) {
-    return peer(request).filter(isMember);
   }
 
   private static <T> T parsed(Class<T> type, String body, String refusal) {

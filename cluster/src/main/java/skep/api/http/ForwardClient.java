@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
@@ -57,9 +58,8 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
 
   private final PeerHttp client;
 
-  /// @param tls sends this node's certificate and trusts managers; its trust manager must be an
-  ///   `X509ExtendedTrustManager`, because host names are not checked
-  public ForwardClient(SSLContext tls) {
+  /// @param tls see {@link skep.ca.SwarmTls#forManagers}
+  public ForwardClient(Supplier<SSLContext> tls) {
     client = new PeerHttp(tls, CONNECT_TIMEOUT);
   }
 

@@ -5,6 +5,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.client.ManagerReport.PeerReport;
 import skep.model.Epoch;
@@ -16,8 +17,8 @@ public final class GroupClient implements AutoCloseable {
 
   private final PeerHttp client;
 
-  /// @param tls sends a manager's certificate and trusts managers
-  public GroupClient(SSLContext tls) {
+  /// @param tls as for {@link ForwardClient}
+  public GroupClient(Supplier<SSLContext> tls) {
     client = new PeerHttp(tls, ANSWER_TIMEOUT);
   }
 

@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.eclipse.jetty.server.Request;
 import skep.api.ApiResponse;
 import skep.api.ManagerAccess.GroupReporter;
-import skep.ca.PeerIdentity;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.Epoch;
@@ -13,16 +12,19 @@ import skep.model.Node.NodeRole;
 
 /// `GET /group?number=N&id=ID`: a manager's state, for every holder of a manager's certificate. Not
 /// only for members: a manager of an earlier epoch must be able to find out that it is outdated.
-/// Number and id are the caller's epoch.
+/// Number and id are the caller's epoch. A newer one stops this manager, so that of a demoted node
+/// is ignored.
 final class GroupHandler extends ResponseHandler {
   static final String PATH = "/group";
   private static final int PATIENCE_SECONDS = 2;
 
   private final GroupReporter desk;
+  private final PeerRoles roles;
 
-  GroupHandler(GroupReporter desk, Responder responder) {
+  GroupHandler(GroupReporter desk, PeerRoles roles, Responder responder) {
     super(responder);
     this.desk = desk;
+    this.roles = roles;
   }
 
   @Override
@@ -32,14 +34,13 @@ final class GroupHandler extends ResponseHandler {
 
   @Override
   ApiResponse answer(Request request) throws IOException {
-    boolean isManager =
-        peer(request).map(PeerIdentity::role).filter(role -> role == NodeRole.MANAGER).isPresent();
-    if (!isManager) {
+    var peer = peer(request).filter(each -> each.role() == NodeRole.MANAGER);
+    if (peer.isEmpty()) {
       return ApiResponse.error(401, "the certificate of a manager of this swarm is needed");
     }
+    var epoch = roles.isDemoted(peer.get()) ? Epoch.FIRST : epoch(request);
     return await(
-        desk.report(epoch(request)).thenApply(report -> ApiResponse.json(200, report)),
-        PATIENCE_SECONDS);
+        desk.report(epoch).thenApply(report -> ApiResponse.json(200, report)), PATIENCE_SECONDS);
   }
 
   private static Epoch epoch(Request request) {

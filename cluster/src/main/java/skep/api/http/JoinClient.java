@@ -30,7 +30,7 @@ public final class JoinClient implements AutoCloseable {
 
   /// @param connectTimeout includes the TLS handshake
   public JoinClient(SSLContext tls, Duration connectTimeout) {
-    client = new PeerHttp(tls, connectTimeout);
+    client = new PeerHttp(() -> tls, connectTimeout);
   }
 
   /// PEM of the root certificates, from the manager at `address` (`host:port`).

@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpHeaderValue;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.io.ssl.SslHandshakeListener;
@@ -15,9 +17,11 @@ import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.websocket.server.ServerWebSocketContainer;
 import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
@@ -29,6 +33,7 @@ import skep.api.server.SwarmApi;
 import skep.ca.PeerIdentity;
 import skep.ca.StrangerLimit;
 import skep.ca.SwarmTls;
+import skep.manager.requests.ControlException;
 import skep.model.Node.NodeRole;
 import skep.pem.CaException;
 
@@ -45,15 +50,13 @@ public final class NodeServer implements AutoCloseable {
   /// The handlers of the port.
   ///
   /// @param sessions adds the WebSocket endpoints, which check certificates themselves
-  /// @param isMember whether a node with a valid certificate is still a member (checked for each
-  ///   request)
   public record Routes(
       Admission admission,
       SwarmApi api,
       GroupReporter group,
       ReverseCalls answers,
       Consumer<ServerWebSocketContainer> sessions,
-      Predicate<PeerIdentity> isMember) {}
+      PeerRoles roles) {}
 
   /// Listens at once.
   ///
@@ -70,15 +73,13 @@ public final class NodeServer implements AutoCloseable {
     server.addConnector(connector);
     server.setHandler(
         new Handler.Sequence(
-            new AdmissionHandler(routes.admission(), routes.isMember(), responder),
-            new GroupHandler(routes.group(), responder),
-            new ReverseCallHandler(routes.answers(), routes.isMember(), responder),
-            TransferAcceptor.ofNodes(routes.api()::transfers, routes.isMember(), responder),
+            new OutdatedCertificates(routes.roles()),
+            new AdmissionHandler(routes.admission(), routes.roles(), responder),
+            new GroupHandler(routes.group(), routes.roles(), responder),
+            new ReverseCallHandler(routes.answers(), routes.roles()::isMember, responder),
+            TransferAcceptor.ofNodes(routes.api()::transfers, routes.roles()::isMember, responder),
             new ApiHandler(
-                routes.api()::handle,
-                API,
-                request -> origin(request, routes.isMember()),
-                responder),
+                routes.api()::handle, API, request -> origin(request, routes.roles()), responder),
             WebSocketUpgradeHandler.from(server, routes.sessions())));
     try {
       JettyServers.start(server);
@@ -93,16 +94,20 @@ public final class NodeServer implements AutoCloseable {
     return connector.getLocalPort();
   }
 
-  private static Optional<Origin> origin(Request request, Predicate<PeerIdentity> isMember) {
+  private static Optional<Origin> origin(Request request, PeerRoles roles) {
     return ResponseHandler.peer(request)
-        .filter(isMember)
-        .map(peer -> origin(peer, request.getHeaders().get(ForwardClient.ORIGIN)));
+        .filter(roles::isMember)
+        .map(peer -> origin(peer, request.getHeaders().get(ForwardClient.ORIGIN), roles));
   }
 
   /// @param first the original sender, as stated by a manager that forwards the request
-  private static Origin origin(PeerIdentity peer, @Nullable String first) {
-    if (peer.role() != NodeRole.MANAGER || first == null) {
+  private static Origin origin(PeerIdentity peer, @Nullable String first, PeerRoles roles) {
+    if (first == null) {
       return new Origin.Forwarded(peer.nodeId(), peer.role());
+    }
+    if (!roles.isManager(peer)) {
+      // The request is not the peer's own either. Its sender retries, as during an election.
+      throw ControlException.noLeader();
     }
     boolean isManager = first.startsWith(NodeRole.MANAGER.wire() + " ");
     return new Origin.Forwarded(
@@ -129,21 +134,13 @@ public final class NodeServer implements AutoCloseable {
         AbstractConnectionFactory.getFactories(ssl, new HttpConnectionFactory(http)));
   }
 
-  /// Closes the connections of certain nodes, whatever they are used for.
-  public void disconnect(Predicate<PeerIdentity> peers) {
+  /// Closes the connections with certain peers, whatever they are used for.
+  public void disconnect(Predicate<SSLSession> peers) {
     for (var endPoint : connector.getConnectedEndPoints()) {
       if (endPoint.getConnection() instanceof SslConnection connection
-          && isOneOf(connection.getSSLEngine().getSession(), peers)) {
+          && peers.test(connection.getSSLEngine().getSession())) {
         endPoint.close();
       }
-    }
-  }
-
-  private static boolean isOneOf(SSLSession session, Predicate<PeerIdentity> peers) {
-    try {
-      return peers.test(PeerIdentity.of(session));
-    } catch (CaException _) {
-      return false; // a host that comes to join
     }
   }
 
@@ -152,6 +149,25 @@ public final class NodeServer implements AutoCloseable {
   public void close() {
     responder.close();
     JettyServers.stop(server);
+  }
+
+  /// Ends a connection after an API response if its certificate is for the node's former role.
+  /// Daemons up to feature level 18 would reuse it for as long as it is open.
+  private static final class OutdatedCertificates extends Handler.Abstract {
+    private final PeerRoles roles;
+
+    OutdatedCertificates(PeerRoles roles) {
+      this.roles = roles;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+      if (Request.getPathInContext(request).startsWith(API)
+          && ResponseHandler.peer(request).filter(roles::isOutdated).isPresent()) {
+        response.getHeaders().put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE);
+      }
+      return false;
+    }
   }
 
   /// Reports the connections of the swarm port to a {@link StrangerLimit}.

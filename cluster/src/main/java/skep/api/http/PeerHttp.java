@@ -6,31 +6,40 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /// An HTTP client for the swarm ports of managers. It starts with its first request, because it has
 /// a thread and many nodes never send one. Thread-safe.
+///
+/// A manager knows a client by the certificate of the connection's handshake. So when the TLS
+/// context changes, later requests use new connections; running requests and streams finish on the
+/// old ones.
 final class PeerHttp implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final SSLContext tls;
+  private final Supplier<SSLContext> tls;
   private final Duration connectTimeout;
-  private Optional<HttpClient> client = Optional.empty();
 
-  PeerHttp(SSLContext tls, Duration connectTimeout) {
+  /// The last one is current; the others take no more requests.
+  private final List<HttpClient> clients = new ArrayList<>();
+
+  PeerHttp(Supplier<SSLContext> tls, Duration connectTimeout) {
     this.tls = tls;
     this.connectTimeout = connectTimeout;
   }
 
   /// Fails with an {@link IOException} after {@link #close}.
-  <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> body) {
-    return started()
-        .map(http -> http.sendAsync(request, body))
-        .orElseGet(() -> CompletableFuture.failedFuture(new IOException("closed")));
+  synchronized <T> CompletableFuture<HttpResponse<T>> sendAsync(
+      HttpRequest request, BodyHandler<T> body) {
+    return threads.isShutdown()
+        ? CompletableFuture.failedFuture(new IOException("closed"))
+        : current().sendAsync(request, body);
   }
 
   /// Threads for work that blocks. They are interrupted by {@link #close}.
@@ -38,24 +47,26 @@ final class PeerHttp implements AutoCloseable {
     return threads;
   }
 
-  private synchronized Optional<HttpClient> started() {
-    if (client.isEmpty() && !threads.isShutdown()) {
-      client =
-          Optional.of(
-              HttpClient.newBuilder()
-                  .sslContext(tls)
-                  .version(HttpClient.Version.HTTP_1_1)
-                  .connectTimeout(connectTimeout)
-                  .executor(threads)
-                  .build());
+  private HttpClient current() {
+    var context = tls.get();
+    if (clients.isEmpty() || !clients.getLast().sslContext().equals(context)) {
+      clients.removeIf(HttpClient::isTerminated);
+      clients.forEach(HttpClient::shutdown);
+      clients.add(
+          HttpClient.newBuilder()
+              .sslContext(context)
+              .version(HttpClient.Version.HTTP_1_1)
+              .connectTimeout(connectTimeout)
+              .executor(threads)
+              .build());
     }
-    return client;
+    return clients.getLast();
   }
 
   @Override
   public synchronized void close() {
-    client.ifPresent(HttpClient::shutdownNow);
-    client = Optional.empty();
+    clients.forEach(HttpClient::shutdownNow);
+    clients.clear();
     threads.shutdownNow();
   }
 }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
@@ -30,7 +31,7 @@ public final class ReverseCallClient implements AutoCloseable {
   private final Set<LineSource> open = ConcurrentHashMap.newKeySet();
 
   /// @param tls as for {@link ForwardClient}
-  public ReverseCallClient(SSLContext tls) {
+  public ReverseCallClient(Supplier<SSLContext> tls) {
     client = new PeerHttp(tls, CONNECT_TIMEOUT);
   }
 

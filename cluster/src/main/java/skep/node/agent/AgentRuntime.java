@@ -160,7 +160,7 @@ public final class AgentRuntime implements AutoCloseable {
             InstantSource.system(),
             means.ingress().requestLog(),
             new VolumeCalls(means.engine().volumes(), this::reportVolumes));
-    this.reverseCalls = new ReverseCallClient(tls.mutual(Set.of(NodeRole.MANAGER)));
+    this.reverseCalls = new ReverseCallClient(tls::forManagers);
     this.connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
     this.dialer =
         new RefusedNode(

@@ -5,7 +5,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import skep.api.http.GroupClient;
 import skep.ca.NodeIdentity;
@@ -87,7 +86,7 @@ public record Restoring(
       Backup backup, List<String> managers, NodeIdentity identity, InstantSource clock) {
     var tls = new SwarmTls(identity, _ -> false, clock);
     var newest = backup.epoch();
-    try (var client = new GroupClient(tls.mutual(Set.of(NodeRole.MANAGER)))) {
+    try (var client = new GroupClient(tls::forManagers)) {
       var reports = new ArrayList<CompletableFuture<Optional<PeerReport>>>();
       for (var address : managers) {
         reports.add(

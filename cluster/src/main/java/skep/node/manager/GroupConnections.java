@@ -11,8 +11,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
+import skep.api.http.PeerRoles;
 import skep.ca.PeerIdentity;
+import skep.ca.SwarmTls;
 import skep.loop.EventLoop;
 import skep.manager.Store;
 import skep.model.Node;
@@ -26,33 +29,45 @@ import skep.store.Batch;
 import skep.store.ClusterState;
 
 /// Keeps this manager's connections as the log says: where the other managers are dialled, and that
-/// nobody who was shut out stays. Told by the store on the manager's loop; {@link #renew} may be
-/// called from any thread.
+/// no connection outlives the membership, the manager's role or the root that it was opened with.
+/// Told by the store on the manager's loop; {@link #renew} may be called from any thread.
 final class GroupConnections implements Store.Listener {
   private static final Duration RENEW_MIN = Duration.ofSeconds(1);
   private static final Duration RENEW_SPREAD = Duration.ofSeconds(9);
+
+  /// By then the other managers have reconnected with their new certificates, see {@link #renew}.
+  private static final Duration OLD_ROOT_GRACE = RENEW_MIN.plus(RENEW_SPREAD).plusSeconds(2);
+
+  /// Time for messages that are on the way, before a connection is closed.
   private static final Duration LAST_WORDS = Duration.ofMillis(300);
+
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final EventLoop loop;
   private final JGroupsTransport transport;
+  private final SwarmTls tls;
+  private final PeerRoles roles;
   private final Consumer<SortedMap<String, String>> onPeers;
   private final Function<RootKey, SortedSet<String>> onTrust;
-  private final Consumer<SortedSet<String>> hangUp;
+  private final Consumer<Predicate<SSLSession>> hangUp;
   private Map<String, String> known = Map.of();
 
   /// @param onPeers told the raft addresses of all managers, by raft id, when they change
   /// @param onTrust told what the swarm's trust rests on when that changes; answers which nodes it
   ///   shut out
-  /// @param hangUp ends what nodes with these ids have open at the swarm port
+  /// @param hangUp closes the connections of these peers at the swarm port
   GroupConnections(
       EventLoop loop,
       JGroupsTransport transport,
+      SwarmTls tls,
+      PeerRoles roles,
       Consumer<SortedMap<String, String>> onPeers,
       Function<RootKey, SortedSet<String>> onTrust,
-      Consumer<SortedSet<String>> hangUp) {
+      Consumer<Predicate<SSLSession>> hangUp) {
     this.loop = loop;
     this.transport = transport;
+    this.tls = tls;
+    this.roles = roles;
     this.onPeers = onPeers;
     this.onTrust = onTrust;
     this.hangUp = hangUp;
@@ -66,17 +81,34 @@ final class GroupConnections implements Store.Listener {
     loop.schedule(delay, () -> Thread.startVirtualThread(transport::reconnect));
   }
 
+  /// This node's roots may have changed. Callable from any thread.
+  void checkRoots() {
+    loop.schedule(OLD_ROOT_GRACE, () -> disconnect(tls::hasUntrustedRoot));
+  }
+
   @Override
   public void applied(ClusterState before, ClusterState after, Batch batch) {
     if (batch.isAbout(RootKey.KIND)) {
       var shutOut = after.rootKey().map(onTrust).orElse(Collections.emptySortedSet());
       if (!shutOut.isEmpty()) {
-        disconnect(shutOut);
+        var removed = peers(peer -> shutOut.contains(peer.nodeId()));
+        Thread.startVirtualThread(() -> transport.disconnect(removed));
+        loop.schedule(LAST_WORDS, () -> hangUp.accept(removed));
       }
     }
     if (batch.isAbout(Node.KIND)) {
       follow(after);
+      if (hasDemotion(before, after)) {
+        loop.schedule(LAST_WORDS, () -> disconnect(peers(roles::isDemoted)));
+      }
     }
+  }
+
+  private static boolean hasDemotion(ClusterState before, ClusterState after) {
+    return before.nodes().values().stream()
+        .filter(Node::isManagerOrToBe)
+        .flatMap(node -> after.node(node.id()).stream())
+        .anyMatch(node -> !node.isManagerOrToBe());
   }
 
   private void follow(ClusterState state) {
@@ -103,18 +135,19 @@ final class GroupConnections implements Store.Listener {
     return addresses;
   }
 
-  /// Their messages that are on the way, and what they are told last, get a moment; then their
-  /// connections end, whatever is going on in them.
-  private void disconnect(SortedSet<String> nodeIds) {
-    Thread.startVirtualThread(() -> transport.disconnect(session -> isOf(session, nodeIds)));
-    loop.schedule(LAST_WORDS, () -> hangUp.accept(nodeIds));
+  /// Not on the loop: checking certificates takes time, and closing a TLS socket may block.
+  private void disconnect(Predicate<SSLSession> peers) {
+    Thread.startVirtualThread(() -> hangUp.accept(peers));
+    Thread.startVirtualThread(() -> transport.disconnect(peers));
   }
 
-  private static boolean isOf(SSLSession session, SortedSet<String> nodeIds) {
-    try {
-      return nodeIds.contains(PeerIdentity.of(session).nodeId());
-    } catch (CaException _) {
-      return false; // not done with its handshake, in which it is asked who it is
-    }
+  private static Predicate<SSLSession> peers(Predicate<PeerIdentity> identities) {
+    return session -> {
+      try {
+        return identities.test(PeerIdentity.of(session));
+      } catch (CaException _) {
+        return false; // a host that joins, or an unfinished handshake
+      }
+    };
   }
 }

@@ -4,7 +4,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +16,6 @@ import skep.loop.EventLoop;
 import skep.model.Epoch;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
-import skep.model.Node.NodeRole;
 import skep.raft.LogStorage.LogEnd;
 import skep.raft.RaftGroup;
 
@@ -35,7 +33,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
   GroupReports(ManagerRuntime manager, RaftGroup group, SwarmTls tls, Consumer<Epoch> onOutdated) {
     this.manager = manager;
     this.group = group;
-    this.client = new GroupClient(tls.mutual(Set.of(NodeRole.MANAGER)));
+    this.client = new GroupClient(tls::forManagers);
     this.onOutdated = onOutdated;
   }
 

@@ -22,18 +22,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import skep.acme.AcmeWorker;
 import skep.api.EventLog;
 import skep.api.ManagerAccess;
 import skep.api.ManagerAccess.NodeCalls;
 import skep.api.backups.BackupScheduler;
 import skep.api.http.NodeServer;
+import skep.api.http.PeerRoles;
 import skep.api.http.ReverseCalls;
 import skep.api.problems.LeaderReports;
 import skep.api.server.SwarmApi;
 import skep.ca.JoinToken;
-import skep.ca.PeerIdentity;
 import skep.ca.RandomIds;
 import skep.ca.SwarmTls;
 import skep.dispatcher.Dispatcher;
@@ -104,6 +106,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   private final GroupReports reports;
   private final Epoch epoch;
   private final boolean isReadOnly;
+  private volatile boolean isListening;
 
   /// Use that a manager makes of its log.
   public enum LogUse {
@@ -176,7 +179,13 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       store.addListener(events);
       connections =
           new GroupConnections(
-              managerLoop, transport, wiring.onPeers(), wiring.onTrust(), this::hangUp);
+              managerLoop,
+              transport,
+              tls,
+              PeerRoles.in(store::state),
+              wiring.onPeers(),
+              wiring.onTrust(),
+              this::hangUp);
       store.addListener(connections);
       group = isReadOnly ? RaftGroup.readOnly(config, ports) : RaftGroup.start(config, ports);
       // Before its log and its transport, or it takes their end for a failure.
@@ -208,6 +217,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);
       opened.add(reports);
       server = listen(wiring, dispatcher);
+      isListening = true;
       reports.watch(managerLoop);
     } catch (IOException | RuntimeException e) {
       opened.reversed().forEach(ManagerRuntime::closeQuietly);
@@ -250,12 +260,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
             reports,
             reverseCalls,
             new WebSocketSessions(managerLoop, dispatcher)::configure,
-            this::isMember));
-  }
-
-  /// A node that was removed keeps a valid certificate until it expires; it is no member.
-  private boolean isMember(PeerIdentity peer) {
-    return state().node(peer.nodeId()).isPresent();
+            PeerRoles.in(this::state)));
   }
 
   @Override
@@ -339,8 +344,16 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     connections.renew();
   }
 
-  private void hangUp(SortedSet<String> nodeIds) {
-    server.disconnect(peer -> nodeIds.contains(peer.nodeId()));
+  /// This node's roots may have changed.
+  public void checkRoots() {
+    connections.checkRoots();
+  }
+
+  private void hangUp(Predicate<SSLSession> peers) {
+    // The log is replayed before the server is there.
+    if (isListening) {
+      server.disconnect(peers);
+    }
   }
 
   /// Whether it only shows what can be read of a damaged log.

@@ -38,7 +38,7 @@ class AnswersTest {
   @BeforeEach
   void serve() throws Exception {
     pair = new NodePair(new Nobody(), LinkSettings.DEFAULT);
-    worker = new ReverseCallClient(pair.worker("w1"));
+    worker = new ReverseCallClient(pair.workerTls("w1")::forManagers);
   }
 
   @AfterEach

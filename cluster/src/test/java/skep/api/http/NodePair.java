@@ -68,8 +68,13 @@ final class NodePair implements AutoCloseable {
             _ -> CompletableFuture.failedFuture(ControlException.noLeader()),
             answers,
             new WebSocketSessions(serverLoop, handler, settings)::configure,
-            peer -> !removed.contains(peer.nodeId()));
+            this::roleOf);
     server = new NodeServer("127.0.0.1", 0, tls.welcoming(EnumSet.allOf(NodeRole.class)), routes);
+  }
+
+  private Optional<NodeRole> roleOf(String id) {
+    return Optional.of(id.startsWith("n") ? NodeRole.MANAGER : NodeRole.WORKER)
+        .filter(_ -> !removed.contains(id));
   }
 
   String address() {
@@ -78,8 +83,11 @@ final class NodePair implements AutoCloseable {
 
   /// What the worker `id` dials managers with.
   SSLContext worker(String id) throws CaException {
-    return new SwarmTls(identity(ca, id, NodeRole.WORKER), _ -> false, CLOCK)
-        .mutual(Set.of(NodeRole.MANAGER));
+    return workerTls(id).forManagers();
+  }
+
+  SwarmTls workerTls(String id) throws CaException {
+    return new SwarmTls(identity(ca, id, NodeRole.WORKER), _ -> false, CLOCK);
   }
 
   NodeIdentity identity(RootCa from, String id, NodeRole role) throws CaException {

@@ -10,15 +10,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import skep.Await;
 import skep.api.Admission.JoinAsk;
 import skep.api.Admission.RenewAsk;
 import skep.api.ApiRequest;
@@ -73,7 +74,7 @@ class NodeServerTest {
   void a_host_without_a_certificate_may_join_and_nothing_else() throws Exception {
     var tls = SwarmTls.trusting(pair.ca.certificate(), NodePair.CLOCK);
     try (var join = new JoinClient(tls);
-        var forward = new ForwardClient(tls)) {
+        var forward = new ForwardClient(() -> tls)) {
       assertThat(join.rootPem(pair.address()).get(LIMIT_SECONDS, SECONDS)).isEqualTo("the root");
       assertThat(join.join(pair.address(), ask("good")).get(LIMIT_SECONDS, SECONDS).nodeId())
           .isEqualTo("new");
@@ -129,7 +130,7 @@ class NodeServerTest {
 
   @Test
   void requests_are_handed_on_with_their_answers() throws Exception {
-    try (var client = new ForwardClient(pair.worker("w1"))) {
+    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers)) {
       var read = forwarded(client, "GET", "/v1.51/nodes/alpha");
       var filtered = forwarded(client, "GET", "/nodes?filters={\"role\":[\"worker\"]}");
       var refused = forwarded(client, "POST", "/swarm/leave");
@@ -143,17 +144,12 @@ class NodeServerTest {
 
   @Test
   void only_managers_are_believed_about_whose_request_it_is() throws Exception {
-    pair.manager.write(
-        draft -> {
-          var cluster = draft.state().cluster().orElseThrow();
-          var spec = cluster.spec().withWorkerAccess(Optional.of(WorkerAccess.NONE));
-          draft.put(cluster.withSpec(spec));
-        });
+    closeToWorkers();
     var manager =
         new SwarmTls(pair.identity(pair.ca, "n2", NodeRole.MANAGER), _ -> false, NodePair.CLOCK);
 
-    try (var fromManager = new ForwardClient(manager.mutual(Set.of(NodeRole.MANAGER)));
-        var fromWorker = new ForwardClient(pair.worker("w1"))) {
+    try (var fromManager = new ForwardClient(manager::forManagers);
+        var fromWorker = new ForwardClient(pair.workerTls("w1")::forManagers)) {
       assertThat(forwarded(fromManager, "GET", "/swarm").text()).contains("manager-token");
       assertThat(of("w1", NodeRole.WORKER, fromManager, "/swarm")).isEqualTo(503);
       assertThat(of("w1", NodeRole.WORKER, fromManager, "/nodes/w1")).isEqualTo(200);
@@ -162,6 +158,53 @@ class NodeServerTest {
       assertThat(of("n1", NodeRole.MANAGER, fromWorker, "/swarm")).isEqualTo(503);
       assertThat(of("n1", NodeRole.WORKER, fromWorker, "/nodes/n1")).isEqualTo(503);
     }
+  }
+
+  @Test
+  void a_new_certificate_is_used_at_once_and_open_streams_continue() throws Exception {
+    var tls = pair.workerTls("w1");
+    try (var client = new ForwardClient(tls::forManagers);
+        var events =
+            ((ApiResponse.Body.Lines) forwarded(client, "GET", "/skep/events?since=1").body())
+                .source()) {
+      assertThat(forwarded(client, "GET", "/swarm/unlockkey").status()).isEqualTo(200);
+      closeToWorkers();
+      assertThat(forwarded(client, "GET", "/swarm/unlockkey").status()).isEqualTo(503);
+
+      tls.update(pair.identity(pair.ca, "n2", NodeRole.MANAGER));
+
+      assertThat(forwarded(client, "GET", "/swarm/unlockkey").status()).isEqualTo(200);
+      pair.manager.write(d -> d.put(SampleSwarm.service("s2", "two", 1)));
+      var lines = new ArrayList<String>();
+      while (lines.stream().noneMatch(line -> line.contains("\"id\":\"s2\""))) {
+        var next = events.next(Await.LIMIT).orElseThrow();
+        assertThat(next).isNotEmpty();
+        lines.addAll(next);
+      }
+    }
+  }
+
+  @Test
+  void an_older_daemon_cannot_keep_the_connection_that_it_had_as_a_worker() throws Exception {
+    closeToWorkers();
+    var tls = pair.workerTls("n2");
+    var unchanging = tls.forManagers();
+    try (var client = new ForwardClient(() -> unchanging)) {
+      assertThat(forwarded(client, "GET", "/nodes").status()).isEqualTo(503);
+
+      tls.update(pair.identity(pair.ca, "n2", NodeRole.MANAGER));
+
+      assertThat(forwarded(client, "GET", "/nodes").status()).isEqualTo(200);
+    }
+  }
+
+  private void closeToWorkers() {
+    pair.manager.write(
+        draft -> {
+          var cluster = draft.state().cluster().orElseThrow();
+          var spec = cluster.spec().withWorkerAccess(Optional.of(WorkerAccess.NONE));
+          draft.put(cluster.withSpec(spec));
+        });
   }
 
   /// Status of a request that is said to come from the node `id`.
@@ -184,7 +227,7 @@ class NodeServerTest {
 
   @Test
   void a_stream_is_handed_on_as_it_comes() throws Exception {
-    try (var client = new ForwardClient(pair.worker("w1"))) {
+    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers)) {
       var response = forwarded(client, "GET", "/skep/events?since=1");
       pair.manager.write(d -> d.put(SampleSwarm.service("s2", "two", 1)));
 
@@ -201,7 +244,7 @@ class NodeServerTest {
   @Test
   void a_manager_that_is_not_there_did_not_see_the_request() throws Exception {
     var request = SampleSwarm.request("GET", "/_ping", "");
-    try (var client = new ForwardClient(pair.worker("w1"))) {
+    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers)) {
       assertThat(kind(client.call("127.0.0.1:1", request, LIMIT))).isEqualTo(Kind.NO_MANAGER);
     }
   }
@@ -211,7 +254,7 @@ class NodeServerTest {
   void a_manager_that_is_stopped_did_not_see_the_request() throws Exception {
     var request = SampleSwarm.request("GET", "/_ping", "");
     try (var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        var client = new ForwardClient(pair.worker("w1"))) {
+        var client = new ForwardClient(pair.workerTls("w1")::forManagers)) {
       var address = "127.0.0.1:" + silent.getLocalPort();
 
       assertThat(kind(client.call(address, request, LIMIT))).isEqualTo(Kind.NO_MANAGER);
@@ -225,8 +268,8 @@ class NodeServerTest {
     var stranger =
         new SwarmTls(pair.identity(strangersCa, "w3", NodeRole.WORKER), _ -> false, NodePair.CLOCK)
             .mutual(java.util.Set.of(NodeRole.MANAGER));
-    try (var removed = new ForwardClient(pair.worker("w2"));
-        var foreign = new ForwardClient(stranger)) {
+    try (var removed = new ForwardClient(pair.workerTls("w2")::forManagers);
+        var foreign = new ForwardClient(() -> stranger)) {
       assertThat(forwarded(removed, "GET", "/nodes").status()).isEqualTo(401);
       assertThatThrownBy(() -> forwarded(foreign, "GET", "/nodes"))
           .cause()

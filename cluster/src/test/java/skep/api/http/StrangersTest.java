@@ -188,7 +188,7 @@ class StrangersTest {
 
       // Each has had its time after two seconds, and makes room.
       var request = SampleSwarm.request("GET", "/nodes", "");
-      try (var member = new ForwardClient(pair.worker("w1"))) {
+      try (var member = new ForwardClient(pair.workerTls("w1")::forManagers)) {
         int status = 0;
         while (status != 200) {
           status =
