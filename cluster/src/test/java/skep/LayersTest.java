@@ -91,7 +91,6 @@ class LayersTest {
     "skep.api.problems",
     "skep.api.rehearse",
     "skep.api.transfers",
-    "skep.command",
     "skep.libc",
     "skep.pem",
     "skep.overlay"

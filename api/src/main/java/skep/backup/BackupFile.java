@@ -15,6 +15,7 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import skep.base.Hashes;
 import skep.model.Backup;
 import skep.model.ModelJson;
 
@@ -63,7 +64,7 @@ public final class BackupFile {
       var body = ByteBuffer.allocate(HEADER_BYTES + sealed.length).put(header.array()).put(sealed);
       return ByteBuffer.allocate(body.capacity() + SUM_BYTES)
           .put(body.array())
-          .put(sum(body.array()))
+          .put(Hashes.sha256(body.array()))
           .array();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has AES-256-GCM", e);
@@ -110,7 +111,7 @@ public final class BackupFile {
     boolean isWhole =
         file.length > HEADER_BYTES + SUM_BYTES
             && MessageDigest.isEqual(
-                sum(Arrays.copyOf(file, file.length - SUM_BYTES)),
+                Hashes.sha256(Arrays.copyOf(file, file.length - SUM_BYTES)),
                 Arrays.copyOfRange(file, file.length - SUM_BYTES, file.length));
     if (!isWhole) {
       throw new BackupException("it is damaged: its checksum does not hold");
@@ -144,14 +145,6 @@ public final class BackupFile {
     cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, nonce));
     cipher.updateAAD(header);
     return cipher;
-  }
-
-  private static byte[] sum(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 
   private static byte[] zipped(byte[] bytes) {

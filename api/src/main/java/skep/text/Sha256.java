@@ -1,9 +1,9 @@
 package skep.text;
 
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import skep.base.Hashes;
 
 /// SHA-256, and digests as images write them: `sha256:` and 64 hexadecimal digits.
 public final class Sha256 {
@@ -13,11 +13,7 @@ public final class Sha256 {
   private Sha256() {}
 
   public static MessageDigest hasher() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return Hashes.newSha256();
   }
 
   public static String hex(byte[] bytes) {

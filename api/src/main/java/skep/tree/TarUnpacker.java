@@ -1,7 +1,6 @@
 package skep.tree;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import skep.base.AtomicFile;
 
 /// Unpacks an untrusted tar archive of one file, link or directory.
 ///
@@ -126,7 +126,7 @@ public final class TarUnpacker implements AutoCloseable {
         }
       }
     } else if (isMoving) {
-      Files.move(from, to, ATOMIC_MOVE);
+      AtomicFile.renameUnsynced(from, to);
     }
   }
 

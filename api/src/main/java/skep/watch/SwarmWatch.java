@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import skep.base.Backoff;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiClient.LineStream;
@@ -299,8 +300,7 @@ public final class SwarmWatch implements AutoCloseable {
 
   private void lost(String why, boolean isAnswered) throws InterruptedException {
     failures++;
-    var pause = FIRST_PAUSE.multipliedBy(1L << Math.min(failures - 1, 6));
-    var length = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
+    var length = Backoff.delay(FIRST_PAUSE, LONGEST_PAUSE, failures - 1);
     var now = Instant.now();
     var since = heard.equals(Instant.EPOCH) ? now : heard;
     news.put(

@@ -18,7 +18,7 @@ public final class AtomicFile {
   private final Path file;
   private String permissions = "rw-------";
   private boolean isSynced = true;
-  private String suffix = ".tmp";
+  private String temporaryName;
 
   /// Fills the temporary file, which exists and is empty.
   @FunctionalInterface
@@ -28,6 +28,7 @@ public final class AtomicFile {
 
   private AtomicFile(Path file) {
     this.file = file;
+    this.temporaryName = file.getFileName() + ".tmp";
   }
 
   public static AtomicFile at(Path file) {
@@ -53,7 +54,7 @@ public final class AtomicFile {
   /// Allows several writers at once, by a random temporary name. The default is a fixed name, so
   /// that the next write removes what a crash left behind.
   public AtomicFile concurrent() {
-    suffix = "." + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".tmp";
+    temporaryName = "." + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".tmp";
     return this;
   }
 
@@ -67,7 +68,7 @@ public final class AtomicFile {
 
   /// Returns the file. If `content` throws, the file stays as it was.
   public Path fill(Content content) throws IOException {
-    var temporary = file.resolveSibling(file.getFileName() + suffix);
+    var temporary = file.resolveSibling(temporaryName);
     Files.deleteIfExists(temporary);
     try {
       if (permissions.equals(UMASK)) {

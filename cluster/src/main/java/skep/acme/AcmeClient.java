@@ -10,7 +10,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import skep.base.Hashes;
 import skep.model.ClusterSpec.ExternalAccount;
 import skep.outgoing.OutgoingHttp;
 import skep.outgoing.RetryAfter;
@@ -265,13 +265,7 @@ final class AcmeClient implements AutoCloseable {
 
   /// The answer to the question `token`: proof that who answers has to do with the account.
   String answerTo(String token) {
-    try {
-      var thumbprint =
-          MessageDigest.getInstance("SHA-256").digest(JsonText.write(publicKey()).getBytes(UTF_8));
-      return token + "." + base64(thumbprint);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return token + "." + base64(Hashes.sha256(JsonText.write(publicKey())));
   }
 
   /// The fields in the order that RFC 7638 hashes.

@@ -3,6 +3,7 @@ package skep.acme;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import skep.base.Backoff;
 import skep.model.Certificate;
 
 /// When to contact the CA again.
@@ -21,10 +22,10 @@ final class AcmeSchedule {
   /// After a DNS or network failure: from 5 s, doubling up to 10 minutes.
   static Certificate afterFailure(Certificate certificate, Instant now) {
     int failures = certificate.failures();
-    long seconds = Math.min(600, 5L << Math.min(failures, MAX_TRANSIENT_FAILURES));
+    var delay = Backoff.delay(Duration.ofSeconds(5), Duration.ofMinutes(10), failures);
     return certificate
         .withFailures(failures < MAX_TRANSIENT_FAILURES ? failures + 1 : failures)
-        .withNextTry(Optional.of(now.plusSeconds(seconds)));
+        .withNextTry(Optional.of(now.plus(delay)));
   }
 
   /// After a refusal: 1 minute, 10 minutes, hourly, then doubling up to a day, because Let's
@@ -43,11 +44,7 @@ final class AcmeSchedule {
         switch (failures) {
           case 0 -> MINUTE;
           case 1 -> Duration.ofMinutes(10);
-          default ->
-              clamp(
-                  Duration.ofHours(1L << Math.clamp(failures - (long) HOURLY_FAILURES, 0, 5)),
-                  HOUR,
-                  longest);
+          default -> Backoff.delay(HOUR, longest, failures - HOURLY_FAILURES);
         };
     var delay = clamp(retryAfter.orElse(backoff), backoff, Duration.ofDays(7));
     return certificate.withFailures(failures + 1).withNextTry(Optional.of(now.plus(delay)));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
+import skep.base.Backoff;
 import skep.loop.EventLoop;
 import skep.model.CopyJob;
 import skep.model.Epoch;
@@ -36,7 +37,7 @@ public final class AgentSession {
 
   private final EventLoop loop;
   private final SessionConnector connector;
-  private final Backoff backoff;
+  private final RetryDelays backoff;
   private final Owner owner;
   private final AgentListener listener;
   private List<String> managers;
@@ -102,7 +103,7 @@ public final class AgentSession {
       AgentListener listener) {
     this.loop = loop;
     this.connector = connector;
-    this.backoff = new Backoff(FIRST_RETRY, MAX_RETRY, random);
+    this.backoff = new RetryDelays(FIRST_RETRY, MAX_RETRY, random);
     this.managers = managers;
     this.newest = newest;
     this.nextManager = random.nextInt(managers.size());
@@ -376,13 +377,13 @@ public final class AgentSession {
 
   /// Exponential back-off with jitter, so that a hundred agents do not reconnect at the same
   /// moment.
-  static final class Backoff {
+  static final class RetryDelays {
     private final Duration first;
     private final Duration max;
     private final RandomGenerator random;
     private int failures;
 
-    Backoff(Duration first, Duration max, RandomGenerator random) {
+    RetryDelays(Duration first, Duration max, RandomGenerator random) {
       this.first = first;
       this.max = max;
       this.random = random;
@@ -390,8 +391,7 @@ public final class AgentSession {
 
     /// Between half and all of `first * 2^failures`, at most `max`.
     Duration next() {
-      long full = Math.min(max.toNanos(), first.toNanos() << Math.min(failures, 20));
-      failures++;
+      long full = Backoff.delay(first, max, failures++).toNanos();
       return Duration.ofNanos(full / 2 + random.nextLong(full / 2 + 1));
     }
 

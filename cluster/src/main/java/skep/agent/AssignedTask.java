@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import skep.agent.AgentReconciler.TaskStep;
-import skep.agent.AgentSession.Backoff;
+import skep.agent.AgentSession.RetryDelays;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskMounts;
@@ -29,7 +29,7 @@ final class AssignedTask {
   private static final Duration MAX_RETRY = Duration.ofSeconds(10);
 
   private final String id;
-  private final Backoff backoff;
+  private final RetryDelays backoff;
   private Optional<Task> task = Optional.empty();
   private Observation seen = Observation.of(TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""));
   private Duration grace = ContainerSpec.DEFAULT_STOP_GRACE;
@@ -47,7 +47,7 @@ final class AssignedTask {
 
   AssignedTask(String id, RandomGenerator random) {
     this.id = id;
-    this.backoff = new Backoff(FIRST_RETRY, MAX_RETRY, random);
+    this.backoff = new RetryDelays(FIRST_RETRY, MAX_RETRY, random);
   }
 
   String id() {

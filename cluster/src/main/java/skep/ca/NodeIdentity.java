@@ -14,11 +14,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
 import skep.pem.CaException;
 import skep.pem.Pem;
-import skep.seal.PrivateFiles;
 import skep.seal.SealKey;
 import skep.seal.SealKey.SealException;
 
@@ -95,13 +96,13 @@ public final class NodeIdentity {
   ///
   /// @throws IOException naming the directory or file that cannot be written
   public void save(Path dir, SealKey dataKey) throws IOException {
-    PrivateFiles.createDirectory(dir);
-    PrivateFiles.write(dir.resolve(ROOTS_FILE), certificate.rootsPem());
+    Directories.createPrivate(dir);
+    AtomicFile.at(dir.resolve(ROOTS_FILE)).write(certificate.rootsPem());
     // Two renames are not atomic together. The key is first written under another name, so either
     // certificate finds its key after a crash.
-    PrivateFiles.write(dir.resolve(NEXT_KEY_FILE), sealed(key, dataKey));
-    PrivateFiles.write(dir.resolve(CHAIN_FILE), certificate.chainPem());
-    PrivateFiles.rename(dir.resolve(NEXT_KEY_FILE), dir.resolve(KEY_FILE));
+    AtomicFile.at(dir.resolve(NEXT_KEY_FILE)).write(sealed(key, dataKey));
+    AtomicFile.at(dir.resolve(CHAIN_FILE)).write(certificate.chainPem());
+    AtomicFile.rename(dir.resolve(NEXT_KEY_FILE), dir.resolve(KEY_FILE));
   }
 
   /// This node's identity as its peers see it.

@@ -5,8 +5,6 @@ import static skep.ca.NodeCertificate.BACKDATE;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -32,6 +30,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
+import skep.base.Hashes;
 import skep.ca.RandomIds.Base36;
 import skep.model.NodeDescription.TlsInfo;
 import skep.pem.CaException;
@@ -121,12 +120,7 @@ public final class RootCa {
 
   /// SHA-256 of the certificate's DER as 50 base-36 digits, padded with zeros.
   public static String digest(X509Certificate root) {
-    try {
-      var sha256 = MessageDigest.getInstance("SHA-256");
-      return Base36.encode(sha256.digest(Pem.der(root)), DIGEST_WIDTH);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return Base36.encode(Hashes.sha256(Pem.der(root)), DIGEST_WIDTH);
   }
 
   /// Issues a certificate for the key in `csrPem` with the name `subject`; the request's own name

@@ -7,15 +7,15 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.engine.EngineImages.ArchiveSource;
 import skep.oci.LayerExchange;
-import skep.seal.PrivateFiles;
 import skep.text.ByteSize;
 import skep.text.Sha256;
 
@@ -59,18 +59,16 @@ final class LayerCache {
   }
 
   Path put(String name, ArchiveSource content) throws IOException {
-    PrivateFiles.createDirectory(directory);
-    var partial = Files.createTempFile(directory, "partial-", "");
-    try {
-      try (var out =
-          new BufferedOutputStream(new Guarded(Files.newOutputStream(partial)), 64 << 10)) {
-        content.writeTo(out);
-      }
-      // The page cache is enough: a damaged file is never loaded, and a restart clears them all.
-      return Files.move(partial, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(partial);
-    }
+    Directories.createPrivate(directory);
+    // The page cache is enough: a damaged file is never loaded, and a restart clears them all.
+    var file = AtomicFile.at(directory.resolve(name)).concurrent().unsynced();
+    return file.fill(
+        partial -> {
+          try (var out =
+              new BufferedOutputStream(new Guarded(Files.newOutputStream(partial)), 64 << 10)) {
+            content.writeTo(out);
+          }
+        });
   }
 
   /// Call these two only while no file is in use.

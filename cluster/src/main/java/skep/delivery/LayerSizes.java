@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import skep.seal.PrivateFiles;
+import skep.base.AtomicFile;
 
 /// The sizes of the latest layers that were loaded into a containerd store. An OCI manifest must
 /// state the size of a layer that its archive leaves out, and the Engine does not tell it. A layer
@@ -34,12 +34,12 @@ final class LayerSizes {
     var sizes = read();
     sizes.remove(diffId);
     sizes.put(diffId, size);
-    PrivateFiles.write(
-        file,
-        sizes.entrySet().stream()
-            .skip(Math.max(0, sizes.size() - LAYERS_MAX))
-            .map(entry -> entry.getKey() + " " + entry.getValue() + "\n")
-            .collect(Collectors.joining()));
+    AtomicFile.at(file)
+        .write(
+            sizes.entrySet().stream()
+                .skip(Math.max(0, sizes.size() - LAYERS_MAX))
+                .map(entry -> entry.getKey() + " " + entry.getValue() + "\n")
+                .collect(Collectors.joining()));
   }
 
   private Map<String, Long> read() throws IOException {

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import skep.base.Directories;
 import skep.client.ApiException;
 import skep.client.PushedImages;
 import skep.client.PushedImages.ImageSources;
@@ -35,7 +36,6 @@ import skep.model.ImageSync.ImageOrders;
 import skep.model.ImageSync.ImageReport;
 import skep.model.ModelJson;
 import skep.oci.LayerExchange;
-import skep.seal.PrivateFiles;
 import skep.text.ImageName;
 import skep.transfer.Transfers;
 
@@ -158,7 +158,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   private void using(Work work) throws IOException {
     ImageStore.lock(use.readLock());
     try {
-      PrivateFiles.createDirectory(directory);
+      Directories.createPrivate(directory);
       work.run();
     } finally {
       use.readLock().unlock();

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.engine.EngineImages;
 import skep.engine.EngineImages.EngineImage;
-import skep.seal.PrivateFiles;
 
 /// The images that skep pulled on this node: the only pulled ones that it may remove. An image that
 /// was there before is somebody else's, and so is one that somebody has tagged since. Thread-safe.
@@ -92,11 +93,13 @@ final class PulledImages {
       Files.deleteIfExists(file);
       return;
     }
-    PrivateFiles.createDirectory(Objects.requireNonNull(file.getParent()));
-    PrivateFiles.write(
-        file,
-        pulls.stream()
-            .map(pull -> pull.reference() + " " + pull.id() + " " + String.join(" ", pull.tags()))
-            .collect(Collectors.joining("\n", "", "\n")));
+    Directories.createPrivate(Objects.requireNonNull(file.getParent()));
+    AtomicFile.at(file)
+        .write(
+            pulls.stream()
+                .map(
+                    pull ->
+                        pull.reference() + " " + pull.id() + " " + String.join(" ", pull.tags()))
+                .collect(Collectors.joining("\n", "", "\n")));
   }
 }

@@ -1,7 +1,5 @@
 package skep.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -9,6 +7,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +17,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.agent.Ingress;
 import skep.api.CommandHandler;
+import skep.base.Directories;
+import skep.base.Subprocess;
 import skep.engine.Engine;
 import skep.engine.docker.DockerEngine;
 import skep.ingress.table.IngressTable;
@@ -176,7 +177,7 @@ public final class DaemonMain {
     } catch (NoSuchAlgorithmException | CompletionException e) {
       throw new IOException(e);
     } finally {
-      Demo.delete(directory);
+      Directories.deleteTree(directory);
     }
   }
 
@@ -188,21 +189,13 @@ public final class DaemonMain {
 
   /// Whether systemd shuts this host down: then its tasks are needed elsewhere at once.
   private static boolean isHostStopping() {
-    if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
-      return false;
-    }
-    try {
-      var systemctl = new ProcessBuilder("systemctl", "is-system-running").start();
-      return systemctl.waitFor(5, TimeUnit.SECONDS)
-          && new String(systemctl.getInputStream().readAllBytes(), UTF_8)
-              .strip()
-              .equals("stopping");
-    } catch (IOException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return Files.isDirectory(Path.of("/run/systemd/system"))
+        && Subprocess.of("systemctl", "is-system-running")
+            .timeout(Duration.ofSeconds(5))
+            .run()
+            .stdout()
+            .strip()
+            .equals("stopping");
   }
 
   private static void warnUnannounced(String why) {

@@ -7,7 +7,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import skep.agent.Ingress;
 import skep.api.CommandHandler;
+import skep.base.Directories;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.engine.Engine;
@@ -285,18 +285,7 @@ public final class Demo implements AutoCloseable {
       OutgoingHttp.allowAll();
     }
     bridges.ifPresent(SharedBridges::close);
-    delete(directory);
-  }
-
-  static void delete(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (var paths = Files.walk(directory)) {
-      for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
-    }
+    Directories.deleteTree(directory);
   }
 
   private void closeAtExit() {

@@ -2,6 +2,7 @@ package skep.node;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import skep.base.Backoff;
 import skep.loop.ThreadLoop.KnownCauses;
 import skep.node.NodePlan.Part;
 
@@ -74,8 +75,8 @@ final class RestartPause {
     }
     failedNanos = now;
     failures++;
-    var doubled = Duration.ofSeconds(failures == 1 ? 0 : 1L << Math.min(failures - 2, 10));
-    var pause = doubled.compareTo(LONGEST) < 0 ? doubled : LONGEST;
+    var pause =
+        failures == 1 ? Duration.ZERO : Backoff.delay(Duration.ofSeconds(1), LONGEST, failures - 2);
     state = Part.PAUSES;
     thread.later(
         pause,

@@ -3,6 +3,7 @@ package skep.orchestrator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import skep.base.Backoff;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -64,8 +65,7 @@ final class Restarts {
     if (ended.state() == TaskState.COMPLETE || base.compareTo(MAX_DELAY) >= 0) {
       return base;
     }
-    var grown = base.multipliedBy(1L << doublings);
-    return grown.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : grown;
+    return Backoff.delay(base, MAX_DELAY, doublings);
   }
 
   /// When `task` may start; in the past means now. A time beyond the longest delay was written by a

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
+import skep.base.AtomicFile;
 import skep.model.ModelJson;
 import skep.seal.SealKey.SealException;
 
@@ -149,6 +150,6 @@ public final class KeyFile {
   }
 
   private void write() throws IOException {
-    PrivateFiles.write(file, ModelJson.write(stored) + "\n");
+    AtomicFile.at(file).write(ModelJson.write(stored) + "\n");
   }
 }

@@ -77,7 +77,7 @@ final class ShellFloorsTest {
     assertThat(types.values().stream().filter(named -> named.size() > 1)).isEmpty();
   }
 
-  private static List<Path> sources() throws IOException {
+  static List<Path> sources() throws IOException {
     try (var files = Files.walk(Path.of(".."), 20)) {
       return files
           .filter(file -> file.toString().contains("/src/main/java/skep/"))

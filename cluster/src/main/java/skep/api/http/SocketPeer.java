@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import jdk.net.ExtendedSocketOptions;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 import skep.libc.NativeCalls;
 import skep.model.HistoryEntry.Author;
 
@@ -90,11 +90,11 @@ final class SocketPeer {
     if (name != null) {
       return name;
     }
-    var result = HostCommand.run("id", "-nu", Long.toString(uid));
-    if (!result.isDone()) {
+    var result = Subprocess.system("id", "-nu", Long.toString(uid)).run();
+    if (!result.isOk()) {
       return Long.toString(uid);
     }
-    NAMES.put(uid, result.output().strip());
-    return result.output().strip();
+    NAMES.put(uid, result.stdout().strip());
+    return result.stdout().strip();
   }
 }

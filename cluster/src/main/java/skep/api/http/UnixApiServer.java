@@ -6,7 +6,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +23,7 @@ import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.local.NodeApi;
+import skep.base.AtomicFile;
 
 /// The API of a node on its unix socket, with that of its Docker Engine. Everybody who can open the
 /// socket is an operator.
@@ -89,7 +89,7 @@ public final class UnixApiServer implements AutoCloseable {
   private static void publish(Path socket) throws IOException {
     var hidden = socket.resolveSibling(socket.getFileName() + ".new");
     Files.setPosixFilePermissions(hidden, PosixFilePermissions.fromString(permissions()));
-    Files.move(hidden, socket, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.renameUnsynced(hidden, socket);
   }
 
   private static String permissions() {

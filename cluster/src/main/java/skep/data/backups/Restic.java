@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import skep.base.Backoff;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.RepositoryAccess;
 import skep.client.VolumeBackups.BackupSnapshot;
@@ -39,7 +40,7 @@ final class Restic {
   /// restic takes a lock for stale 30 minutes after its last refresh.
   private static final Duration LOCK_WAIT = Duration.ofMinutes(35);
 
-  private static final Duration LOCK_POLL_MAX = Duration.ofSeconds(30);
+  private static final Duration LOCK_POLL_MAX = Duration.ofSeconds(32);
   private static final int EXIT_INCOMPLETE = 3;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
@@ -212,8 +213,7 @@ final class Restic {
   private ProgramExit whenUnlocked(ProgramSite runner, OutputStream out, List<String> words)
       throws IOException {
     var waited = Duration.ZERO;
-    var pause = Duration.ofSeconds(1);
-    while (true) {
+    for (int tries = 0; ; tries++) {
       var exit = run(runner, out, words);
       if (exit.code() == 0
           || !exit.stderr().contains("repository is already locked")
@@ -221,6 +221,7 @@ final class Restic {
         return exit;
       }
       steps.accept("waiting for a lock of the repository; a stale one ends within 30 minutes");
+      var pause = Backoff.delay(Duration.ofSeconds(1), LOCK_POLL_MAX, tries);
       try {
         Thread.sleep(pause);
       } catch (InterruptedException e) {
@@ -228,7 +229,6 @@ final class Restic {
         throw new InterruptedIOException("cancelled while the repository was locked");
       }
       waited = waited.plus(pause);
-      pause = pause.compareTo(LOCK_POLL_MAX) < 0 ? pause.multipliedBy(2) : pause;
       require("unlock", run(copier::run, OutputStream.nullOutputStream(), List.of("unlock")));
     }
   }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import skep.base.Subprocess;
 import skep.data.copier.CopierProgram.ProgramExit;
 
 /// A program that the copier runs. It is ended with its descendants when its guard fails, and when
@@ -52,11 +53,12 @@ final class ChildProcess implements AutoCloseable {
     guard.check();
     var words = new ArrayList<>(command);
     words.set(0, find(command.getFirst()));
-    var builder = new ProcessBuilder(words).directory(directory.toFile());
-    builder.environment().clear();
-    builder.environment().putAll(Map.of("PATH", PATH, "LC_ALL", "C"));
-    builder.environment().putAll(environment);
-    process = builder.start();
+    process =
+        Subprocess.of(words)
+            .in(directory)
+            .onlyEnvironment(Map.of("PATH", PATH, "LC_ALL", "C"))
+            .environment(environment)
+            .start();
     stderrReader = thread(this::readStderr);
     var _ = thread(() -> watch(guard));
   }
@@ -175,17 +177,6 @@ final class ChildProcess implements AutoCloseable {
   /// itself gets time to clean up: restic removes its lock.
   @Override
   public synchronized void close() {
-    if (!process.isAlive()) {
-      return;
-    }
-    var descendants = process.descendants().toList();
-    process.toHandle().destroy();
-    try {
-      var _ = process.waitFor(END_TIMEOUT);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    descendants.forEach(ProcessHandle::destroyForcibly);
-    process.toHandle().destroyForcibly();
+    Subprocess.kill(process, END_TIMEOUT);
   }
 }

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.data.copier.ChildProcess.Guard;
 import skep.model.ModelJson;
-import skep.seal.PrivateFiles;
 
 /// The copies on a node's disk. Thread-safe; one process at a time may write.
 ///
@@ -58,7 +59,7 @@ final class CopyStore {
   CopyStore(Path root, StoreDisk disk) throws IOException {
     this.root = root;
     this.disk = disk;
-    PrivateFiles.createDirectory(root);
+    Directories.createPrivate(root);
     for (var name : List.of("copies", "tmp", "home")) {
       Files.createDirectories(root.resolve(name));
     }
@@ -262,7 +263,7 @@ final class CopyStore {
   void commit(Path draft, WholeCopy copy) throws IOException {
     var directory = Files.createDirectories(directory(copy.name()));
     disk.rename(draft, directory(copy));
-    StoreDisk.force(root.resolve("copies"));
+    AtomicFile.sync(root.resolve("copies"));
     disk.write(directory.resolve(MANIFEST), ModelJson.bytes(copy));
   }
 

@@ -11,10 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
-import org.apache.commons.io.file.PathUtils;
+import skep.base.Directories;
 import skep.client.TransferStream;
 import skep.data.copier.ChildProcess.Guard;
-import skep.seal.PrivateFiles;
 
 /// Runs a {@link CopierProgram} for the daemon.
 final class ProgramRunner {
@@ -23,8 +22,8 @@ final class ProgramRunner {
   /// @param secrets a directory on a tmpfs; what an earlier process left in it is deleted
   ProgramRunner(Path secrets) throws IOException {
     this.secrets = secrets;
-    PrivateFiles.createDirectory(secrets);
-    PathUtils.cleanDirectory(secrets);
+    Directories.createPrivate(secrets);
+    Directories.deleteContents(secrets);
   }
 
   void run(CopierProgram program, Path directory, Path home, Guard guard, TransferStream daemon)
@@ -54,7 +53,7 @@ final class ProgramRunner {
         exit = child.await();
       }
     } finally {
-      PathUtils.deleteDirectory(files);
+      Directories.deleteTree(files);
     }
     RoundMessages.write(daemon, exit);
   }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.commons.io.output.ProxyOutputStream;
+import skep.base.AtomicFile;
 import skep.client.TransferStream;
 import skep.data.copier.ChildProcess.Guard;
 import skep.data.copier.CopierCalls.ReceiveCall;
@@ -112,7 +113,7 @@ final class RoundReceiver {
     for (var volume : call.volumes()) {
       Files.createDirectories(CopyStore.tree(draft).resolve(volume));
     }
-    StoreDisk.force(draft);
+    AtomicFile.sync(draft);
   }
 
   private void pass(Path tree, VolumePass pass) throws IOException {

@@ -1,11 +1,10 @@
 package skep.data.copier;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import skep.base.AtomicFile;
 import skep.data.copier.ChildProcess.Guard;
-import skep.seal.PrivateFiles;
 import skep.text.ByteSize;
 
 /// The durable steps of the store, and its free space. Tests make them fail.
@@ -14,7 +13,7 @@ class StoreDisk {
 
   /// Atomic and durable.
   void rename(Path from, Path to) throws IOException {
-    PrivateFiles.rename(from, to);
+    AtomicFile.rename(from, to);
   }
 
   /// Writes out the file system that has `path`.
@@ -50,14 +49,7 @@ class StoreDisk {
   final void write(Path file, byte[] content) throws IOException {
     var draft = file.resolveSibling(file.getFileName() + ".tmp");
     Files.write(draft, content);
-    force(draft);
+    AtomicFile.sync(draft);
     rename(draft, file);
-  }
-
-  /// Syncs one file or directory.
-  static void force(Path path) throws IOException {
-    try (var channel = FileChannel.open(path)) {
-      channel.force(true);
-    }
   }
 }

@@ -1,7 +1,6 @@
 package skep.data.files;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -28,8 +27,9 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.model.ProjectMount;
-import skep.seal.PrivateFiles;
 import skep.seal.SealKey;
 import skep.seal.SealKey.SealException;
 import skep.text.ByteSize;
@@ -147,8 +147,8 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
       throws IOException {
     lock.readLock().lock();
     try {
-      PrivateFiles.createDirectory(root);
-      PrivateFiles.createDirectory(directory);
+      Directories.createPrivate(root);
+      Directories.createPrivate(directory);
       requireRoom(missing.values().stream().mapToLong(Long::longValue).sum());
       var written = new ArrayList<Path>();
       for (var blob : missing.entrySet()) {
@@ -181,27 +181,27 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   /// Writes chunks that are sealed one by one; the last is shorter than the others, or empty.
   private Path seal(String name, long size, InputStream in) throws IOException {
-    var draft = Files.createTempFile(directory, "draft", "");
-    try {
-      var digest = FileTree.sha256();
-      try (var out = Files.newOutputStream(draft)) {
-        for (long index = 0; index <= size / CHUNK_BYTES; index++) {
-          int length = (int) Math.min(CHUNK_BYTES, size - index * CHUNK_BYTES);
-          var chunk = in.readNBytes(length);
-          if (chunk.length < length) {
-            throw new EOFException("the transfer ended early");
+    // The caller syncs all files in one go.
+    var file = AtomicFile.at(directory.resolve(name)).concurrent().unsynced();
+    return file.fill(
+        draft -> {
+          var digest = FileTree.sha256();
+          try (var out = Files.newOutputStream(draft)) {
+            for (long index = 0; index <= size / CHUNK_BYTES; index++) {
+              int length = (int) Math.min(CHUNK_BYTES, size - index * CHUNK_BYTES);
+              var chunk = in.readNBytes(length);
+              if (chunk.length < length) {
+                throw new EOFException("the transfer ended early");
+              }
+              digest.update(chunk);
+              out.write(key.seal(chunk, context(name, index)));
+            }
           }
-          digest.update(chunk);
-          out.write(key.seal(chunk, context(name, index)));
-        }
-      }
-      if (!ProjectMount.isTreeId(name) && !HexFormat.of().formatHex(digest.digest()).equals(name)) {
-        throw new IOException("a file changed while it was sent");
-      }
-      return Files.move(draft, directory.resolve(name), ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(draft);
-    }
+          if (!ProjectMount.isTreeId(name)
+              && !HexFormat.of().formatHex(digest.digest()).equals(name)) {
+            throw new IOException("a file changed while it was sent");
+          }
+        });
   }
 
   @Override
@@ -244,11 +244,11 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   void unpack(FileTree tree, int firstUserId) throws IOException {
     lock.readLock().lock();
     try {
-      PrivateFiles.createDirectory(unpacked);
+      Directories.createPrivate(unpacked);
       var draft = unpacked.resolve("draft-" + tree.id());
-      TreeWriter.deleteAll(draft);
+      Directories.deleteTree(draft);
       new TreeWriter(this, firstUserId).unpack(tree, draft);
-      PrivateFiles.rename(draft, unpacked.resolve(tree.id()));
+      AtomicFile.rename(draft, unpacked.resolve(tree.id()));
     } finally {
       lock.readLock().unlock();
     }
@@ -269,9 +269,9 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
         if (isExpired(name(tree), now)) {
           // A tree is whole or absent, also after a crash.
           var doomed = unpacked.resolve("removed");
-          TreeWriter.deleteAll(doomed);
+          Directories.deleteTree(doomed);
           if (Files.exists(tree)) {
-            TreeWriter.deleteAll(Files.move(tree, doomed, ATOMIC_MOVE));
+            Directories.deleteTree(AtomicFile.renameUnsynced(tree, doomed));
           }
         }
       }
@@ -284,7 +284,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   private void sweepSealed(Set<String> kept, Instant now) throws IOException {
     for (var other : list(root)) {
       if (name(other).startsWith(SEALED) && !other.equals(directory)) {
-        TreeWriter.deleteAll(other); // of an earlier membership, whose key is gone
+        Directories.deleteTree(other); // of an earlier membership, whose key is gone
       }
     }
     kept.forEach(id -> lastKept.put(id, now));
@@ -322,7 +322,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   /// For a node that has left its swarm.
   void clear() throws IOException {
-    TreeWriter.deleteAll(root);
+    Directories.deleteTree(root);
   }
 
   private static String name(Path file) {

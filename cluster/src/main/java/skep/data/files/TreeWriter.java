@@ -2,19 +2,15 @@ package skep.data.files;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import skep.base.AtomicFile;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
@@ -83,40 +79,7 @@ record TreeWriter(BlobSource blobs, int firstUserId) {
   /// Syncing after all files are written lets the kernel write them in one go.
   static void force(List<Path> paths) throws IOException {
     for (var path : paths) {
-      try (var channel = FileChannel.open(path, READ)) {
-        channel.force(true);
-      }
+      AtomicFile.sync(path);
     }
-  }
-
-  /// Deletes a directory with all that is in it; follows no link.
-  static void deleteAll(Path root) throws IOException {
-    if (Files.notExists(root, NOFOLLOW_LINKS)) {
-      return;
-    }
-    Files.walkFileTree(
-        root,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes unused)
-              throws IOException {
-            Files.setAttribute(directory, "unix:mode", 0700);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes unused)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path directory, IOException failure)
-              throws IOException {
-            Files.delete(directory);
-            return FileVisitResult.CONTINUE;
-          }
-        });
   }
 }

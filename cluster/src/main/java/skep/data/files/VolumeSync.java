@@ -1,7 +1,6 @@
 package skep.data.files;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -17,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.seal.PrivateFiles;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
@@ -84,14 +84,15 @@ final class VolumeSync {
   }
 
   private void save(long version, SortedMap<String, TreeEntry> base) throws IOException {
-    var draft = record.resolveSibling("skep-files.tmp");
-    try (var out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(draft)))) {
-      Files.setAttribute(draft, "unix:mode", 0600);
-      out.writeLong(version);
-      FileTree.write(base, out);
-    }
-    TreeWriter.force(List.of(draft));
-    PrivateFiles.rename(draft, record);
+    AtomicFile.at(record)
+        .fill(
+            draft -> {
+              try (var out =
+                  new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(draft)))) {
+                out.writeLong(version);
+                FileTree.write(base, out);
+              }
+            });
   }
 
   /// Changes nothing.
@@ -120,13 +121,12 @@ final class VolumeSync {
   /// longer empty.
   void fill(long version, FileTree seed, TreeWriter writer) throws IOException {
     Files.deleteIfExists(record);
-    TreeWriter.deleteAll(filling);
+    Directories.deleteTree(filling);
     writer.unpack(seed, filling);
     var base = new TreeMap<>(seed.entries());
     base.values().removeIf(entry -> entry.kind() == EntryKind.UNTRACKED);
     save(version, base);
-    Files.move(filling, data.root(), ATOMIC_MOVE);
-    TreeWriter.force(List.of(record.resolveSibling(".")));
+    AtomicFile.rename(filling, data.root());
   }
 
   /// Applies what does not conflict with a service's writes.
@@ -137,11 +137,11 @@ final class VolumeSync {
       throws IOException {
     if (Files.exists(filling)) {
       Files.deleteIfExists(record);
-      TreeWriter.deleteAll(filling);
+      Directories.deleteTree(filling);
     }
     var base = base();
-    TreeWriter.deleteAll(staging);
-    PrivateFiles.createDirectory(staging);
+    Directories.deleteTree(staging);
+    Directories.createPrivate(staging);
     // Writing takes long, so it comes before the comparison that counts.
     var staged = new TreeMap<String, Path>();
     stage(SyncPlan.of(base, wanted, data), wanted, writer, staged);
@@ -171,7 +171,7 @@ final class VolumeSync {
       }
     }
     save(version, plan.nextBase);
-    TreeWriter.deleteAll(staging);
+    Directories.deleteTree(staging);
     return List.copyOf(plan.conflicts);
   }
 
@@ -219,7 +219,7 @@ final class VolumeSync {
       path = FileTree.child(path, name);
       var found = data.attributes(path);
       if (found.isEmpty()) {
-        TreeWriter.deleteAll(staging);
+        Directories.deleteTree(staging);
         writer.write(TreeEntry.NEW_DIRECTORY, staging);
         data.moveIn(staging, path);
       } else if (found.get().isSymbolicLink()) {

@@ -9,7 +9,8 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import skep.command.HostCommand;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
 
 /// Makes published ports reach a server that binds only one of its container's addresses.
 ///
@@ -36,11 +37,11 @@ final class BoundAddresses {
     }
     var namespace = "--net=" + settings.getSandboxKey();
     var rules = rules(addresses, ports);
-    var result = HostCommand.runWith(rules, "nsenter", namespace, "nft", "-f", "-");
-    if (!result.isDone() && System.getenv("INVOCATION_ID") != null) {
+    var result = Subprocess.system("nsenter", namespace, "nft", "-f", "-").input(rules).run();
+    if (!result.isOk() && System.getenv("INVOCATION_ID") != null) {
       result = loadOutsideUnit(rules, running.getState().getPidLong());
     }
-    if (!result.isDone()) {
+    if (!result.isOk()) {
       LOG.log(
           Level.WARNING,
           "published ports of %s work only if it listens on 0.0.0.0: %s"
@@ -50,17 +51,18 @@ final class BoundAddresses {
 
   /// The daemon's unit does not see the Engine's namespace files where mounts are private, as in
   /// LXC, and may not open the namespace of another process.
-  private static HostCommand.Result loadOutsideUnit(String rules, @Nullable Long pid) {
-    return HostCommand.run(
-        "systemd-run",
-        "--quiet",
-        "--collect",
-        "--service-type=oneshot",
-        "--description=skep: published ports of a container",
-        "nsenter",
-        "--net=/proc/" + pid + "/ns/net",
-        "nft",
-        rules);
+  private static ProcessResult loadOutsideUnit(String rules, @Nullable Long pid) {
+    return Subprocess.system(
+            "systemd-run",
+            "--quiet",
+            "--collect",
+            "--service-type=oneshot",
+            "--description=skep: published ports of a container",
+            "nsenter",
+            "--net=/proc/" + pid + "/ns/net",
+            "nft",
+            rules)
+        .run();
   }
 
   /// Published target ports as nftables elements, `tcp . 80`.

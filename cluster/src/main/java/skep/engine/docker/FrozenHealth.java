@@ -9,11 +9,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Health;
 import skep.model.Fields;
 import skep.model.ModelJson;
-import skep.seal.PrivateFiles;
 
 /// A health check cannot run in a frozen container, and Docker counts that as a failure. This
 /// discounts the checks that the last freeze can have failed. The freeze is kept in a file, because
@@ -43,9 +44,9 @@ final class FrozenHealth {
   }
 
   void note(String containerId, Instant start, Duration length) throws IOException {
-    PrivateFiles.createDirectory(directory);
-    PrivateFiles.write(
-        directory.resolve(containerId), ModelJson.write(new NotedFreeze(start, length)));
+    Directories.createPrivate(directory);
+    AtomicFile.at(directory.resolve(containerId))
+        .write(ModelJson.write(new NotedFreeze(start, length)));
   }
 
   void forget(String containerId) {

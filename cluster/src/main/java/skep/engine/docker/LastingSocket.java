@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 
 /// A socket that outlives the daemon, for containers that can mount a file only. systemd listens
 /// there, and its proxy connects each client with the socket that the daemon has at that moment.
@@ -35,24 +35,25 @@ final class LastingSocket {
     var lasting = directory.resolve(name + ".sock");
     var unit = "skep-socket-" + name;
     var isListening =
-        HostCommand.run("systemctl", "is-active", "--quiet", unit + ".socket").isDone();
+        Subprocess.system("systemctl", "is-active", "--quiet", unit + ".socket").run().isOk();
     if (isListening && Files.exists(lasting)) {
       return Optional.of(lasting);
     }
     if (isListening) {
-      HostCommand.run("systemctl", "stop", unit + ".socket", unit + ".service");
+      Subprocess.system("systemctl", "stop", unit + ".socket", unit + ".service").run();
     }
     var started =
-        HostCommand.run(
-            "systemd-run",
-            "--quiet",
-            "--unit=" + unit,
-            "--description=skep's API for containers with read-only files",
-            "--socket-property=ListenStream=" + lasting,
-            "--socket-property=SocketMode=0660",
-            proxy.toString(),
-            socket.toString());
-    if (!started.isDone()) {
+        Subprocess.system(
+                "systemd-run",
+                "--quiet",
+                "--unit=" + unit,
+                "--description=skep's API for containers with read-only files",
+                "--socket-property=ListenStream=" + lasting,
+                "--socket-property=SocketMode=0660",
+                proxy.toString(),
+                socket.toString())
+            .run();
+    if (!started.isOk()) {
       LOG.log(Level.WARNING, "no socket that outlives this daemon: " + started.why());
       return Optional.empty();
     }

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import skep.base.AtomicFile;
 import skep.engine.Engine.EngineException;
 import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.Volume.Marker;
-import skep.seal.PrivateFiles;
 
 /// Markers as files: `DATA_ROOT/volumes/NAME/skep.json`, beside the directory `_data` that
 /// containers see. Docker deletes the file with the volume.
@@ -56,7 +56,7 @@ final class MarkerFiles {
   void write(DockerVolume volume, Marker marker) {
     var content = new Content(marker, bound(volume).map(Directory::inode));
     try {
-      PrivateFiles.write(file(volume), ModelJson.write(content) + "\n");
+      AtomicFile.at(file(volume)).write(ModelJson.write(content) + "\n");
     } catch (IOException e) {
       throw new EngineException(
           EngineException.Kind.REFUSED, "cannot write " + file(volume) + ": " + e.getMessage());
@@ -69,7 +69,7 @@ final class MarkerFiles {
     try {
       if (Files.exists(file)) {
         var removed = file.resolveSibling("skep.json.tmp");
-        PrivateFiles.rename(file, removed);
+        AtomicFile.rename(file, removed);
         Files.delete(removed);
       }
     } catch (IOException e) {

@@ -5,7 +5,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import skep.base.AtomicFile;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskContainer;
 import skep.model.ContainerSpec.Mount;
@@ -93,15 +93,15 @@ final class TaskFiles {
   /// A file of an earlier attempt is replaced whole, since a container may have it already.
   private static void write(Path path, byte[] bytes, FileReference file, int firstUserId)
       throws IOException {
-    var draft = path.resolveSibling(path.getFileName() + ".new");
-    Files.deleteIfExists(draft);
-    Files.createFile(
-        draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.write(draft, bytes);
-    Files.setAttribute(draft, "unix:uid", firstUserId + id(file.file().uid()));
-    Files.setAttribute(draft, "unix:gid", firstUserId + id(file.file().gid()));
-    Files.setAttribute(draft, "unix:mode", file.file().mode());
-    Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.at(path)
+        .unsynced()
+        .fill(
+            draft -> {
+              Files.write(draft, bytes);
+              Files.setAttribute(draft, "unix:uid", firstUserId + id(file.file().uid()));
+              Files.setAttribute(draft, "unix:gid", firstUserId + id(file.file().gid()));
+              Files.setAttribute(draft, "unix:mode", file.file().mode());
+            });
   }
 
   private static int id(String text) {

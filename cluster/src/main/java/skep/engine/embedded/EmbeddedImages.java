@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.io.FileUtils;
+import skep.base.Directories;
 import skep.engine.EngineImages;
 import skep.oci.ArchiveWriter;
 import skep.oci.ImageConfig;
@@ -121,7 +122,7 @@ final class EmbeddedImages implements EngineImages {
 
   synchronized void close() {
     byTag.clear();
-    directory.ifPresent(path -> FileUtils.deleteQuietly(path.toFile()));
+    directory.ifPresent(Directories::deleteTreeQuietly);
     directory = Optional.empty();
   }
 }

@@ -5,9 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
 import skep.client.Probe;
 import skep.client.Probe.Result;
-import skep.command.HostCommand;
 import skep.firewall.rules.Masquerading;
 
 /// Checks that containers have a way out, from the kernel's rules at the time of its creation: skep
@@ -15,9 +16,10 @@ import skep.firewall.rules.Masquerading;
 public final class EgressProbe {
   private static final Path IP_FORWARD = Path.of("/proc/sys/net/ipv4/ip_forward");
 
-  private final HostCommand.Result iptables = HostCommand.run("iptables", "-w", "-t", "nat", "-S");
-  private final HostCommand.Result nft = HostCommand.run("nft", "-st", "list", "ruleset");
-  private final String addresses = HostCommand.run("ip", "-o", "-4", "address").output();
+  private final ProcessResult iptables =
+      Subprocess.system("iptables", "-w", "-t", "nat", "-S").run();
+  private final ProcessResult nft = Subprocess.system("nft", "-st", "list", "ruleset").run();
+  private final String addresses = Subprocess.system("ip", "-o", "-4", "address").run().stdout();
 
   /// Runs a {@link Probe#EGRESS}.
   public Result run(Probe probe) {
@@ -32,10 +34,10 @@ public final class EgressProbe {
     } catch (IOException _) {
       return probe.result(Result.NOT_RUN, "cannot read " + IP_FORWARD);
     }
-    if (new Masquerading(iptables.output() + nft.output()).covers(gateway.get())) {
+    if (new Masquerading(iptables.stdout() + nft.stdout()).covers(gateway.get())) {
       return probe.result(Result.OK, "");
     }
-    return iptables.isDone() || nft.isDone()
+    return iptables.isOk() || nft.isOk()
         ? probe.result(Result.FAILED, "")
         : probe.result(Result.NOT_RUN, iptables.why());
   }

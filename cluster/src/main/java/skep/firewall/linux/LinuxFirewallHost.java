@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 import skep.firewall.rules.Firewalld;
 import skep.firewall.rules.PortRange;
 import skep.firewall.rules.Ruleset;
@@ -78,14 +78,14 @@ final class LinuxFirewallHost implements FirewallHost {
   }
 
   private static boolean hasChain(String name) {
-    return HostCommand.runFor(TIMEOUT, List.of("iptables", "-w", "-S", name)).isDone();
+    return Subprocess.system("iptables", "-w", "-S", name).timeout(TIMEOUT).run().isOk();
   }
 
   /// With either of firewalld's backends; empty when it does not filter.
   private static String loadedByFirewalld() throws IOException {
-    var table = HostCommand.runFor(TIMEOUT, List.of("nft", "-st", "list table inet firewalld"));
-    if (table.isDone() && table.output().contains("hook input")) {
-      return table.output();
+    var table = Subprocess.system("nft", "-st", "list table inet firewalld").timeout(TIMEOUT).run();
+    if (table.isOk() && table.stdout().contains("hook input")) {
+      return table.stdout();
     }
     return hasChain("INPUT_ZONES") ? output(List.of("iptables", "-w", "-S")) : "";
   }
@@ -131,19 +131,21 @@ final class LinuxFirewallHost implements FirewallHost {
   }
 
   private static String output(List<String> command) throws IOException {
-    var result = HostCommand.runFor(TIMEOUT, command);
-    if (!result.isDone()) {
+    var result = Subprocess.system(command).timeout(TIMEOUT).run();
+    if (!result.isOk()) {
       // Warnings and tracebacks come before the error.
-      var error = result.output().strip().lines().reduce((_, last) -> last).orElse(result.why());
+      var text = result.stderr().isBlank() ? result.stdout() : result.stderr();
+      var error = text.strip().lines().reduce((_, last) -> last).orElse(result.why());
       throw new IOException(command.getFirst() + ": " + error);
     }
-    return result.output();
+    return result.stdout();
   }
 
   /// Docker takes the host ports of tasks from the kernel's ephemeral range.
   @Override
   public List<PortRange> dataPorts() {
-    var devices = HostCommand.run("ip", "-d", "-o", "link", "show", "type", "vxlan").output();
+    var devices =
+        Subprocess.system("ip", "-d", "-o", "link", "show", "type", "vxlan").run().stdout();
     find(" skx-.* dstport (\\d+)", devices)
         .ifPresent(device -> vxlanPort = Integer.parseInt(device.group(1)));
     var range = find("(\\d+)\\s+(\\d+)", textOrEmpty("/proc/sys/net/ipv4/ip_local_port_range"));

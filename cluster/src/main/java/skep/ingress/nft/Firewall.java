@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import skep.command.HostCommand;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
 
 /// The parts of this node's firewall and routing that the data path changes, through programs that
 /// every Docker host has. One thread at a time.
@@ -22,16 +23,16 @@ final class Firewall {
 
   /// Loads a file of {@link Rules} atomically; returns the reason if that failed.
   Optional<String> load(String rules) {
-    return failure(HostCommand.runWith(rules, "nft", "-f", "-"));
+    return failure(Subprocess.system("nft", "-f", "-").input(rules).run());
   }
 
   boolean hasChain(String table, String chain) {
-    return HostCommand.run("nft", "list", "chain", "ip", table, chain).isDone();
+    return Subprocess.system("nft", "list", "chain", "ip", table, chain).run().isOk();
   }
 
   /// Succeeds if there is no such table.
   void deleteTable(String table) {
-    HostCommand.run("nft", "delete", "table", "ip", table);
+    Subprocess.system("nft", "delete", "table", "ip", table).run();
   }
 
   /// Makes the node forward what the rules redirect; returns the reason if that failed. Docker's
@@ -39,7 +40,7 @@ final class Firewall {
   /// does not override that.
   Optional<String> letThrough() {
     // Engine 29 with `"firewall-backend": "nftables"` ignores DOCKER-USER, even if one is left.
-    if (HostCommand.run("nft", "list", "table", "ip", "docker-bridges").isDone()) {
+    if (Subprocess.system("nft", "list", "table", "ip", "docker-bridges").run().isOk()) {
       return Optional.of("the nftables backend of the Docker Engine is not supported");
     }
     try {
@@ -49,11 +50,11 @@ final class Firewall {
     } catch (IOException e) {
       return Optional.of(IP_FORWARD + " cannot be read: " + e.getMessage());
     }
-    if (iptables("-C", ACCEPT).isDone()) {
+    if (iptables("-C", ACCEPT).isOk()) {
       return Optional.empty();
     }
     var inserted = iptables("-I", ACCEPT);
-    if (inserted.isDone() || forwardsAll()) {
+    if (inserted.isOk() || forwardsAll()) {
       return Optional.empty();
     }
     return failure(inserted);
@@ -65,51 +66,54 @@ final class Firewall {
 
   /// Whether conntrack can delete entries. Without that, UDP clients stay with a removed task.
   boolean canForget() {
-    return HostCommand.run("conntrack", "--version").isDone();
+    return Subprocess.system("conntrack", "--version").run().isOk();
   }
 
   /// Deletes the conntrack entries between clients of `published` and a task, so the next packet
   /// counts as new.
   void forget(String protocol, int published, Acceleration.Destination destination) {
-    HostCommand.run(
-        "conntrack",
-        "-D",
-        "-p",
-        protocol,
-        "--orig-port-dst",
-        Integer.toString(published),
-        "--dst-nat",
-        destination.ip());
+    Subprocess.system(
+            "conntrack",
+            "-D",
+            "-p",
+            protocol,
+            "--orig-port-dst",
+            Integer.toString(published),
+            "--dst-nat",
+            destination.ip())
+        .run();
   }
 
   /// Routes packets marked by {@link Rules#source} to this node; returns the reason if that failed.
   Optional<String> routeSources() {
-    var rules = HostCommand.run("ip", "rule", "list", "fwmark", SOURCE_MARK);
-    if (rules.isDone() && rules.output().contains(SOURCE_ROUTES)) {
+    var rules = Subprocess.system("ip", "rule", "list", "fwmark", SOURCE_MARK).run();
+    if (rules.isOk() && rules.stdout().contains(SOURCE_ROUTES)) {
       return Optional.empty();
     }
     var routed =
-        HostCommand.run(
-            "ip", "route", "replace", "local", "0.0.0.0/0", "dev", "lo", "table", SOURCE_ROUTES);
-    return routed.isDone()
+        Subprocess.system(
+                "ip", "route", "replace", "local", "0.0.0.0/0", "dev", "lo", "table", SOURCE_ROUTES)
+            .run();
+    return routed.isOk()
         ? failure(
-            HostCommand.run("ip", "rule", "add", "fwmark", SOURCE_MARK, "lookup", SOURCE_ROUTES))
+            Subprocess.system("ip", "rule", "add", "fwmark", SOURCE_MARK, "lookup", SOURCE_ROUTES)
+                .run())
         : failure(routed);
   }
 
   void routeSourcesNoMore() {
-    HostCommand.run("ip", "rule", "del", "fwmark", SOURCE_MARK, "lookup", SOURCE_ROUTES);
-    HostCommand.run("ip", "route", "flush", "table", SOURCE_ROUTES);
+    Subprocess.system("ip", "rule", "del", "fwmark", SOURCE_MARK, "lookup", SOURCE_ROUTES).run();
+    Subprocess.system("ip", "route", "flush", "table", SOURCE_ROUTES).run();
   }
 
   /// The network interfaces of this node's containers.
   SortedSet<String> bridges() {
     // 3: docker0: <BROADCAST,MULTICAST,UP,LOWER_UP> ...
-    var listed = HostCommand.run("ip", "-o", "link", "show", "type", "bridge");
+    var listed = Subprocess.system("ip", "-o", "link", "show", "type", "bridge").run();
     var bridges = new TreeSet<String>();
-    for (var line : listed.output().lines().toList()) {
+    for (var line : listed.stdout().lines().toList()) {
       var words = line.split(": ");
-      if (listed.isDone() && words.length > 2) {
+      if (listed.isOk() && words.length > 2) {
         bridges.add(words[1]);
       }
     }
@@ -118,20 +122,23 @@ final class Firewall {
 
   /// Whether this host has no Docker rules and forwards everything.
   private static boolean forwardsAll() {
-    var rules = HostCommand.run("iptables", "-w", "-S", "FORWARD");
-    return rules.isDone() && rules.output().strip().equals("-P FORWARD ACCEPT");
+    var rules = Subprocess.system("iptables", "-w", "-S", "FORWARD").run();
+    // A warning says that there are legacy tables too, which may drop packets.
+    return rules.isOk()
+        && rules.stderr().isEmpty()
+        && rules.stdout().strip().equals("-P FORWARD ACCEPT");
   }
 
-  private static HostCommand.Result iptables(String verb, String... rule) {
+  private static ProcessResult iptables(String verb, String... rule) {
     var words = new String[rule.length + 3];
     words[0] = "iptables";
     words[1] = "-w";
     words[2] = verb;
     System.arraycopy(rule, 0, words, 3, rule.length);
-    return HostCommand.run(words);
+    return Subprocess.system(words).run();
   }
 
-  private static Optional<String> failure(HostCommand.Result result) {
-    return result.isDone() ? Optional.empty() : Optional.of(result.why());
+  private static Optional<String> failure(ProcessResult result) {
+    return result.isOk() ? Optional.empty() : Optional.of(result.why());
   }
 }

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 import skep.ingress.table.IngressFacts.Stranger;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Node;
@@ -43,20 +43,20 @@ public final class TaskPortGuard {
       remove();
       return Optional.empty();
     }
-    var loaded = HostCommand.runWith(rules(ports, numeric), "nft", "-f", "-");
-    return loaded.isDone() ? Optional.empty() : Optional.of(loaded.why());
+    var loaded = Subprocess.system("nft", "-f", "-").input(rules(ports, numeric)).run();
+    return loaded.isOk() ? Optional.empty() : Optional.of(loaded.why());
   }
 
   /// Hosts that were blocked in the last hour, sorted by address and port; empty when the rules are
   /// gone.
   public Optional<List<Stranger>> strangers() {
-    var listed = HostCommand.run("nft", "list", "table", "inet", TABLE);
-    return listed.isDone() ? Optional.of(strangers(listed.output())) : Optional.empty();
+    var listed = Subprocess.system("nft", "list", "table", "inet", TABLE).run();
+    return listed.isOk() ? Optional.of(strangers(listed.stdout())) : Optional.empty();
   }
 
   /// Removes all restrictions.
   public void remove() {
-    HostCommand.run("nft", "delete", "table", "inet", TABLE);
+    Subprocess.system("nft", "delete", "table", "inet", TABLE).run();
   }
 
   /// Replaces the table atomically, whether or not it exists; keeps its counters.

@@ -4,6 +4,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import skep.base.Backoff;
 import skep.manager.jobs.Notifier.Delivery;
 
 /// Retry policy of a webhook: exponential backoff, the receiver's `Retry-After`, and when to drop a
@@ -35,7 +36,7 @@ final class NoticeRetries {
         id -> LOG.log(Level.WARNING, "webhook: dropped notice " + id + ": " + delivery.problem()));
 
     failures = delivery.received().isEmpty() && dropped.isEmpty() ? failures + 1 : 0;
-    long backoff = Math.min(1L << Math.min(failures, 16), MAX_BACKOFF.toSeconds());
+    long backoff = Backoff.delay(Duration.ofSeconds(1), MAX_BACKOFF, failures).toSeconds();
     long delay =
         Math.clamp(delivery.retryAfter().toSeconds(), backoff, MAX_RETRY_AFTER.toSeconds());
     nextTry = delivery.problem().isEmpty() ? Instant.EPOCH : now.plusSeconds(delay);

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.BiConsumer;
+import skep.base.AtomicFile;
 import skep.model.Certificate;
 import skep.model.ModelJson;
-import skep.seal.PrivateFiles;
 import skep.seal.SealKey;
 
 /// The web certificates and keys that this node serves, sealed by the node's data key. It is a copy
@@ -51,7 +51,7 @@ record CertificateFile(Path file, SealKey key) {
         Files.deleteIfExists(file);
       } else {
         var sealed = key.seal(ModelJson.bytes(new Kept(swarmId, certificates)), CONTEXT);
-        PrivateFiles.write(file, Base64.getEncoder().encodeToString(sealed) + "\n");
+        AtomicFile.at(file).write(Base64.getEncoder().encodeToString(sealed) + "\n");
       }
     } catch (IOException e) {
       LOG.log(Level.WARNING, () -> "web certificates could not be saved: " + e);

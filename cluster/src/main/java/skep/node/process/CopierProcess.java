@@ -30,13 +30,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.base.AtomicFile;
+import skep.base.Directories;
+import skep.base.Subprocess;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
-import skep.command.HostCommand;
 import skep.data.copier.CopierServer;
 import skep.log.DaemonLog;
 import skep.node.state.NodeSettings;
-import skep.seal.PrivateFiles;
 
 /// The process of the {@link CopierServer}, `skep __copier DIRECTORY INSTANCE`. It is started for
 /// the first call: as a transient unit if the daemon is a systemd service, otherwise as a child. It
@@ -162,8 +163,8 @@ public final class CopierProcess implements DaemonDialer {
 
   private Running start() throws IOException {
     var instance = "%08x".formatted(ThreadLocalRandom.current().nextInt());
-    PrivateFiles.createDirectory(directory);
-    PrivateFiles.write(directory.resolve("launch.sh"), launcher.get());
+    Directories.createPrivate(directory);
+    AtomicFile.at(directory.resolve("launch.sh")).write(launcher.get());
     var child = launch(instance);
     var socket = socket(directory, instance);
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
@@ -209,8 +210,8 @@ public final class CopierProcess implements DaemonDialer {
       UNIT.forEach(property -> command.add("--property=" + property));
       environment.forEach((name, value) -> command.add("--setenv=" + name + "=" + value));
       command.addAll(program);
-      var started = HostCommand.run(command.toArray(String[]::new));
-      if (started.isDone()) {
+      var started = Subprocess.system(command).run();
+      if (started.isOk()) {
         return Optional.empty();
       }
       if (Thread.currentThread().isInterrupted()) {
@@ -218,15 +219,14 @@ public final class CopierProcess implements DaemonDialer {
       }
       LOG.log(Level.WARNING, "starting the copier without systemd: " + started.why());
     }
-    var builder =
-        new ProcessBuilder(program)
-            .directory(new File("/"))
-            .redirectInput(new File("/dev/null"))
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.INHERIT);
-    builder.environment().clear();
-    builder.environment().putAll(environment);
-    return Optional.of(builder.start());
+    return Optional.of(
+        Subprocess.of(program)
+            .in(Path.of("/"))
+            .stdin(Subprocess.NO_INPUT)
+            .stdout(Redirect.DISCARD)
+            .stderr(Redirect.INHERIT)
+            .onlyEnvironment(environment)
+            .start());
   }
 
   private static Path socket(Path directory, String instance) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import skep.agent.Ingress;
+import skep.base.AtomicFile;
 import skep.firewall.linux.HostFirewall;
 import skep.firewall.rules.FirewallState;
 import skep.ingress.DataPath;
@@ -356,9 +356,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
         Files.deleteIfExists(file);
         return;
       }
-      var next = kept.get().resolveSibling(kept.get().getFileName() + ".new");
-      Files.write(next, ModelJson.bytes(table));
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.at(file).permissionsByUmask().unsynced().write(ModelJson.bytes(table));
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the table of published ports could not be saved: " + e);
     }

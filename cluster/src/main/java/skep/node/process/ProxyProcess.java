@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.ingress.control.ProxyConnection;
 import skep.ingress.control.ProxyFiles;
 import skep.ingress.control.ProxyRequest;
@@ -17,7 +19,6 @@ import skep.ingress.linux.ListenerOffer;
 import skep.ingress.linux.ListeningSockets;
 import skep.model.ModelJson;
 import skep.node.state.NodeSettings;
-import skep.seal.PrivateFiles;
 
 /// This node's proxy process as the daemon sees it: finds the one that runs, starts one of this
 /// build, and drains the others. Thread-safe.
@@ -96,12 +97,12 @@ public final class ProxyProcess {
   }
 
   private Optional<ProxyConnection> start(String instance) throws IOException {
-    PrivateFiles.createDirectory(files.directory());
+    Directories.createPrivate(files.directory());
     if (fromSystemd.hasInherited() && offer.isEmpty()) {
       offer = Optional.of(new ListenerOffer(files.listeners(DAEMON)));
       offer.get().start(fromSystemd);
     }
-    PrivateFiles.write(files.current(), instance);
+    AtomicFile.at(files.current()).write(instance);
     supervisor.start(instance);
     long started = System.nanoTime();
     startedNanos = Optional.of(started);
@@ -136,7 +137,7 @@ public final class ProxyProcess {
   /// are saved only where they stay in memory.
   synchronized void save(ProxyRequest request) {
     try {
-      PrivateFiles.createDirectory(files.directory());
+      Directories.createPrivate(files.directory());
       if (request.table().isPresent()) {
         files.write(files.table(), ModelJson.bytes(request));
       } else if (Files.getFileStore(files.directory()).type().equals("tmpfs")) {

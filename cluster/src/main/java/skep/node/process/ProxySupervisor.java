@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
-import skep.command.HostCommand;
-import skep.seal.PrivateFiles;
+import skep.base.AtomicFile;
+import skep.base.Subprocess;
 
 /// Starts the proxy through the launcher, with the daemon's jar and Java, so that it outlives the
 /// daemon and is restarted when it dies: as a transient unit if the daemon is a systemd service,
@@ -134,11 +134,11 @@ public final class ProxySupervisor implements ProxyProcess.Supervisor {
 
   @Override
   public void start(String instance) throws IOException {
-    PrivateFiles.write(script(), launcher.get());
+    AtomicFile.at(script()).write(launcher.get());
     Files.createDirectories(cache);
     if (isService) {
-      var started = HostCommand.run(unitCommand(instance).toArray(String[]::new));
-      if (started.isDone()) {
+      var started = Subprocess.system(unitCommand(instance)).run();
+      if (started.isOk()) {
         return;
       }
       LOG.log(
@@ -151,15 +151,13 @@ public final class ProxySupervisor implements ProxyProcess.Supervisor {
     }
     command.addAll(List.of("/bin/sh", "-c", LOOP));
     command.addAll(arguments(instance));
-    var builder =
-        new ProcessBuilder(command)
-            .directory(new File("/"))
-            .redirectInput(new File("/dev/null"))
-            .redirectOutput(Redirect.appendTo(log().toFile()))
-            .redirectErrorStream(true);
-    builder.environment().clear();
-    builder.environment().putAll(environment);
-    builder.start();
+    Subprocess.of(command)
+        .in(Path.of("/"))
+        .stdin(Subprocess.NO_INPUT)
+        .stdout(Redirect.appendTo(log().toFile()))
+        .mergeStderr()
+        .onlyEnvironment(environment)
+        .start();
   }
 
   private List<String> unitCommand(String instance) {
@@ -181,7 +179,7 @@ public final class ProxySupervisor implements ProxyProcess.Supervisor {
   @Override
   public void kill(String instance) {
     if (isService) {
-      HostCommand.run("systemctl", "kill", "--signal=KILL", unit(instance));
+      Subprocess.system("systemctl", "kill", "--signal=KILL", unit(instance)).run();
     }
     var end = " __" + program.name() + " " + directory + " " + instance;
     try (var processes = ProcessHandle.allProcesses()) {

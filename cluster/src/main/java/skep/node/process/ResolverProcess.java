@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.log.DaemonLog;
 import skep.node.state.NodeSettings;
 import skep.overlay.linux.StandbyResolver;
-import skep.seal.PrivateFiles;
 
 /// The process of the {@link StandbyResolver}, `skep __resolver DIRECTORY INSTANCE`. In its
 /// directory, the file `current` names the instance that is to run, its node and its table; any
@@ -57,9 +58,9 @@ public final class ResolverProcess {
       }
       var instance = prefix + "%04x".formatted(ThreadLocalRandom.current().nextInt(1 << 16));
       startedNanos = Optional.of(System.nanoTime());
-      PrivateFiles.createDirectory(directory);
-      PrivateFiles.write(
-          directory.resolve("current"), String.join("\n", instance, nodeId, table.toString()));
+      Directories.createPrivate(directory);
+      AtomicFile.at(directory.resolve("current"))
+          .write(String.join("\n", instance, nodeId, table.toString()));
       supervisor.start(instance);
     } catch (IOException e) {
       LOG.log(Level.WARNING, "names will not resolve while this daemon restarts: " + e);

@@ -3,9 +3,9 @@ package skep.node.state;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import skep.base.AtomicFile;
 import skep.model.Epoch;
 import skep.model.ModelJson;
-import skep.seal.PrivateFiles;
 
 /// The newest epoch of the swarm this node has seen: `epoch.json` in the state directory. It only
 /// ever grows, whatever the manager's log beside it says. Missing: the first. Thread-safe.
@@ -45,7 +45,7 @@ public final class EpochFile {
     if (!seen.isNewerThan(newest)) {
       return;
     }
-    PrivateFiles.write(file, ModelJson.write(seen));
+    AtomicFile.at(file).write(ModelJson.write(seen));
     newest = seen;
   }
 }

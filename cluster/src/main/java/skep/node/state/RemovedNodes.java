@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import skep.seal.PrivateFiles;
+import skep.base.AtomicFile;
 
 /// The nodes that were shut out of the swarm, as this node last heard; asked in each handshake, so
 /// it answers from memory. On disk too: a manager that was removed must not be believed by a worker
@@ -49,7 +49,7 @@ public final class RemovedNodes implements Predicate<String> {
   /// Writes them down.
   synchronized void save() {
     try {
-      PrivateFiles.write(file, String.join("\n", ids));
+      AtomicFile.at(file).write(String.join("\n", ids));
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the list of removed nodes could not be saved in " + file, e);
     }

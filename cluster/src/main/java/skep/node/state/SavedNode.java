@@ -11,11 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.api.Admission.JoinAnswer;
+import skep.base.AtomicFile;
 import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.node.address.Addresses;
 import skep.node.address.HostPort;
-import skep.seal.PrivateFiles;
 
 /// Notes that a node of a swarm needs to start again, beside its certificate: `node.json` in the
 /// state directory. Holds no secret.
@@ -78,7 +78,7 @@ public record SavedNode(
 
   /// Replaces the file so that a crash leaves the old one or this one.
   public void save(Path directory) throws IOException {
-    PrivateFiles.write(directory.resolve(FILE), ModelJson.write(this));
+    AtomicFile.at(directory.resolve(FILE)).write(ModelJson.write(this));
   }
 
   public SavedNode withManagers(List<String> addresses) {

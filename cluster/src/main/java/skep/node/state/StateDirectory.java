@@ -15,8 +15,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
 import java.util.List;
+import skep.base.Directories;
 import skep.ca.NodeIdentity;
 import skep.raft.DirectoryStorage;
 import skep.raft.LogStorage;
@@ -78,7 +78,7 @@ public record StateDirectory(Path path) {
     make();
     Files.write(path.resolve(MARK), new byte[0]);
     for (var part : parts()) {
-      delete(part);
+      Directories.deleteTree(part);
     }
     finish();
   }
@@ -138,7 +138,7 @@ public record StateDirectory(Path path) {
   /// Removes a manager's log: for a raft id that is never used again, or before the first of a new
   /// one.
   public void forgetLog() throws IOException {
-    delete(raft());
+    Directories.deleteTree(raft());
   }
 
   /// As {@link #forgetLog}, but a damaged log is moved to a directory of its own: it may hold what
@@ -208,16 +208,5 @@ public record StateDirectory(Path path) {
   private void make() throws IOException {
     Files.createDirectories(path);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
-  }
-
-  private static void delete(Path part) throws IOException {
-    if (!Files.exists(part)) {
-      return;
-    }
-    try (var paths = Files.walk(part)) {
-      for (var each : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
   }
 }

@@ -5,7 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import skep.command.HostCommand;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
 
 /// A firewall rule that accepts packets which stay on a bridge of an overlay network. Hosts with
 /// `br_netfilter` send these through all of Docker's rules, some for each network, and Docker
@@ -20,9 +21,12 @@ final class BridgedPackets {
   /// Adds the rule after those of the host's operator, unless it is there. Not on hosts that do not
   /// filter such packets, where the rule itself would make the kernel begin to.
   static void accept() {
-    var listed = isFiltering() ? iptables("-S", "") : new HostCommand.Result(1, "");
-    var rules = listed.output().lines().filter(line -> line.startsWith("-A ")).toList();
-    if (listed.isDone() && !rules.contains("-A %s %s".formatted(CHAIN, RULE))) {
+    if (!isFiltering()) {
+      return;
+    }
+    var listed = iptables("-S", "");
+    var rules = listed.stdout().lines().filter(line -> line.startsWith("-A ")).toList();
+    if (listed.isOk() && !rules.contains("-A %s %s".formatted(CHAIN, RULE))) {
       int last = rules.indexOf("-A %s -j RETURN".formatted(CHAIN));
       iptables("-I", (last < 0 ? rules.size() : last) + 1 + " " + RULE);
     }
@@ -42,9 +46,9 @@ final class BridgedPackets {
     }
   }
 
-  private static HostCommand.Result iptables(String verb, String rest) {
+  private static ProcessResult iptables(String verb, String rest) {
     var words = new ArrayList<>(List.of("iptables", "-w", verb, CHAIN));
     words.addAll(rest.isEmpty() ? List.of() : List.of(rest.split(" ")));
-    return HostCommand.run(words.toArray(String[]::new));
+    return Subprocess.system(words).run();
   }
 }

@@ -6,7 +6,6 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.command.HostCommand;
+import skep.base.AtomicFile;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
 import skep.engine.Engine;
 import skep.engine.Engine.Connection;
 import skep.engine.Engine.EngineException;
@@ -157,9 +158,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         Files.deleteIfExists(kept);
         return;
       }
-      var written = kept.resolveSibling(kept.getFileName() + ".new");
-      Files.write(written, ModelJson.bytes(table));
-      Files.move(written, kept, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.at(kept).permissionsByUmask().unsynced().write(ModelJson.bytes(table));
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the table of networks could not be saved: " + e);
     }
@@ -268,8 +267,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     }
     if (hasStandbyRules.isEmpty()) {
       var loaded = StandbyResolver.loadRules();
-      hasStandbyRules = Optional.of(loaded.isDone());
-      if (!loaded.isDone()) {
+      hasStandbyRules = Optional.of(loaded.isOk());
+      if (!loaded.isOk()) {
         LOG.log(Level.WARNING, "lookups will wait while this daemon restarts: " + loaded.why());
       }
     }
@@ -538,7 +537,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         LOG.log(Level.DEBUG, () -> "networks:\n" + plan);
       }
       // Before the devices, so that no packet of another host gets in.
-      plan.rules().ifPresent(rules -> done(HostCommand.runWith(rules.text(), "nft", "-f", "-")));
+      plan.rules()
+          .ifPresent(rules -> done(Subprocess.system("nft", "-f", "-").input(rules.text()).run()));
       wireGuard.serve(tunnel, has.legs().containsKey(WireGuard.DEVICE));
       servePorts(tunnel);
       for (var steps : plan.networks()) {
@@ -597,28 +597,32 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private NodeNetworks look() {
     // Answers while the programs run.
     var bridges = engine.networks();
-    var host = HostCommand.runWith("link show\naddr show\n", "ip", "-o", "-d", "-batch", "-");
-    if (!host.isDone() && table.networks().isEmpty()) {
+    var host =
+        Subprocess.system("ip", "-o", "-d", "-batch", "-").input("link show\naddr show\n").run();
+    if (!host.isOk() && table.networks().isEmpty()) {
       // Without iproute2, nothing was ever built.
       return NodeNetworks.parse(ask(bridges), "", "", "", "");
     }
-    var guard = HostCommand.run("nft", "list table inet skep_vxlan; list table bridge skep");
-    var rules = RULES.matcher(guard.output());
-    var fdb = done(HostCommand.run("bridge", "fdb", "show"));
+    var guard =
+        Subprocess.system("nft", "list table inet skep_vxlan; list table bridge skep").run();
+    var rules = RULES.matcher(guard.stdout());
+    var fdb = done(Subprocess.system("bridge", "fdb", "show").run());
     deleteStaleEntries(fdb);
     return NodeNetworks.parse(
         ask(bridges),
         done(host),
         fdb,
         Files.exists(NAMESPACE) ? done(inside("", "ip", "-o", "addr", "show")) : "",
-        guard.isDone() && rules.find() ? rules.group(1) : "");
+        guard.isOk() && rules.find() ? rules.group(1) : "");
   }
 
   /// A failure is no problem: an entry may have expired or been learned again meanwhile.
   private void deleteStaleEntries(String fdb) {
     var lines = OverlayPlan.staleEntries(table, fdb);
     if (!lines.isEmpty()) {
-      HostCommand.runWith(String.join("\n", lines) + "\n", "bridge", "-force", "-batch", "-");
+      Subprocess.system("bridge", "-force", "-batch", "-")
+          .input(String.join("\n", lines) + "\n")
+          .run();
     }
   }
 
@@ -632,7 +636,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
               + " run `skep bootstrap apply`, or here `sudo skep install --service`");
     }
     if (!Files.exists(NAMESPACE)) {
-      done(HostCommand.run("ip", "netns", "add", "skep"));
+      done(Subprocess.system("ip", "netns", "add", "skep").run());
     }
     done(inside("link set lo up\n", "ip", "-batch", "-"));
     done(
@@ -658,8 +662,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         return Optional.empty();
       }
       steps.create().ifPresent(network -> ask(engine.createNetwork(network)));
-      batch(steps.host(), input -> HostCommand.runWith(input, "ip", "-batch", "-"));
-      batch(steps.peers(), input -> HostCommand.runWith(input, "bridge", "-batch", "-"));
+      batch(steps.host(), input -> Subprocess.system("ip", "-batch", "-").input(input).run());
+      batch(steps.peers(), input -> Subprocess.system("bridge", "-batch", "-").input(input).run());
       batch(steps.inside(), input -> inside(input, "ip", "-batch", "-"));
       return Optional.empty();
     } catch (CannotException e) {
@@ -680,7 +684,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   }
 
   private interface Batch {
-    HostCommand.Result run(String input);
+    ProcessResult run(String input);
   }
 
   private static void batch(List<String> lines, Batch batch) {
@@ -690,18 +694,18 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   }
 
   /// Runs a command in the network namespace.
-  static HostCommand.Result inside(String input, String... words) {
+  static ProcessResult inside(String input, String... words) {
     var command = new ArrayList<>(List.of("nsenter", "--net=" + NAMESPACE));
     command.addAll(List.of(words));
-    return HostCommand.runWith(input, command.toArray(String[]::new));
+    return Subprocess.system(command).input(input).run();
   }
 
   /// @return the output of the command
-  static String done(HostCommand.Result result) {
-    if (!result.isDone()) {
+  static String done(ProcessResult result) {
+    if (!result.isOk()) {
       throw new CannotException(result.why());
     }
-    return result.output();
+    return result.stdout();
   }
 
   private static <T> T ask(CompletableFuture<T> call) {

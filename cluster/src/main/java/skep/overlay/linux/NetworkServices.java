@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import skep.base.AtomicFile;
 import skep.engine.Engine.EngineException;
 import skep.model.ContainerSpec.DnsConfig;
 import skep.model.IpRange;
@@ -118,9 +118,7 @@ final class NetworkServices implements AutoCloseable {
 
   private void keep() {
     try {
-      var written = kept.resolveSibling(kept.getFileName() + ".new");
-      Files.write(written, ModelJson.bytes(clients));
-      Files.move(written, kept, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.at(kept).permissionsByUmask().unsynced().write(ModelJson.bytes(clients));
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the tasks that look up names could not be saved: " + e);
     }

@@ -3,7 +3,7 @@ package skep.overlay.linux;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Optional;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 import skep.overlay.plan.Tunnel;
 
 /// The way between this host and the tunnels of {@link WireGuard}, for published ports: a pair of
@@ -49,7 +49,7 @@ final class PortTunnel {
     if (!exists()) {
       onHost("link add %s type veth peer name %s netns skep\n".formatted(ON_HOST, TO_HOST));
       // Fails on a kernel without IPv6, where there is nothing to turn off.
-      HostCommand.run("ip", "link", "set", ON_HOST, "addrgenmode", "none");
+      Subprocess.system("ip", "link", "set", ON_HOST, "addrgenmode", "none").run();
     }
     LinuxOverlay.done(LinuxOverlay.inside(rules(tunnel.port()), "nft", "-f", "-"));
     inNamespace(
@@ -69,7 +69,7 @@ final class PortTunnel {
   }
 
   private static void onHost(String lines) {
-    LinuxOverlay.done(HostCommand.runWith(lines, "ip", "-batch", "-"));
+    LinuxOverlay.done(Subprocess.system("ip", "-batch", "-").input(lines).run());
   }
 
   private static void inNamespace(String lines) {

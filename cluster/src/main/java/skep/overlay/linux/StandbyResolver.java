@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import skep.command.HostCommand;
+import skep.base.ProcessResult;
 import skep.model.ModelJson;
 import skep.overlay.table.OverlayTable;
 
@@ -72,7 +72,7 @@ public final class StandbyResolver {
   }
 
   /// Loads the rules into the namespace of the overlay networks.
-  static HostCommand.Result loadRules() {
+  static ProcessResult loadRules() {
     return LinuxOverlay.inside(RULES, "nft", "-f", "-");
   }
 

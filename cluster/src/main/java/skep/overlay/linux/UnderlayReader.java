@@ -2,7 +2,7 @@ package skep.overlay.linux;
 
 import java.util.Collection;
 import java.util.TreeSet;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 import skep.model.IpRange;
 import skep.overlay.plan.Underlay;
 
@@ -20,11 +20,12 @@ final class UnderlayReader {
         .stream()
             .filter(address -> IpRange.parse(address).isPresent())
             .forEach(address -> lookups.append("route get ").append(address).append('\n'));
-    // Errors would end up in the middle of other lines.
+
     return Underlay.parse(
-        HostCommand.runWith(
-                lookups.toString(), "sh", "-c", "exec ip -o -d -force -batch - 2>/dev/null")
-            .output(),
-        HostCommand.run("sh", "-c", TABLES).output());
+        Subprocess.system("ip", "-o", "-d", "-force", "-batch", "-")
+            .input(lookups.toString())
+            .run()
+            .stdout(),
+        Subprocess.system("sh", "-c", TABLES).run().stdout());
   }
 }

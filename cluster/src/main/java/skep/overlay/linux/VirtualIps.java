@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.stream.Stream;
-import skep.command.HostCommand;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
 import skep.overlay.table.OverlayTable;
 
 /// Virtual addresses of services on this node: rules and routes in the node's network namespace,
@@ -56,7 +57,7 @@ final class VirtualIps {
   /// Restores rules and routes that were removed.
   Optional<String> lookAfter() {
     var chain = VirtualIpRules.generationChain(generation);
-    isLoaded &= run("", "nft", "list", "chain", "ip", "skep", chain).isDone();
+    isLoaded &= run("", "nft", "list", "chain", "ip", "skep", chain).isOk();
     isRouted = false;
     return complete();
   }
@@ -77,7 +78,7 @@ final class VirtualIps {
     if (problem.isEmpty()) {
       generation++;
       isLoaded = true;
-      forget(wanted.staleMarks(present.output()));
+      forget(wanted.staleMarks(present.stdout()));
     }
     return problem;
   }
@@ -97,10 +98,10 @@ final class VirtualIps {
   private Optional<String> route() {
     var protocol = Integer.toString(VirtualIpRules.ROUTE_PROTOCOL);
     var present = run("", "ip", "-4", "route", "show", "table", "local", "proto", protocol);
-    if (!present.isDone()) {
+    if (!present.isOk()) {
       return failure(present);
     }
-    return route(wanted.routes(present.output()));
+    return route(wanted.routes(present.stdout()));
   }
 
   private Optional<String> route(String changes) {
@@ -110,13 +111,14 @@ final class VirtualIps {
         : failure(run(changes, "ip", "-force", "-batch", "-"));
   }
 
-  private HostCommand.Result run(String input, String... words) {
+  private ProcessResult run(String input, String... words) {
     var entering = Stream.of("nsenter", "--net=" + namespace);
-    return HostCommand.runWith(
-        input, Stream.concat(entering, Stream.of(words)).toArray(String[]::new));
+    return Subprocess.system(Stream.concat(entering, Stream.of(words)).toArray(String[]::new))
+        .input(input)
+        .run();
   }
 
-  private static Optional<String> failure(HostCommand.Result result) {
-    return result.isDone() ? Optional.empty() : Optional.of(result.why());
+  private static Optional<String> failure(ProcessResult result) {
+    return result.isOk() ? Optional.empty() : Optional.of(result.why());
   }
 }

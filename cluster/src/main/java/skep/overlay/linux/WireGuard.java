@@ -1,7 +1,8 @@
 package skep.overlay.linux;
 
 import java.util.Optional;
-import skep.command.HostCommand;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
 import skep.overlay.plan.Tunnel;
 
 /// The WireGuard device of this node, which carries its encrypted networks and leads to published
@@ -38,22 +39,24 @@ final class WireGuard {
       privateKey =
           output(LinuxOverlay.inside("", "wg", "show", DEVICE, "private-key"))
               .filter(key -> key.endsWith("="))
-              .or(() -> output(HostCommand.run("wg", "genkey")));
+              .or(() -> output(Subprocess.system("wg", "genkey").run()));
       publicKey =
-          privateKey.flatMap(key -> output(HostCommand.runWith(key, "wg", "pubkey"))).orElse("");
+          privateKey
+              .flatMap(key -> output(Subprocess.system("wg", "pubkey").input(key).run()))
+              .orElse("");
     }
   }
 
   private boolean isSupported() {
-    isInKernel = HostCommand.run("ip", "link", "add", PROBE, "type", "wireguard").isDone();
+    isInKernel = Subprocess.system("ip", "link", "add", PROBE, "type", "wireguard").run().isOk();
     if (isInKernel) {
-      HostCommand.run("ip", "link", "del", PROBE);
+      Subprocess.system("ip", "link", "del", PROBE).run();
     }
     return isInKernel || LinuxOverlay.isInstalled("wireguard-go");
   }
 
-  private static Optional<String> output(HostCommand.Result result) {
-    return result.isDone() ? Optional.of(result.output().strip()) : Optional.empty();
+  private static Optional<String> output(ProcessResult result) {
+    return result.isOk() ? Optional.of(result.stdout().strip()) : Optional.empty();
   }
 
   /// Makes the device as it should be, or removes it.
@@ -106,27 +109,28 @@ final class WireGuard {
 
   private void create() {
     // One may be left from an attempt that was cut short.
-    HostCommand.run("ip", "link", "del", DEVICE);
+    Subprocess.system("ip", "link", "del", DEVICE).run();
     LinuxOverlay.inside("", "ip", "link", "del", DEVICE);
     LinuxOverlay.done(
         isInKernel
-            ? HostCommand.run("ip", "link", "add", DEVICE, "type", "wireguard")
+            ? Subprocess.system("ip", "link", "add", DEVICE, "type", "wireguard").run()
             : startProgram());
-    LinuxOverlay.done(HostCommand.run("ip", "link", "set", DEVICE, "netns", "skep"));
+    LinuxOverlay.done(Subprocess.system("ip", "link", "set", DEVICE, "netns", "skep").run());
   }
 
   /// Under systemd as a unit of its own: what runs in the daemon's unit ends with it, and encrypted
   /// networks must not.
-  private static HostCommand.Result startProgram() {
+  private static ProcessResult startProgram() {
     return LinuxOverlay.isUnderSystemd()
-        ? HostCommand.run(
-            "systemd-run",
-            "--quiet",
-            "--collect",
-            "--description=tunnel of skep's encrypted networks",
-            "--service-type=forking",
-            "wireguard-go",
-            DEVICE)
-        : HostCommand.run("wireguard-go", DEVICE);
+        ? Subprocess.system(
+                "systemd-run",
+                "--quiet",
+                "--collect",
+                "--description=tunnel of skep's encrypted networks",
+                "--service-type=forking",
+                "wireguard-go",
+                DEVICE)
+            .run()
+        : Subprocess.system("wireguard-go", DEVICE).run();
   }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.Directories;
 import skep.tree.FileTree;
 import skep.tree.Utf8Paths;
 
@@ -49,7 +50,7 @@ final class VolumeSyncTest {
           Files.delete(data.resolve(up));
         }
       }
-      TreeWriter.deleteAll(path);
+      Directories.deleteTree(path);
       Files.createDirectories(path.getParent());
       if (file.getValue().startsWith("@")) {
         Files.createSymbolicLink(path, Path.of(file.getValue().substring(1)));

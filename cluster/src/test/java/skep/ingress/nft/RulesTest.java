@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import skep.command.HostCommand;
+import skep.base.ProcessResult;
+import skep.base.ProcessResult.Ending;
+import skep.base.Subprocess;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.nft.Acceleration.Destination;
 import skep.ingress.nft.Acceleration.Port;
@@ -88,14 +90,14 @@ class RulesTest {
   @Tag("lab")
   void the_kernel_takes_the_rules() {
     assumeTrue(
-        HostCommand.run("unshare", "-n", "nft", "list", "tables").isDone(),
+        Subprocess.system("unshare", "-n", "nft", "list", "tables").run().isOk(),
         "root and nft are needed to load rules");
 
     var rules = Rules.ingress(PORTS, Set.of("docker0", "br-1"), 1);
     var empty = Rules.ingress(List.of(), Set.of(), 2);
     for (var file : List.of(rules + rules, empty, Rules.source())) {
-      assertThat(HostCommand.runWith(file, "unshare", "-n", "nft", "-f", "-"))
-          .isEqualTo(new HostCommand.Result(0, ""));
+      assertThat(Subprocess.system("unshare", "-n", "nft", "-f", "-").input(file).run())
+          .isEqualTo(new ProcessResult(Ending.EXITED, 0, "", ""));
     }
   }
 
@@ -149,7 +151,8 @@ class RulesTest {
 
   @Test
   void a_missing_program_is_named() {
-    assertThat(HostCommand.run("skep-no-such-program").why()).contains("skep-no-such-program");
+    assertThat(Subprocess.system("skep-no-such-program").run().why())
+        .contains("skep-no-such-program");
   }
 
   private static IngressTable table(PortRoute route) {

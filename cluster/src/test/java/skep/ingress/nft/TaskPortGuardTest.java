@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 import skep.ingress.table.IngressFacts.Stranger;
 import skep.ingress.table.IngressTable.PublishedPort;
 
@@ -48,11 +48,11 @@ class TaskPortGuardTest {
   @Test
   @Tag("lab")
   void nft_takes_the_rules() {
-    assumeTrue(HostCommand.run("nft", "list", "tables").isDone(), "needs root and nft");
+    assumeTrue(Subprocess.system("nft", "list", "tables").run().isOk(), "needs root and nft");
 
-    var checked = HostCommand.runWith(RULES, "nft", "-c", "-f", "-");
+    var checked = Subprocess.system("nft", "-c", "-f", "-").input(RULES).run();
 
-    assertThat(checked.output()).isEmpty();
+    assertThat(checked.stdout() + checked.stderr()).isEmpty();
   }
 
   @Test

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import skep.command.HostCommand;
+import skep.base.Subprocess;
 import skep.overlay.linux.VirtualIpRules.VirtualIp;
 import skep.overlay.table.OverlayTable;
 import skep.overlay.table.OverlayTable.OverlayService;
@@ -157,10 +157,10 @@ class VirtualIpsTest {
 
     Namespaces() {
       assumeTrue(
-          HostCommand.run("nft", "list", "tables").isDone()
-              && HostCommand.run("ip", "netns", "add", prefix + "a").isDone(),
+          Subprocess.system("nft", "list", "tables").run().isOk()
+              && Subprocess.system("ip", "netns", "add", prefix + "a").run().isOk(),
           "needs root, nft and ip");
-      HostCommand.run("ip", "netns", "add", prefix + "b");
+      Subprocess.system("ip", "netns", "add", prefix + "b").run();
       run("ip", "link", "set", "lo", "up");
       run("sysctl", "-qw", "net.ipv4.ip_forward=1");
       run(
@@ -195,8 +195,8 @@ class VirtualIpsTest {
     }
 
     private static void done(String... words) {
-      var result = HostCommand.run(words);
-      assertThat(result.isDone()).as("%s: %s", String.join(" ", words), result.output()).isTrue();
+      var result = Subprocess.system(words).run();
+      assertThat(result.isOk()).as("%s: %s", String.join(" ", words), result.stderr()).isTrue();
     }
 
     /// Tasks that answer with the end of their address.
@@ -265,8 +265,8 @@ class VirtualIpsTest {
       for (var socket : sockets) {
         socket.close();
       }
-      HostCommand.run("ip", "netns", "del", prefix + "a");
-      HostCommand.run("ip", "netns", "del", prefix + "b");
+      Subprocess.system("ip", "netns", "del", prefix + "a").run();
+      Subprocess.system("ip", "netns", "del", prefix + "b").run();
     }
   }
 }

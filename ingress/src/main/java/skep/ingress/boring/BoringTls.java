@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import skep.base.AtomicFile;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
 import skep.ingress.tls.TlsLibrary;
@@ -81,7 +82,7 @@ public final class BoringTls implements TlsLibrary {
         return file;
       }
       // In the place of an older one, which another daemon may have loaded.
-      return Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+      return AtomicFile.renameUnsynced(written, file);
     }
   }
 

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
+import skep.base.AtomicFile;
 
 /// The directory through which a daemon and its proxies find each other. Only the daemon's user may
 /// enter it, so a proxy opens all that it needs before it drops its privileges.
@@ -69,13 +69,7 @@ public record ProxyFiles(Path directory) {
 
   /// Replaces one of these files atomically. Only its owner may read it.
   public void write(Path file, byte[] content) throws IOException {
-    var next = Files.createTempFile(directory, "", ".new");
-    try {
-      Files.write(next, content);
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(next);
-    }
+    AtomicFile.at(file).concurrent().unsynced().write(content);
   }
 
   private List<String> named(String suffix) throws IOException {

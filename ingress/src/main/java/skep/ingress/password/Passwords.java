@@ -17,6 +17,7 @@ import org.apache.commons.codec.digest.Md5Crypt;
 import org.apache.commons.codec.digest.Sha2Crypt;
 import org.bouncycastle.crypto.DataLengthException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
+import skep.base.Hashes;
 
 /// Checks passwords of web clients against lines of `htpasswd`: bcrypt, Apache's MD5, SHA-crypt and
 /// SHA-1. Hashes are slow on purpose, so one thread of its own computes them, and a password that
@@ -61,7 +62,7 @@ public final class Passwords {
     }
     var hash = line.get().substring(colon + 1);
     var password = given.substring(colon + 1);
-    var key = DigestUtils.sha256Hex(hash + "\n" + password);
+    var key = Hashes.sha256Hex(hash + "\n" + password);
     if (right.contains(key)) {
       then.accept(Result.RIGHT);
       return;

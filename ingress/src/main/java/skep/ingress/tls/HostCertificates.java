@@ -1,9 +1,6 @@
 package skep.ingress.tls;
 
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -13,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import skep.base.Hashes;
 import skep.ca.web.WebKey;
 import skep.ingress.http.ClientHello;
 import skep.ingress.tls.TlsLibrary.TlsCertificate;
@@ -129,7 +127,7 @@ public final class HostCertificates {
 
   public static String proof(String swarmId, String random) {
     return "skep "
-        + Base64.getUrlEncoder().withoutPadding().encodeToString(sha256(swarmId + random));
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(Hashes.sha256(swarmId + random));
   }
 
   private Optional<Challenge> challenge(String type, String token) {
@@ -170,7 +168,8 @@ public final class HostCertificates {
         try {
           var made =
               new WebKey(new SecureRandom())
-                  .challenge(host, sha256(challenge.answer()), InstantSource.system().instant());
+                  .challenge(
+                      host, Hashes.sha256(challenge.answer()), InstantSource.system().instant());
           return library().load(made.chainPem(), made.keyPem());
         } catch (CaException e) {
           throw new TlsException("no proof for " + host, e);
@@ -178,14 +177,6 @@ public final class HostCertificates {
       }
     }
     throw new TlsException("no certificate is ordered for " + host);
-  }
-
-  private static byte[] sha256(String text) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.US_ASCII));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 
   /// A certificate that is loaded when it is first needed.

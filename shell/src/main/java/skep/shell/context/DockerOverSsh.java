@@ -5,12 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import skep.base.AtomicFile;
 import skep.bootstrap.host.Script;
 import skep.shell.context.Contexts.UserDirectories;
 
@@ -37,9 +36,11 @@ public final class DockerOverSsh {
             .formatted(options.stream().map(Script::quoted).collect(Collectors.joining(" ")));
     var name = "ssh-" + UUID.nameUUIDFromBytes(script.getBytes(UTF_8));
     var directory = Files.createDirectories(UserDirectories.of(environment).cache().resolve(name));
-    var draft = Files.writeString(Files.createTempFile(directory, "ssh", ".new"), script);
-    Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rwx------"));
-    Files.move(draft, directory.resolve("ssh"), StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.at(directory.resolve("ssh"))
+        .permissions("rwx------")
+        .concurrent()
+        .unsynced()
+        .write(script);
     return Optional.of(directory);
   }
 }

@@ -2,7 +2,6 @@ package skep.shell.context;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import skep.base.Subprocess;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
@@ -105,10 +105,10 @@ final class KeptConnection {
   private Process start(Redirect errors) throws IOException {
     Files.createDirectories(directory);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    return new ProcessBuilder(command())
-        .redirectInput(Redirect.from(new File("/dev/null")))
-        .redirectOutput(Redirect.DISCARD)
-        .redirectError(errors)
+    return Subprocess.of(command())
+        .stdin(Subprocess.NO_INPUT)
+        .stdout(Redirect.DISCARD)
+        .stderr(errors)
         .start();
   }
 

@@ -1,15 +1,14 @@
 package skep.shell.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import skep.base.Subprocess;
 import skep.shell.kit.UserError;
 import skep.tree.FileTree;
 import skep.tree.Utf8Paths;
@@ -33,30 +32,30 @@ record GitFiles(Set<String> paths, Optional<String> problem) {
     var prefix = start.equals(directory) ? "" : Utf8Paths.text(start.relativize(directory)) + "/";
     var command =
         List.of("git", "-c", "core.fsmonitor=false", "ls-files", "-z", "--recurse-submodules");
-    try {
-      var process =
-          new ProcessBuilder(command).directory(start.toFile()).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (process.waitFor() != 0) {
-        return unknown(
-            output.contains("not a git repository")
-                ? "it is in no git repository"
-                : "git says: " + output.lines().findFirst().orElse("nothing"));
+    var git = Subprocess.of(command).in(start).timeout(Duration.ofMinutes(5)).run();
+    return switch (git.ending()) {
+      case EXITED ->
+          git.isOk()
+              ? tracked(git.stdout(), prefix)
+              : unknown(
+                  git.stderr().contains("not a git repository")
+                      ? "it is in no git repository"
+                      : "git says: " + git.why());
+      case NOT_RUN -> unknown("git is not installed");
+      case TIMED_OUT -> unknown(git.why());
+      case INTERRUPTED -> throw UserError.interrupted("interrupted", "nothing was changed");
+    };
+  }
+
+  private static GitFiles tracked(String listing, String prefix) {
+    var paths = new HashSet<String>();
+    for (var file : listing.split("\0", -1)) {
+      var path = file.startsWith(prefix) ? file.substring(prefix.length()) : "";
+      while (!path.isEmpty() && paths.add(path)) {
+        path = FileTree.parent(path);
       }
-      var paths = new HashSet<String>();
-      for (var file : output.split("\0", -1)) {
-        var path = file.startsWith(prefix) ? file.substring(prefix.length()) : "";
-        while (!path.isEmpty() && paths.add(path)) {
-          path = FileTree.parent(path);
-        }
-      }
-      return new GitFiles(paths, Optional.empty());
-    } catch (IOException e) {
-      return unknown("git is not installed");
-    } catch (InterruptedException e) {
-      throw UserError.interrupted("interrupted", "nothing was changed");
     }
+    return new GitFiles(paths, Optional.empty());
   }
 
   private static GitFiles unknown(String problem) {

@@ -1,7 +1,5 @@
 package skep.shell.image;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -11,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.commons.io.FileUtils;
+import skep.base.Directories;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
 import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
@@ -49,35 +49,28 @@ final class DockerCli implements AutoCloseable {
   /// @param isShown whether it gets the terminal; then no output is returned
   DockerResult run(List<String> arguments, Map<String, String> variables, boolean isShown)
       throws IOException {
-    var builder = builder(arguments);
-    builder.environment().putAll(variables);
+    var docker = docker(arguments).environment(variables);
     if (isShown) {
       console.out().flush();
-      return new DockerResult(await(builder.inheritIO()), "");
     }
-    var output = newFile();
-    boolean isOk = await(builder.redirectErrorStream(true).redirectOutput(output.toFile()));
-    return new DockerResult(isOk, new String(Files.readAllBytes(output), UTF_8).strip());
+    var result = await(isShown ? docker.inheritStreams() : docker.mergeStderr());
+    return new DockerResult(result.isOk(), result.stdout().strip());
   }
 
   /// Returns the file that `docker save` wrote.
   Path save(String image) throws IOException {
     var archive = newFile();
-    var errors = newFile();
-    var builder = builder(List.of("save", image));
-    if (!await(builder.redirectOutput(archive.toFile()).redirectError(errors.toFile()))) {
-      throw new IOException(
-          "docker save: " + new String(Files.readAllBytes(errors), UTF_8).strip());
+    var result = await(docker(List.of("save", image)).stdout(Redirect.to(archive.toFile())));
+    if (!result.isOk()) {
+      throw new IOException("docker save: " + result.stderr().strip());
     }
     return archive;
   }
 
-  private ProcessBuilder builder(List<String> arguments) {
+  private Subprocess docker(List<String> arguments) {
     var command = new ArrayList<>(List.of(program()));
     command.addAll(arguments);
-    var builder = new ProcessBuilder(command).redirectInput(Redirect.from(new File("/dev/null")));
-    builder.environment().putAll(console.environment());
-    return builder;
+    return Subprocess.of(command).environment(console.environment()).noTimeout();
   }
 
   private String program() {
@@ -94,18 +87,16 @@ final class DockerCli implements AutoCloseable {
                     "install it, or push an archive with `skep image push --input FILE NAME`"));
   }
 
-  private static boolean await(ProcessBuilder builder) throws IOException {
-    var process = builder.start();
+  private static ProcessResult await(Subprocess docker) throws IOException {
     try {
-      return process.waitFor() == 0;
+      return docker.run().requireExit();
     } catch (InterruptedException e) {
-      process.destroy();
       throw UserError.interrupted("interrupted", "no service was changed");
     }
   }
 
   private void deleteFiles() {
-    FileUtils.deleteQuietly(directory.toFile());
+    Directories.deleteTreeQuietly(directory);
   }
 
   @Override

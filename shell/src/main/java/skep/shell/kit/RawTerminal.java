@@ -1,18 +1,16 @@
 package skep.shell.kit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
-import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import skep.base.Subprocess;
 
 /// The process's terminal while another program has it: every key goes to that program, Ctrl-C too.
 /// `stty` does it, which every Unix has. Closing it puts the terminal back as it was.
 public final class RawTerminal implements AutoCloseable {
-  private static final int LIMIT_SECONDS = 2;
+
   private static final File TERMINAL = new File("/dev/tty");
 
   private final String before;
@@ -66,20 +64,7 @@ public final class RawTerminal implements AutoCloseable {
     var command = new ArrayList<String>();
     command.add("stty");
     command.addAll(List.of(words));
-    try {
-      var process =
-          new ProcessBuilder(command)
-              .redirectInput(TERMINAL)
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      var text = new String(process.getInputStream().readAllBytes(), UTF_8);
-      boolean isDone = process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS);
-      return isDone && process.exitValue() == 0 ? Optional.of(text) : Optional.empty();
-    } catch (IOException noTerminal) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    }
+    var result = Subprocess.system(command).stdin(Redirect.from(TERMINAL)).run();
+    return result.isOk() ? Optional.of(result.stdout()) : Optional.empty();
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
+import skep.base.Subprocess;
 
 /// Pager on the terminal of this process: the program that the user has chosen, else `less`. What
 /// fits on the screen is printed as without a pager.
@@ -128,11 +129,13 @@ public final class TerminalPager implements Pager {
     private final Thread hook = new Thread(this::end, "skep-pager-end");
 
     Program(String command, Map<String, String> environment) throws IOException {
-      var builder = new ProcessBuilder("/bin/sh", "-c", command);
-      builder.redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT);
-      // Colours, short text left on the screen.
-      builder.environment().putIfAbsent("LESS", environment.getOrDefault("LESS", "FIRX"));
-      process = builder.start();
+      process =
+          Subprocess.of("/bin/sh", "-c", command)
+              .stdout(Redirect.INHERIT)
+              .stderr(Redirect.INHERIT)
+              // Colours, short text left on the screen.
+              .environmentDefault("LESS", environment.getOrDefault("LESS", "FIRX"))
+              .start();
       pages = process.getOutputStream();
       // Ctrl-C ends this process: a pager left behind would fight with the shell for the keys.
       Runtime.getRuntime().addShutdownHook(hook);

@@ -3,18 +3,18 @@ package skep.shell.line;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedOutputStream;
-import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.RandomAccessFile;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import skep.base.Directories;
+import skep.base.Subprocess;
 import skep.shell.kit.Console;
 import skep.shell.line.LineShell.LocalShell;
 
@@ -31,8 +31,7 @@ public final class ProcessShell implements LocalShell {
 
   @Override
   public int run(String command, Console console) throws IOException, InterruptedException {
-    var builder = new ProcessBuilder(SHELL, "-c", command);
-    return new Running(builder, console).await();
+    return new Running(Subprocess.of(SHELL, "-c", command), console).await();
   }
 
   @Override
@@ -44,11 +43,14 @@ public final class ProcessShell implements LocalShell {
     var waiting = directory.resolve("waiting");
     try {
       Files.createFile(waiting);
-      await(new ProcessBuilder("mkfifo", output.toString(), errors.toString()).inheritIO().start());
-      var builder = new ProcessBuilder(SHELL, "-c", STAND_IN + rest, "sh", directory.toString());
+      Subprocess.of("mkfifo", output.toString(), errors.toString())
+          .inheritStreams()
+          .run()
+          .requireExit();
+      var program = Subprocess.of(SHELL, "-c", STAND_IN + rest, "sh", directory.toString());
       // `less` behind a command: it leaves at once if all fits, and keeps the screen
-      builder.environment().putIfAbsent("LESS", "FIRX");
-      var shell = new Running(builder, console);
+      program.environmentDefault("LESS", "FIRX");
+      var shell = new Running(program, console);
       int exit;
       try (var pipes = new Pipes(output, errors, shell.process)) {
         if (Files.exists(waiting)) {
@@ -66,9 +68,7 @@ public final class ProcessShell implements LocalShell {
       }
       return exit == 0 ? code : exit;
     } finally {
-      for (var file : List.of(output, errors, waiting, directory)) {
-        Files.deleteIfExists(file);
-      }
+      Directories.deleteTree(directory);
     }
   }
 
@@ -125,14 +125,11 @@ public final class ProcessShell implements LocalShell {
     private final Process process;
     private final List<Thread> pumps = new ArrayList<>();
 
-    Running(ProcessBuilder builder, Console console) throws IOException {
+    Running(Subprocess program, Console console) throws IOException {
       console.out().flush();
-      if (console.isTerminal()) {
-        builder.inheritIO();
-      } else {
-        builder.redirectInput(Redirect.from(new File("/dev/null")));
-      }
-      process = builder.start();
+      process =
+          (console.isTerminal() ? program.inheritStreams() : program.stdin(Subprocess.NO_INPUT))
+              .start();
       if (!console.isTerminal()) {
         pumps.add(pump(process.getErrorStream(), console.err()));
         pumps.add(pump(process.getInputStream(), console.out()));

@@ -1,13 +1,11 @@
 package skep.shell.prompt;
 
-import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import skep.base.Subprocess;
 
 /// The terminal's settings as they were, to be put back at the end. JLine puts back what it knows,
 /// but its native part leaves garbage in the speed and the line discipline.
@@ -22,7 +20,7 @@ final class TtyState {
 
   /// Begins to read them; [#await] before anything is changed.
   static TtyState read() {
-    return new TtyState(CompletableFuture.supplyAsync(() -> stty(List.of("-g"))));
+    return new TtyState(CompletableFuture.supplyAsync(() -> run("stty", "-g")));
   }
 
   void await() {
@@ -32,9 +30,9 @@ final class TtyState {
   void restore() {
     var settings = settings();
     if (!settings.isEmpty()) {
-      stty(List.of(settings));
+      run("stty", settings);
       // not among the settings above; every terminal that people type on has the first
-      stty(List.of("line", "0"));
+      run("stty", "line", "0");
     }
   }
 
@@ -51,19 +49,8 @@ final class TtyState {
   }
 
   /// What it printed; empty when it failed.
-  private static String stty(List<String> words) {
-    try {
-      var builder = new ProcessBuilder("stty").redirectInput(Redirect.INHERIT);
-      builder.command().addAll(words);
-      var process = builder.redirectError(Redirect.DISCARD).start();
-      var text = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      boolean isDone = process.waitFor(PATIENCE_MS, TimeUnit.MILLISECONDS);
-      return isDone && process.exitValue() == 0 ? text.strip() : "";
-    } catch (IOException _) {
-      return "";
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return "";
-    }
+  private static String run(String... command) {
+    var result = Subprocess.system(command).stdin(Redirect.INHERIT).run();
+    return result.isOk() ? result.stdout().strip() : "";
   }
 }

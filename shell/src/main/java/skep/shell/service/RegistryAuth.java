@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.stream.Stream;
+import skep.base.ProcessResult.Ending;
+import skep.base.Subprocess;
 import skep.model.Limits;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
@@ -97,27 +99,24 @@ public final class RegistryAuth {
   /// The answer of a helper; an empty document when it has no login.
   private static String ask(Path program, String registry)
       throws IOException, InterruptedException {
-    var process =
-        new ProcessBuilder(program.toString(), "get").redirectError(Redirect.INHERIT).start();
-    try {
-      try (var input = process.getOutputStream()) {
-        input.write(registry.getBytes(UTF_8));
-      }
-      if (!process.waitFor(HELPER_LIMIT)) {
-        throw new IOException("it does not answer within %d s".formatted(HELPER_LIMIT.toSeconds()));
-      }
-      var answer = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (process.exitValue() == 0) {
-        return answer;
-      }
-      if (answer.startsWith("credentials not found")) {
-        return "{}";
-      }
-      var reason = answer.lines().findFirst().orElse("it ends with code " + process.exitValue());
-      throw new IOException(Limits.shortened(reason));
-    } finally {
-      process.destroyForcibly();
+    var result =
+        Subprocess.of(program.toString(), "get")
+            .stderr(Redirect.INHERIT)
+            .input(registry)
+            .timeout(HELPER_LIMIT)
+            .run();
+    if (result.ending() == Ending.TIMED_OUT) {
+      throw new IOException("it does not answer within %d s".formatted(HELPER_LIMIT.toSeconds()));
     }
+    var answer = result.requireExit().stdout();
+    if (result.isOk()) {
+      return answer;
+    }
+    if (answer.startsWith("credentials not found")) {
+      return "{}";
+    }
+    var reason = answer.lines().findFirst().orElse("it ends with code " + result.code());
+    throw new IOException(Limits.shortened(reason));
   }
 
   private static UserError failed(String helper, String registry, String reason) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import skep.base.Subprocess;
 import skep.compose.SpecDifference;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
@@ -69,8 +70,8 @@ final class ServiceEdit {
         environment.getOrDefault("VISUAL", environment.getOrDefault("EDITOR", DEFAULT_EDITOR));
     // As git does: the setting may have arguments.
     var process =
-        new ProcessBuilder("/bin/sh", "-c", editor + " \"$1\"", "sh", file.toString())
-            .inheritIO()
+        Subprocess.of("/bin/sh", "-c", editor + " \"$1\"", "sh", file.toString())
+            .inheritStreams()
             .start();
     try {
       int exit = process.waitFor();

@@ -1,19 +1,16 @@
 package skep.shell.swarm;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import skep.base.Hashes;
 import skep.client.ApiPath;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.MetricsAddress;
@@ -522,12 +519,7 @@ public final class SwarmTrustCommands {
     }
 
     private static String digest(String pem) {
-      try {
-        var sha256 = MessageDigest.getInstance("SHA-256").digest(pem.getBytes(UTF_8));
-        return "sha256:" + HexFormat.of().formatHex(sha256);
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("every JDK has SHA-256", e);
-      }
+      return "sha256:" + Hashes.sha256Hex(pem);
     }
   }
 }

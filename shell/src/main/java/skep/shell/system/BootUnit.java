@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import skep.base.ProcessResult.Ending;
+import skep.base.Subprocess;
 import skep.bootstrap.host.FactsScript;
 
 /// The systemd unit that starts this host's daemon at boot. `skep bootstrap` installs the same one.
@@ -20,7 +22,7 @@ public record BootUnit(Path root, Systemctl systemctl) {
   private static final String UNITS = "etc/systemd/system/";
   private static final String UNIT = UNITS + NAME;
   private static final String STARTED_AT_BOOT = "etc/systemd/system/multi-user.target.wants";
-  private static final int PATIENCE_SECONDS = 45;
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   /// The program of this name.
   @FunctionalInterface
@@ -36,17 +38,8 @@ public record BootUnit(Path root, Systemctl systemctl) {
   private static boolean systemctl(String... words) throws IOException, InterruptedException {
     var command = new ArrayList<>(List.of("systemctl", "--quiet"));
     command.addAll(List.of(words));
-    var process =
-        new ProcessBuilder(command)
-            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-      process.destroy();
-      return false;
-    }
-    return process.exitValue() == 0;
+    var result = Subprocess.of(command).timeout(TIMEOUT).run();
+    return result.ending() != Ending.TIMED_OUT && result.requireExit().isOk();
   }
 
   /// Whether systemd runs this host.

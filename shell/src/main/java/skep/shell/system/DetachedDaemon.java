@@ -1,6 +1,7 @@
 package skep.shell.system;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import skep.base.Subprocess;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.UnreachableException;
@@ -68,12 +70,17 @@ public final class DetachedDaemon implements DaemonStarter {
 
   private static Process start(Path log) throws IOException {
     Files.createDirectories(log.toAbsolutePath().getParent());
-    var builder = new ProcessBuilder(command());
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    builder.redirectErrorStream(true);
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home", ""));
-    builder.environment().put("SKEP_JAR", System.getProperty("java.class.path", ""));
-    var shell = builder.start();
+    var shell =
+        Subprocess.of(command())
+            .stdout(Redirect.appendTo(log.toFile()))
+            .mergeStderr()
+            .environment(
+                Map.of(
+                    "JAVA_HOME",
+                    System.getProperty("java.home", ""),
+                    "SKEP_JAR",
+                    System.getProperty("java.class.path", "")))
+            .start();
     try (var script = shell.outputWriter(StandardCharsets.UTF_8)) {
       script.write(InstallCommand.launcher());
     }

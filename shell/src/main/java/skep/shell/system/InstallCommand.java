@@ -7,13 +7,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import skep.base.AtomicFile;
 import skep.bootstrap.run.RuntimeImage;
 import skep.shell.bootstrap.ProgramJar;
 import skep.shell.context.Contexts.UserDirectories;
@@ -197,13 +196,6 @@ final class InstallCommand {
   /// As a whole or not at all: a skep that runs keeps the file it has open.
   private static void replace(Path file, byte[] content, String permissions) throws IOException {
     Files.createDirectories(file.getParent());
-    var fresh = Files.createTempFile(file.getParent(), ".skep", "");
-    try {
-      Files.write(fresh, content);
-      Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(permissions));
-      Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(fresh);
-    }
+    AtomicFile.at(file).permissions(permissions).concurrent().write(content);
   }
 }

@@ -1,18 +1,15 @@
 package skep.shell.system;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.Objects;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import skep.base.Directories;
+import skep.base.Subprocess;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -125,37 +122,26 @@ final class UninstallCommand {
 
   /// The exit code does not matter: ssh also fails if the connection has ended already.
   private static void close(CommandContext session, Path socket) {
-    try {
-      var ssh =
-          new ProcessBuilder("ssh", "-F/dev/null", "-S", socket.toString(), "-O", "exit", "skep")
-              .redirectInput(Redirect.from(new File("/dev/null")))
-              .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.DISCARD)
-              .start();
-      if (!ssh.waitFor(SSH_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        ssh.destroy();
-        session.warn("warning: the SSH connection at " + socket + " does not respond");
-      }
-    } catch (IOException e) {
-      session.warn("warning: cannot end the SSH connection at " + socket + ": " + e.getMessage());
-    } catch (InterruptedException _) {
-      throw UserError.interrupted("interrupted; no file was removed", "");
+    var ssh =
+        Subprocess.of("ssh", "-F/dev/null", "-S", socket.toString(), "-O", "exit", "skep")
+            .timeout(Duration.ofSeconds(SSH_TIMEOUT_SECONDS))
+            .run();
+    switch (ssh.ending()) {
+      case EXITED -> {}
+      case TIMED_OUT ->
+          session.warn("warning: the SSH connection at " + socket + " does not respond");
+      case NOT_RUN ->
+          session.warn("warning: cannot end the SSH connection at " + socket + ": " + ssh.why());
+      case INTERRUPTED -> throw UserError.interrupted("interrupted; no file was removed", "");
     }
   }
 
   /// Follows no symbolic link.
   private static void delete(Path top) {
-    if (!Files.exists(top, LinkOption.NOFOLLOW_LINKS)) {
-      return; // ssh removes its own sockets
-    }
-    try (var paths = Files.walk(top)) {
-      for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
+    try {
+      Directories.deleteTree(top);
     } catch (IOException e) {
       throw undeletable(top, e);
-    } catch (UncheckedIOException e) {
-      throw undeletable(top, Objects.requireNonNull(e.getCause()));
     }
   }
 

@@ -1,11 +1,7 @@
 package skep.bootstrap.plan;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
+import skep.base.Hashes;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts;
 
@@ -141,12 +137,7 @@ final class HostScripts {
               .formatted(CONTEXT_HOST);
 
   static String hash(String text) {
-    try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return Hashes.sha256Hex(text);
   }
 
   static String launcher() {

@@ -5,9 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import skep.base.ProcessResult.Ending;
+import skep.base.Subprocess;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.plan.BootstrapPlan.Release.JavaRuntime;
@@ -79,12 +82,11 @@ final class RuntimeArchive {
   private static String tar(Path file, String mode, String... members) throws IOException {
     var command = new ArrayList<>(List.of("tar", mode + "zf", file.toAbsolutePath().toString()));
     command.addAll(List.of(members));
-    var process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    var output = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException("not a complete .tar.gz archive");
+    var tar = Subprocess.of(command).charset(ISO_8859_1).timeout(Duration.ofMinutes(10)).run();
+    if (!tar.isOk()) {
+      throw new IOException(
+          tar.ending() == Ending.EXITED ? "not a complete .tar.gz archive" : tar.why());
     }
-    return output;
+    return tar.stdout();
   }
 }

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import skep.base.AtomicFile;
+import skep.base.Directories;
+import skep.base.Subprocess;
 import skep.bootstrap.plan.BootstrapPlan.Release;
 import skep.bootstrap.plan.Runtimes;
 
@@ -22,7 +24,7 @@ public final class RuntimeImage {
   private static final String OPERATOR_MODULES = Runtimes.MODULES + ",jdk.httpserver";
 
   private static final long USUAL_BYTES = 32L * 1024 * 1024;
-  private static final int LIMIT_SECONDS = 180;
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   private final Path javaHome;
   private final Path cache;
@@ -83,10 +85,10 @@ public final class RuntimeImage {
       var archive = directory.resolve("java.tar").toString();
       run(List.of("tar", "-C", image.toString(), "-cf", archive, "."));
       run(List.of("gzip", "-1", "-n", archive));
-      Files.move(packed, file(), StandardCopyOption.ATOMIC_MOVE);
-      return file();
+      AtomicFile.sync(packed);
+      return AtomicFile.rename(packed, file());
     } finally {
-      delete(directory);
+      Directories.deleteTree(directory);
     }
   }
 
@@ -114,7 +116,7 @@ public final class RuntimeImage {
       }
       Files.move(image, target);
     } finally {
-      delete(directory);
+      Directories.deleteTree(directory);
     }
   }
 
@@ -147,26 +149,9 @@ public final class RuntimeImage {
   }
 
   private static void run(List<String> words) throws IOException {
-    var process = new ProcessBuilder(words).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    try {
-      var said = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        throw new IOException(words.getFirst() + ": " + said.strip());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    } finally {
-      process.destroyForcibly();
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (var paths = Files.walk(directory)) {
-      for (var path : paths.sorted(java.util.Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
+    var result = Subprocess.of(words).timeout(TIMEOUT).run();
+    if (!result.isOk()) {
+      throw new IOException(words.getFirst() + ": " + (result.stdout() + result.stderr()).strip());
     }
   }
 }

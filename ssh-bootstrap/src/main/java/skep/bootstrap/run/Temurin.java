@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import skep.base.AtomicFile;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.plan.BootstrapPlan.Release.JavaRuntime;
 import skep.bootstrap.plan.Runtimes;
@@ -148,19 +148,20 @@ final class Temurin {
   void fetch(Build build) throws IOException {
     var runtime = build.runtime();
     var url = Download.resolve(indexUrl(runtime.arch(), runtime.libc()), build.link());
-    var partial = Files.createTempFile(Files.createDirectories(cache), "download-", ".part");
-    partial.toFile().deleteOnExit();
-    try {
-      try (var out = Files.newOutputStream(partial)) {
-        download.copy(url, out, runtime.bytes());
-      }
-      if (!matches(partial, build)) {
-        throw new IOException("its SHA-256 checksum is not the published " + build.sha256());
-      }
-      Files.move(partial, file(build), StandardCopyOption.ATOMIC_MOVE);
-      Files.writeString(indexFile(runtime.arch(), runtime.libc()), build.index());
-    } finally {
-      Files.deleteIfExists(partial);
-    }
+    Files.createDirectories(cache);
+    AtomicFile.at(file(build))
+        .concurrent()
+        .fill(
+            partial -> {
+              partial.toFile().deleteOnExit();
+              try (var out = Files.newOutputStream(partial)) {
+                download.copy(url, out, runtime.bytes());
+              }
+              if (!matches(partial, build)) {
+                throw new IOException(
+                    "its SHA-256 checksum is not the published " + build.sha256());
+              }
+            });
+    Files.writeString(indexFile(runtime.arch(), runtime.libc()), build.index());
   }
 }

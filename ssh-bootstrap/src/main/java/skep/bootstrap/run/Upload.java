@@ -3,11 +3,10 @@ package skep.bootstrap.run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
+import skep.base.Hashes;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -92,7 +91,7 @@ public final class Upload {
   /// SHA-256 of a file, hexadecimal.
   public static String hash(Path file) throws HostException {
     try (var in = Files.newInputStream(file)) {
-      var digest = MessageDigest.getInstance("SHA-256");
+      var digest = Hashes.newSha256();
       var buffer = new byte[BUFFER];
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
         digest.update(buffer, 0, n);
@@ -100,8 +99,6 @@ public final class Upload {
       return HexFormat.of().formatHex(digest.digest());
     } catch (IOException e) {
       throw new HostException(Reason.FAILED, "cannot read " + file + ": " + e.getMessage(), "");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
     }
   }
 }

@@ -7,15 +7,16 @@ import java.lang.ProcessBuilder.Redirect;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import skep.base.AtomicFile;
+import skep.base.Subprocess;
 import skep.bootstrap.host.FactsScript;
 
 /// An `ssh -M` process and its private directory. `ssh-master.sh` ends the one and deletes the
@@ -44,11 +45,18 @@ final class OpenSshMaster implements AutoCloseable {
     if (!Files.isExecutable(askpass)) {
       askpass = installAskpass(Files.createDirectories(cache));
     }
-    var builder = new ProcessBuilder(words).redirectError(Redirect.DISCARD);
-    builder.environment().put("SKEP_SSH_DIRECTORY", directory.toString());
-    builder.environment().put("SSH_ASKPASS", askpass.toString());
-    builder.environment().put("SSH_ASKPASS_REQUIRE", "force");
-    supervisor = builder.start();
+    supervisor =
+        Subprocess.of(words)
+            .stderr(Redirect.DISCARD)
+            .environment(
+                Map.of(
+                    "SKEP_SSH_DIRECTORY",
+                    directory.toString(),
+                    "SSH_ASKPASS",
+                    askpass.toString(),
+                    "SSH_ASKPASS_REQUIRE",
+                    "force"))
+            .start();
     ssh =
         Optional.ofNullable(supervisor.inputReader(UTF_8).readLine())
             .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)));
@@ -60,10 +68,8 @@ final class OpenSshMaster implements AutoCloseable {
   }
 
   private static Path installAskpass(Path directory) throws IOException {
-    var draft = Files.createTempFile(directory, "askpass", ".new");
-    Files.writeString(draft, FactsScript.resource("ssh-askpass.sh"));
-    Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rwx------"));
-    return Files.move(draft, directory.resolve("ssh-askpass"), StandardCopyOption.ATOMIC_MOVE);
+    var file = AtomicFile.at(directory.resolve("ssh-askpass")).permissions("rwx------");
+    return file.concurrent().unsynced().write(FactsScript.resource("ssh-askpass.sh"));
   }
 
   Path directory() {
@@ -141,7 +147,7 @@ final class OpenSshMaster implements AutoCloseable {
     var words = new ArrayList<>(List.of("ssh", "-F", "/dev/null", "-oProxyCommand=false", "-T"));
     words.addAll(List.of("-S", directory.resolve("control").toString()));
     words.addAll(List.of(arguments));
-    return new ProcessBuilder(words).start();
+    return Subprocess.of(words).start();
   }
 
   @Override

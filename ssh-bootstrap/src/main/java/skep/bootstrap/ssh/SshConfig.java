@@ -1,8 +1,5 @@
 package skep.bootstrap.ssh;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import skep.base.ProcessResult.Ending;
+import skep.base.Subprocess;
 import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 
@@ -212,27 +211,15 @@ public final class SshConfig {
 
   /// Has a timeout, because `Match exec` runs the operator's programs.
   private static String output(List<String> words) throws IOException {
-    var process = new ProcessBuilder(words).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    Closeable kill =
-        () -> {
-          var descendants = process.descendants().toList();
-          process.toHandle().destroyForcibly();
-          descendants.forEach(ProcessHandle::destroy);
-        };
-    try (var deadline = new Deadline(kill, Duration.ofSeconds(TIMEOUT_SECONDS))) {
-      var text = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (process.waitFor() != 0) {
-        var why = deadline.hasPassed() ? "no end within " + TIMEOUT_SECONDS + " s" : text.strip();
-        throw new IOException(String.join(" ", words) + ": " + why);
-      }
-      return text;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    } finally {
-      process.destroyForcibly();
+    var ssh = Subprocess.of(words).timeout(Duration.ofSeconds(TIMEOUT_SECONDS)).run();
+    if (!ssh.isOk()) {
+      var why =
+          ssh.ending() == Ending.TIMED_OUT
+              ? "no end within " + TIMEOUT_SECONDS + " s"
+              : ssh.stderr().strip();
+      throw new IOException(String.join(" ", words) + ": " + why);
     }
+    return ssh.stdout();
   }
 
   /// The first value of a keyword counts; `Host` patterns may be negated. `Match` blocks never

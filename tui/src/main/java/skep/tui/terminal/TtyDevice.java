@@ -1,24 +1,21 @@
 package skep.tui.terminal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import skep.base.Subprocess;
 import skep.tui.cells.Area.Size;
 
 /// The terminal this process was started on, through `/dev/tty` and `stty`.
 public final class TtyDevice implements TerminalDevice {
   private static final File TTY = new File("/dev/tty");
-  private static final int PATIENCE_SECONDS = 5;
 
   /// Reads give up after a tenth of a second: a read that waits forever could not be ended, and
   /// would take the first key from whoever has the terminal next.
@@ -81,31 +78,15 @@ public final class TtyDevice implements TerminalDevice {
   /// with it. The child that sends the signal is stopped too, so its end is the sign to go on.
   @Override
   public void suspend() throws IOException {
-    var child = new ProcessBuilder("/bin/sh", "-c", "kill -TSTP 0").inheritIO().start();
-    try {
-      child.waitFor();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Subprocess.of("/bin/sh", "-c", "kill -TSTP 0").inheritStreams().noTimeout().run();
   }
 
   private static String shell(String command) throws IOException {
-    var child =
-        new ProcessBuilder(List.of("/bin/sh", "-c", command))
-            .redirectInput(TTY)
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    try {
-      var said = new String(child.getInputStream().readAllBytes(), UTF_8);
-      if (!child.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || child.exitValue() != 0) {
-        child.destroyForcibly();
-        throw new IOException("no terminal: `" + command + "` failed");
-      }
-      return said;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
+    var result = Subprocess.system("/bin/sh", "-c", command).stdin(Redirect.from(TTY)).run();
+    if (!result.isOk()) {
+      throw new IOException("no terminal: `" + command + "` failed");
     }
+    return result.stdout();
   }
 
   /// Signals of the operating system. The JDK has no supported way to hear of them, but one that

@@ -1,0 +1,97 @@
+package skep.shell;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// Keeps one copy of each tool of `skep.base` in all modules. Each exception has its reason.
+final class SharedToolsTest {
+  private static final JavaClasses CLASSES =
+      ArchConfiguration.withThreadLocalScope(
+          configuration -> {
+            // The rules need only names, and reading the libraries is slow.
+            configuration.setResolveMissingDependenciesFromClassPath(false);
+            return new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages("skep");
+          });
+
+  @Test
+  void programs_are_started_by_subprocess() {
+    onlyIn("ProcessBuilder\\..*|Runtime\\.exec", "Subprocess");
+  }
+
+  @Test
+  void files_are_replaced_and_synced_by_atomic_file() {
+    // Raft's log keeps its channel open across the rename.
+    onlyIn("StandardCopyOption\\.ATOMIC_MOVE|File\\.renameTo", "AtomicFile|DirectoryStorage");
+    // VolumeDirectory works by descriptor. BackupDownload must not replace an existing file.
+    onlyIn(
+        "FileChannel\\.force|FileDescriptor\\.sync",
+        "AtomicFile|DirectoryStorage|VolumeDirectory|BackupDownload");
+  }
+
+  @Test
+  void sha256_comes_from_hashes() {
+    onlyIn("MessageDigest\\.getInstance|DigestUtils\\.(sha256.*|get.*)|Hashing\\..*", "Hashes");
+  }
+
+  /// Not seen here: VolumeDirectory deletes by descriptor, because containers change its trees, and
+  /// CopyStore runs `rm`, because a volume's paths may be too long for Java.
+  @Test
+  void trees_are_deleted_by_directories() throws IOException {
+    onlyIn("(File|Path)Utils\\.(delete|clean|forceDelete).*", "Directories");
+    assertThat(sourcesWith("(?s)Files\\.walk(FileTree)?\\(.{0,900}(Files\\.|::)delete")).isEmpty();
+  }
+
+  /// Finds the usual formulas: a shift or power by a count of failures, or a delay that doubles
+  /// itself. AdaptiveTimeouts computes a factor for MicroRaft, not a delay.
+  @Test
+  void delays_grow_by_backoff() throws IOException {
+    assertThat(
+            sourcesWith(
+                "(<<|Math\\.pow)[^;]*(failures|tries|attempts|rounds|doublings)"
+                    + "|\\b(\\w+) = [^;]*\\b\\3\\.multipliedBy\\(2\\)"))
+        .containsExactlyInAnyOrder("Backoff.java", "AdaptiveTimeouts.java");
+  }
+
+  private static void onlyIn(String members, String classes) {
+    var pattern = Pattern.compile(members);
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(" + classes + ")(\\$.*)?")
+        .should()
+        .accessTargetWhere(
+            describe(
+                members,
+                (JavaAccess<?> access) ->
+                    pattern
+                        .matcher(access.getTargetOwner().getSimpleName() + "." + access.getName())
+                        .matches()))
+        .because("skep.base has a tool for this")
+        .check(CLASSES);
+  }
+
+  private static List<String> sourcesWith(String regex) throws IOException {
+    var pattern = Pattern.compile(regex);
+    var names = new ArrayList<String>();
+    for (var file : ShellFloorsTest.sources()) {
+      if (pattern.matcher(Files.readString(file)).find()) {
+        names.add(file.getFileName().toString());
+      }
+    }
+    return names;
+  }
+}
