@@ -78,7 +78,7 @@ final class VolumeTracker {
   }
 
   /// Replaces all claims. One that was seen with its marker stays MARKED even if the leader has not
-  /// heard of that yet, because the volume may have data by now.
+  /// learned that yet, because the volume may have data by now.
   void claimed(List<VolumeClaim> all) {
     var before = claims;
     claims = new TreeMap<>();

@@ -34,7 +34,7 @@ public final class Allocator implements Reconciler {
     // The draft prevents two services from getting the same port in one pass.
     var draft = new Draft(inputs.state());
     var addresses = new NetworkAddresses(inputs.state());
-    for (var id : looked(inputs)) {
+    for (var id : servicesToCheck(inputs)) {
       var lacking =
           inputs
               .state()
@@ -57,7 +57,7 @@ public final class Allocator implements Reconciler {
   }
 
   /// The changed services. If one of them released ports, also the services that wait for a port.
-  private static Set<String> looked(Inputs inputs) {
+  private static Set<String> servicesToCheck(Inputs inputs) {
     var ids = new TreeSet<>(inputs.dirty().services());
     boolean isFreed =
         ids.stream()

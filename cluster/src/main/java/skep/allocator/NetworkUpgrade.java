@@ -12,8 +12,7 @@ import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
 
 /// Stores the MTU of networks that an earlier version created: the one that their containers have.
-/// Their subnets were chosen without regard to the hosts' routes, so they may go on overlapping
-/// them.
+/// Their subnets were chosen without regard to the hosts' routes, so they may still overlap them.
 public final class NetworkUpgrade implements Reconciler {
 
   @Override

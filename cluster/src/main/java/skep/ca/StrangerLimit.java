@@ -22,10 +22,10 @@ public final class StrangerLimit<C> {
 
   private static final int IPV6_NETWORK_BYTES = 8;
 
-  private record Stranger(String network, long since, Runnable hangUp) {}
+  private record Pending(String network, long since, Runnable hangUp) {}
 
   private final LongSupplier nanoTime;
-  private final SequencedMap<C, Stranger> strangers = new LinkedHashMap<>();
+  private final SequencedMap<C, Pending> pending = new LinkedHashMap<>();
 
   public StrangerLimit(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -34,29 +34,28 @@ public final class StrangerLimit<C> {
   /// @param hangUp closes the connection when another needs its place
   /// @return false when there is no room: the caller closes the connection
   public boolean opened(C connection, String address, Runnable hangUp) {
-    var stranger = new Stranger(network(address), nanoTime.getAsLong(), hangUp);
+    var added = new Pending(network(address), nanoTime.getAsLong(), hangUp);
     Runnable makeRoom = () -> {};
-    synchronized (strangers) {
-      Predicate<Stranger> isNeighbour = other -> other.network().equals(stranger.network());
+    synchronized (pending) {
+      Predicate<Pending> isNeighbour = other -> other.network().equals(added.network());
       boolean isFullOfNeighbours =
-          strangers.values().stream().filter(isNeighbour).count()
-              >= Limits.STRANGERS_PER_ADDRESS_MAX;
-      if (isFullOfNeighbours || strangers.size() >= Limits.STRANGERS_MAX) {
+          pending.values().stream().filter(isNeighbour).count() >= Limits.STRANGERS_PER_ADDRESS_MAX;
+      if (isFullOfNeighbours || pending.size() >= Limits.STRANGERS_MAX) {
         var oldest = oldest(isFullOfNeighbours ? isNeighbour : _ -> true);
-        if (stranger.since() - oldest.getValue().since() < TIME_NANOS) {
+        if (added.since() - oldest.getValue().since() < TIME_NANOS) {
           return false;
         }
-        strangers.remove(oldest.getKey());
+        pending.remove(oldest.getKey());
         makeRoom = oldest.getValue().hangUp();
       }
-      strangers.put(connection, stranger);
+      pending.put(connection, added);
     }
     makeRoom.run();
     return true;
   }
 
-  private Map.Entry<C, Stranger> oldest(Predicate<Stranger> which) {
-    return strangers.entrySet().stream()
+  private Map.Entry<C, Pending> oldest(Predicate<Pending> which) {
+    return pending.entrySet().stream()
         .filter(entry -> which.test(entry.getValue()))
         .findFirst()
         .orElseThrow();
@@ -64,8 +63,8 @@ public final class StrangerLimit<C> {
 
   /// The connection has ended, or its peer has sent a node's certificate.
   public void passed(C connection) {
-    synchronized (strangers) {
-      strangers.remove(connection);
+    synchronized (pending) {
+      pending.remove(connection);
     }
   }
 

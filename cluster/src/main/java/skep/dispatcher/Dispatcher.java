@@ -113,20 +113,20 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       sendOn(link);
       return;
     }
-    if (!(message instanceof FromAgent said)) {
+    if (!(message instanceof FromAgent fromAgent)) {
       LOG.log(Level.WARNING, () -> link.peerNodeId() + " sent a manager's message, link closed");
       link.close();
       return;
     }
     var nodeId = link.peerNodeId();
-    if (said instanceof AgentMessage.AgentEpoch(var seen)) {
+    if (fromAgent instanceof AgentMessage.AgentEpoch(var seen)) {
       if (!seen.equals(epoch) && !epoch.isNewerThan(seen)) {
         LOG.log(Level.WARNING, () -> nodeId + " has seen epoch " + seen + ", this is " + epoch);
         link.close();
       }
       return;
     }
-    if (said instanceof AgentMessage.Hello(var description)) {
+    if (fromAgent instanceof AgentMessage.Hello(var description)) {
       // Before a new leader has caught up, it must not tell a node that the node is unknown.
       if (leader.isReady()) {
         welcome(link, description);
@@ -135,7 +135,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       }
       return;
     }
-    if (said instanceof AgentMessage.Skipped) {
+    if (fromAgent instanceof AgentMessage.Skipped) {
       return;
     }
     var session = sessions.get(nodeId);
@@ -143,8 +143,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       link.close();
       return;
     }
-    session.heard(liveness.now());
-    switch (said) {
+    session.recordContact(liveness.now());
+    switch (fromAgent) {
       case AgentMessage.Hello _, AgentMessage.AgentEpoch _, AgentMessage.Skipped _ -> {}
       case AgentMessage.Heartbeat(var engineUp) -> {
         link.send(new AgentMessage.HeartbeatTaken());
@@ -275,7 +275,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     return problems;
   }
 
-  /// Sends a request to a node. Completes with whether the node has a session here; the answer
+  /// Sends a request to a node. Completes with whether the node has a session here; the response
   /// arrives separately. Callable from any thread.
   public CompletableFuture<Boolean> call(String nodeId, AgentMessage.Call call) {
     var sent = new CompletableFuture<Boolean>();

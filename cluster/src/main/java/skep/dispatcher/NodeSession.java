@@ -109,7 +109,7 @@ final class NodeSession {
         .ifPresent(list -> link.send(new AgentMessage.CopyOrders(++jobsSent, list)));
   }
 
-  void heard(long nowNanos) {
+  void recordContact(long nowNanos) {
     lastContactNanos = nowNanos;
   }
 

@@ -76,43 +76,47 @@ final class Observations {
   private static final int ADDRESSES_MAX = 100;
 
   /// A node whose description is too long is stored without its engine's labels and plugins.
-  private static NodeDescription bounded(NodeDescription said) {
-    return ModelJson.bytes(said).length <= Limits.SPEC_BYTES_MAX
-        ? said
+  private static NodeDescription bounded(NodeDescription reported) {
+    return ModelJson.bytes(reported).length <= Limits.SPEC_BYTES_MAX
+        ? reported
         : new NodeDescription(
-            Limits.shortened(said.hostname()),
+            Limits.shortened(reported.hostname()),
             new Platform(
-                Limits.shortened(said.platform().architecture()),
-                Limits.shortened(said.platform().os())),
-            said.resources(),
+                Limits.shortened(reported.platform().architecture()),
+                Limits.shortened(reported.platform().os())),
+            reported.resources(),
             new EngineDescription(
-                Limits.shortened(said.engine().engineVersion()), new TreeMap<>(), List.of()),
+                Limits.shortened(reported.engine().engineVersion()), new TreeMap<>(), List.of()),
             Optional.empty(),
-            said.level(),
-            said.addresses().size() <= ADDRESSES_MAX ? said.addresses() : List.of(),
-            said.dataPath(),
-            said.heapBytes(),
-            said.fullDisk().map(Limits::shortened));
+            reported.level(),
+            reported.addresses().size() <= ADDRESSES_MAX ? reported.addresses() : List.of(),
+            reported.dataPath(),
+            reported.heapBytes(),
+            reported.fullDisk().map(Limits::shortened));
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
-  private TaskStatus bounded(TaskStatus said) {
-    boolean isTime = said.timestamp().isAfter(Instant.EPOCH) && said.timestamp().isBefore(LATEST);
+  private TaskStatus bounded(TaskStatus reported) {
+    boolean isTime =
+        reported.timestamp().isAfter(Instant.EPOCH) && reported.timestamp().isBefore(LATEST);
     return new TaskStatus(
-        isTime ? said.timestamp() : now,
-        said.state(),
-        Limits.shortened(said.message(), Limits.TASK_TEXT_MAX),
-        Limits.shortened(said.err(), Limits.TASK_TEXT_MAX),
-        said.containerStatus().map(this::known),
-        said.portStatus(),
-        said.storedCause().filter(cause -> ModelJson.bytes(cause).length <= Limits.TASK_TEXT_MAX));
+        isTime ? reported.timestamp() : now,
+        reported.state(),
+        Limits.shortened(reported.message(), Limits.TASK_TEXT_MAX),
+        Limits.shortened(reported.err(), Limits.TASK_TEXT_MAX),
+        reported.containerStatus().map(this::known),
+        reported.portStatus(),
+        reported
+            .storedCause()
+            .filter(cause -> ModelJson.bytes(cause).length <= Limits.TASK_TEXT_MAX));
   }
 
   /// Without the image until all managers know that field.
-  private ContainerStatus known(ContainerStatus said) {
-    return said.image().isEmpty() || draft.state().managersWithout(Feature.TASK_IMAGES).isEmpty()
-        ? said
-        : new ContainerStatus(said.containerId(), said.pid(), said.exitCode());
+  private ContainerStatus known(ContainerStatus reported) {
+    return reported.image().isEmpty()
+            || draft.state().managersWithout(Feature.TASK_IMAGES).isEmpty()
+        ? reported
+        : new ContainerStatus(reported.containerId(), reported.pid(), reported.exitCode());
   }
 
   private static boolean isNews(Task task, TaskStatus status) {
@@ -165,10 +169,11 @@ final class Observations {
     }
   }
 
-  void description(String nodeId, NodeDescription said) {
+  void description(String nodeId, NodeDescription reported) {
     boolean isStorable =
-        said.fullDisk().isEmpty() || draft.state().managersWithout(Feature.FULL_DISKS).isEmpty();
-    var description = bounded(isStorable ? said : said.withFullDisk(Optional.empty()));
+        reported.fullDisk().isEmpty()
+            || draft.state().managersWithout(Feature.FULL_DISKS).isEmpty();
+    var description = bounded(isStorable ? reported : reported.withFullDisk(Optional.empty()));
     draft
         .state()
         .node(nodeId)

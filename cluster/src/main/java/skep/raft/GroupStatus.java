@@ -91,7 +91,7 @@ public record GroupStatus(
   ///
   /// @param raft time since the last raft message. Without a leader, every voter requests votes
   ///   several times a second; with one, only leader and followers exchange messages
-  /// @param link time since the last message of any kind, see {@link RaftTransport#heard}
+  /// @param link time since the last message of any kind, see {@link RaftTransport#contactAges}
   /// @param leaderless how long no leader has been known; zero with a leader
   public record LastContact(
       SortedMap<String, Duration> raft, SortedMap<String, Duration> link, Duration leaderless) {

@@ -26,8 +26,8 @@ import skep.store.Draft;
 /// One copy of the state on its way through passes, with agents that do what they are told. Time
 /// stands still. Not thread-safe.
 final class Aftermath {
-  /// Each round releases one level of `depends_on`. A rolling update would go on for longer, but
-  /// changes no count.
+  /// Each round releases one level of `depends_on`. A rolling update would take longer, but changes
+  /// no count.
   private static final int ROUNDS_MAX = 20;
 
   private static final int REASONS_MAX = 3;

@@ -224,7 +224,7 @@ public final class Rehearser {
             });
   }
 
-  /// Of those that are not on a Down or removed node.
+  /// The newest copy that is not on a Down or removed node.
   private Optional<SurvivingCopy> newest(Stream<VolumeFallback> fallbacks, ClusterState after) {
     return fallbacks
         .filter(each -> each.nodeId().isEmpty() || !new CopyFacts(after).isLost(each.nodeId()))

@@ -158,7 +158,7 @@ final class DataPlacement {
   }
 
   /// A task that waits for a dependency normally gets its home later. But by then a service with a
-  /// volume on each node would have made several copies, and none could be told to be the right
+  /// volume on each node would have made several copies, and none could be identified as the right
   /// one.
   private boolean needsHomeEarly(VolumeUser user) {
     return facts.homeOf(user).isEmpty()
@@ -403,7 +403,8 @@ final class DataPlacement {
   }
 
   /// A replica leaves a node on which it keeps failing. A task with bind-mounted data leaves only
-  /// when the path is not there: a failed pull or a crash is no reason to start without the data.
+  /// when the path is not there: a failed pull or a crash is not a reason to start without the
+  /// data.
   private boolean hasFailedOn(Task task, Node node) {
     if (task.attempt() == 0 || !retry(task).failedNodes().contains(node.id())) {
       return false;

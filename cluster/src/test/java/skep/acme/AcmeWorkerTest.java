@@ -54,7 +54,7 @@ class AcmeWorkerTest {
   @TempDir private static Path directory;
   private static Pebble pebble;
   private static HttpServer node;
-  private static final HostCertificates ANSWERS = HostCertificates.none();
+  private static final HostCertificates CHALLENGES = HostCertificates.none();
 
   private final World world = new World();
   private NameResult finding = new NameResult.Ours();
@@ -69,10 +69,10 @@ class AcmeWorkerTest {
     node.createContext(
         "/",
         exchange -> {
-          var answer =
-              ANSWERS.answer(exchange.getRequestURI().getPath()).orElse("").getBytes(US_ASCII);
-          exchange.sendResponseHeaders(answer.length == 0 ? 404 : 200, answer.length);
-          exchange.getResponseBody().write(answer);
+          var body =
+              CHALLENGES.answer(exchange.getRequestURI().getPath()).orElse("").getBytes(US_ASCII);
+          exchange.sendResponseHeaders(body.length == 0 ? 404 : 200, body.length);
+          exchange.getResponseBody().write(body);
           exchange.close();
         });
     node.start();
@@ -112,7 +112,7 @@ class AcmeWorkerTest {
 
   private void store(List<ClusterObject> results) {
     world.put(results.toArray(ClusterObject[]::new));
-    ANSWERS.replace("swarm1", List.copyOf(world.state().all(Certificate.KIND).values()));
+    CHALLENGES.replace("swarm1", List.copyOf(world.state().all(Certificate.KIND).values()));
   }
 
   /// Repeats a step that has only made the account.
@@ -221,7 +221,7 @@ class AcmeWorkerTest {
   @Test
   void a_failed_check_is_reported_in_the_cas_words_and_waits() throws Exception {
     var silent = step(new CertificateStep.PlaceOrder("silent.example.com", Optional.empty()));
-    ANSWERS.replace("swarm1", List.of());
+    CHALLENGES.replace("swarm1", List.of());
     var failed = step(new CertificateStep.Ask(silent));
 
     assertThat(failed.problem()).containsIgnoringCase("silent.example.com");

@@ -254,7 +254,7 @@ class AgentReconcilerTest {
             .withFailure(
                 Optional.of(new Observation.Failure(new EngineOperation.Pull(TASK), words)));
 
-    assertThat(said(failed)).isEqualTo("REJECTED preparing: " + words);
+    assertThat(statusText(failed)).isEqualTo("REJECTED preparing: " + words);
   }
 
   @Test
@@ -266,7 +266,8 @@ class AgentReconcilerTest {
                 Optional.of(
                     new Observation.Failure(new EngineOperation.Start("c-t1"), "no such file")));
 
-    assertThat(said(failed)).isEqualTo("FAILED starting: starting container failed: no such file");
+    assertThat(statusText(failed))
+        .isEqualTo("FAILED starting: starting container failed: no such file");
   }
 
   @Test
@@ -279,8 +280,8 @@ class AgentReconcilerTest {
             .withContainer(checked(Phase.RUNNING, Health.UNHEALTHY, check))
             .withContainer(checked(Phase.EXITED, Health.UNHEALTHY, check));
 
-    assertThat(said(waiting)).isEqualTo("STARTING starting: " + check + ": ");
-    assertThat(said(killed)).endsWith("dockerexec: unhealthy container: " + check);
+    assertThat(statusText(waiting)).isEqualTo("STARTING starting: " + check + ": ");
+    assertThat(statusText(killed)).endsWith("dockerexec: unhealthy container: " + check);
   }
 
   private static TaskContainer checked(Phase phase, Health health, String check) {
@@ -302,18 +303,19 @@ class AgentReconcilerTest {
   }
 
   @Test
-  void ends_are_told_in_swarms_words() {
+  void ends_are_reported_in_swarms_words() {
     var running = seen(TaskState.RUNNING);
     var exited = container(Phase.EXITED, Health.UNHEALTHY, 137);
     var ill = running.withContainer(container(Phase.RUNNING, Health.UNHEALTHY, 0));
 
-    assertThat(said(running.withContainer(container(Phase.EXITED, Health.NONE, 0))))
+    assertThat(statusText(running.withContainer(container(Phase.EXITED, Health.NONE, 0))))
         .isEqualTo("COMPLETE finished: ");
-    assertThat(said(running.withContainer(exited)))
+    assertThat(statusText(running.withContainer(exited)))
         .isEqualTo("FAILED started: task: non-zero exit (137)");
-    assertThat(said(ill.withContainer(exited)))
+    assertThat(statusText(ill.withContainer(exited)))
         .isEqualTo("FAILED started: task: non-zero exit (137): dockerexec: unhealthy container");
-    assertThat(said(running)).isEqualTo("FAILED started: container was removed by someone else");
+    assertThat(statusText(running))
+        .isEqualTo("FAILED started: container was removed by someone else");
   }
 
   @Test
@@ -350,7 +352,7 @@ class AgentReconcilerTest {
     return AgentReconciler.next(TASK, seen, Tasks.NOW);
   }
 
-  private static String said(Observation seen) {
+  private static String statusText(Observation seen) {
     var status = next(seen).report().orElseThrow();
     CauseChecks.checkProduced(status);
     return "%s %s: %s".formatted(status.state(), status.message(), status.err());

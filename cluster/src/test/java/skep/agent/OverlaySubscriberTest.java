@@ -55,7 +55,7 @@ class OverlaySubscriberTest {
     }
   }
 
-  private List<FromAgent> told() {
+  private List<FromAgent> drainSent() {
     world.runFor(Duration.ofMillis(10));
     var all = List.copyOf(sent);
     sent.clear();
@@ -66,12 +66,12 @@ class OverlaySubscriberTest {
   void the_manager_hears_when_a_problem_is_over() {
     subscriber.connected();
     overlay.listener.accept(new TreeMap<>());
-    assertThat(told()).isEmpty();
+    assertThat(drainSent()).isEmpty();
 
     subscriber.received(OverlayChange.whole(new OverlayTable(7, List.of(), List.of())));
-    assertThat(told()).containsExactly(new OverlayServed(7, overlay.problems));
+    assertThat(drainSent()).containsExactly(new OverlayServed(7, overlay.problems));
 
     overlay.listener.accept(new TreeMap<>());
-    assertThat(told()).containsExactly(new OverlayServed(7, new TreeMap<>()));
+    assertThat(drainSent()).containsExactly(new OverlayServed(7, new TreeMap<>()));
   }
 }

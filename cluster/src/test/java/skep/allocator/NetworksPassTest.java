@@ -24,7 +24,7 @@ import skep.overlay.table.OverlayTable.OverlayNetwork;
 import skep.reconcile.World;
 import skep.store.StoredObjects;
 
-/// Which addresses services, tasks and nodes get in overlay networks, and what nodes are told.
+/// Which addresses services, tasks and nodes get in overlay networks, and what nodes are sent.
 class NetworksPassTest {
   private final World world = new World().nodes("n1", "n2");
 
@@ -71,7 +71,7 @@ class NetworksPassTest {
     assertThat(world.state().nodes().values())
         .extracting(node -> node.number())
         .containsExactly(1, 2);
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test

@@ -77,7 +77,7 @@ class PublishedPortsTest {
         .containsExactly(
             "30000:80/tcp", "30001:81/tcp", "30002:82/tcp", "30000:53/udp", "0:22/tcp host");
     assertThat(portsOf("b")).containsExactly("30003:80/tcp");
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -128,7 +128,7 @@ class PublishedPortsTest {
     assertThat(task.status().err())
         .isEqualTo(
             "no port is free in 30000-32767 for target port 80/tcp, name one with published=PORT");
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
 
     world.remove(Service.KIND, "hog");
     world.run();

@@ -179,11 +179,11 @@ class DispatcherTest {
     link.say(hello("n1"));
     settle();
 
-    var heard = link.received();
-    assertThat(heard.getFirst())
+    var received = link.received();
+    assertThat(received.getFirst())
         .isEqualTo(
             new Welcome(Duration.ofSeconds(1), List.of("m1:2377", "m2:2377"), Feature.LEVEL, ""));
-    assertThat(heard.get(1))
+    assertThat(received.get(1))
         .isInstanceOfSatisfying(
             Assignments.class,
             all -> {
@@ -549,8 +549,8 @@ class DispatcherTest {
     assertThat(logins(greeted("m1", Feature.LEVEL))).isEmpty();
   }
 
-  private static List<String> logins(List<AgentMessage> heard) {
-    return heard.stream()
+  private static List<String> logins(List<AgentMessage> received) {
+    return received.stream()
         .flatMap(
             message ->
                 message instanceof Assignments given
@@ -585,8 +585,8 @@ class DispatcherTest {
       assertThat(greeted(other, Feature.LEVEL)).doesNotContain(file);
     }
     assertThat(greeted("n1", 0)).as("an earlier version of skep").doesNotContain(file);
-    var heard = greeted("n1", Feature.LEVEL);
-    assertThat(heard)
+    var received = greeted("n1", Feature.LEVEL);
+    assertThat(received)
         .filteredOn(message -> message.equals(file) || message instanceof Assignments)
         .first()
         .as("before its task")
@@ -647,7 +647,7 @@ class DispatcherTest {
   void workers_are_not_blamed_while_a_new_leader_accepts_no_session() {
     lead();
     world.runFor(Duration.ofSeconds(40));
-    assertThat(status("m1").state()).as("heard in Raft").isEqualTo(NodeState.READY);
+    assertThat(status("m1").state()).as("in contact through Raft").isEqualTo(NodeState.READY);
     var own = welcomed("m1");
     beat(own, true, 4);
     assertThat(status("n1").state()).isEqualTo(NodeState.UNKNOWN);

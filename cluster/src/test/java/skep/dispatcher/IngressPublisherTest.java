@@ -44,8 +44,8 @@ import skep.sim.SimScheduler;
 import skep.store.Draft;
 import skep.store.StoredObjects;
 
-/// How nodes are told the ingress table, and how a task that is to stop waits until none of them
-/// sends it anything.
+/// How nodes get the ingress table, and how a task that is to stop waits until none of them sends
+/// it anything.
 class IngressPublisherTest {
   private static final PortConfig PORT = PortConfig.of("tcp", 80, 8080, "ingress");
   private static final EndpointSpec ENDPOINT = new EndpointSpec("vip", List.of(PORT));
@@ -246,7 +246,7 @@ class IngressPublisherTest {
     return link;
   }
 
-  /// Says that it serves the last table it was told.
+  /// Says that it serves the last table it received.
   ///
   /// @param awaited tasks that still answer its HTTP requests
   /// @return the version of the table

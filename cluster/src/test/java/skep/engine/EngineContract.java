@@ -189,7 +189,7 @@ public interface EngineContract {
 
   @Test
   default void a_container_is_started_stopped_and_removed_however_often() throws Exception {
-    var id = run(task("life", lasting()));
+    var id = run(task("lifecycle", lasting()));
     get(engine().start(id));
     var running = get(engine().inspect(id));
     assertThat(running.phase()).isEqualTo(Phase.RUNNING);
@@ -203,7 +203,7 @@ public interface EngineContract {
     get(engine().remove(id));
     get(engine().remove(id));
     assertThat(failure(engine().inspect(id)).kind()).isEqualTo(EngineException.Kind.NOT_FOUND);
-    assertThat(get(engine().containers())).noneMatch(found -> found.taskId().equals("life"));
+    assertThat(get(engine().containers())).noneMatch(found -> found.taskId().equals("lifecycle"));
   }
 
   @Test

@@ -167,7 +167,7 @@ final class DataWorld {
       world.pass(Duration.ofSeconds(5));
     }
     world.settle();
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   private void report() {

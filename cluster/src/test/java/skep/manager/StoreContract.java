@@ -143,7 +143,7 @@ public interface StoreContract {
     members.await(() -> one.isDone() && other.isDone());
 
     assertThat(List.of(one, other))
-        .filteredOn(answer -> !answer.isCompletedExceptionally())
+        .filteredOn(result -> !result.isCompletedExceptionally())
         .hasSize(1);
     assertThat(leader.state().revision()).isEqualTo(state.revision() + 1);
   }
@@ -171,9 +171,9 @@ public interface StoreContract {
     var follower = members.follower();
     long before = members.leader().state().revision();
 
-    var answer = members.done(follower.propose(adding("d1", follower.state())));
+    var result = members.done(follower.propose(adding("d1", follower.state())));
 
-    assertThat(failure(answer)).isInstanceOf(StoreException.NotLeader.class);
+    assertThat(failure(result)).isInstanceOf(StoreException.NotLeader.class);
     assertThat(failure(members.done(follower.readBarrier())))
         .isInstanceOf(StoreException.NotLeader.class);
     assertThat(members.leader().state().revision()).isEqualTo(before);

@@ -19,7 +19,7 @@ import skep.session.AgentMessage;
 class NodePlanTest {
   private static final String TABLE =
       """
-      SAVED      | LOST | AGENT  | MANAGER     | EPOCH | TOLD       | GRANTED    | STEP
+      SAVED      | LOST | AGENT  | MANAGER     | EPOCH | ANNOUNCED  | GRANTED    | STEP
       worker     |      | runs   | absent      | 1     |            |            | rest
       worker     |      | runs   | absent      | 1     | worker     |            | rest
       worker     |      | runs   | absent      | 1     | manager:r1 |            | ask_leader

@@ -169,7 +169,7 @@ final class RequestFuzzTest {
       return "connection: " + e.getCause();
     } catch (TimeoutException e) {
       faults.add(describe(number, request) + "\n -> no answer in " + SECONDS_MAX + " s");
-      return "HTTP/1.1 200 said already";
+      return "HTTP/1.1 200 already reported";
     }
   }
 

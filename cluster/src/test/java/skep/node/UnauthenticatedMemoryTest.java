@@ -29,7 +29,7 @@ import skep.model.Limits;
 /// What hosts without a certificate cost a daemon that runs with the options of `launch.sh`.
 @Tag("slow")
 final class UnauthenticatedMemoryTest {
-  private static final int STRANGERS = 5_000;
+  private static final int PEERS = 5_000;
   private static final int MEGABYTES_MAX = 30;
 
   @TempDir private Path directory;
@@ -43,9 +43,9 @@ final class UnauthenticatedMemoryTest {
       long before = residentKilobytes(daemon);
       long most = before;
       var isOver = new CountDownLatch(1);
-      var isDone = new CountDownLatch(STRANGERS);
+      var isDone = new CountDownLatch(PEERS);
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-        for (int i = 0; i < STRANGERS; i++) {
+        for (int i = 0; i < PEERS; i++) {
           // Loopback is a network: as if from fifty hosts.
           var from = InetAddress.getByAddress(new byte[] {127, 0, 1, (byte) (i % 50 + 1)});
           threads.execute(() -> hold(from, port, isDone, isOver));

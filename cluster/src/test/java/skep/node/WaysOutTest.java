@@ -83,7 +83,7 @@ final class WaysOutTest extends NodesTest {
     assertThatExceptionOfType(ApiException.class)
         .isThrownBy(() -> api("m2").get("/nodes"))
         .withMessageContaining("this manager is outdated: its data is of epoch 1");
-    await("its agent is heard", () -> isIn("m1", old, NodeState.READY));
+    await("its agent is connected", () -> isIn("m1", old, NodeState.READY));
     taken("m2").close();
     start("m2");
     assertThat(info("m2").state()).as("also after a restart").isEqualTo(LocalState.ERROR);
@@ -135,7 +135,7 @@ final class WaysOutTest extends NodesTest {
     assertThat(recovered.epoch().number()).isEqualTo(2);
     assertThat(Path.of(recovered.kept()).resolve("raft").resolve("raft.log")).exists();
     await("web runs", () -> running("m1") == 3);
-    await("the worker has heard", () -> isIn("m1", info("w1").nodeId(), NodeState.READY));
+    await("the worker is connected", () -> isIn("m1", info("w1").nodeId(), NodeState.READY));
     taken("w1").close();
     assertThat(Files.readString(directory("w1").resolve(EpochFile.NAME))).contains("\"Number\":2");
   }

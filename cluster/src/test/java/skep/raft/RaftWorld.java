@@ -213,7 +213,7 @@ final class RaftWorld {
     private Optional<Instance> instance = Optional.empty();
     private int starts;
 
-    /// As its log said when it ran last.
+    /// According to its log when it last ran.
     private SortedSet<String> voters = new TreeSet<>();
 
     /// Whether its log was there and in use.

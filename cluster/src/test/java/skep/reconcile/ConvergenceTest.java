@@ -146,7 +146,7 @@ final class ConvergenceTest {
       assertThat(world.state().services()).as(task.name()).containsKey(task.serviceId());
       assertThat(task.isLive() || task.state().isTerminal()).as(task.id()).isTrue();
     }
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   private static void assertNoSlotIsWantedTwice(ClusterState state) {

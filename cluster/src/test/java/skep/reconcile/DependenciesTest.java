@@ -76,7 +76,7 @@ final class DependenciesTest {
     report(TaskState.FAILED, "t2");
     web(DependencyCondition.SERVICE_STARTED);
     assertThat(awaited()).isEmpty();
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test

@@ -51,7 +51,7 @@ final class PassTest {
             web.2 -> n2
             web.3 -> n1\
             """);
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -98,7 +98,7 @@ final class PassTest {
     world.report("t3", TaskState.COMPLETE, "");
     world.report("t4", TaskState.COMPLETE, "");
     world.run();
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -313,7 +313,7 @@ final class PassTest {
     world.report("t1", TaskState.FAILED, "boom");
 
     assertThat(world.settle()).isEqualTo("web.1 -> shutdown   boom");
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -347,7 +347,7 @@ final class PassTest {
             web.1 n1 FAILED -> SHUTDOWN t2
             web.1 n1 FAILED -> SHUTDOWN t1\
             """);
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -428,7 +428,7 @@ final class PassTest {
 
     assertThat(world.run().tasks())
         .contains("web.2 n1 RUNNING -> RUNNING t3", "web.2 n2 ORPHANED -> SHUTDOWN t2");
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -466,7 +466,7 @@ final class PassTest {
             web.3 n1 RUNNING -> RUNNING t6
             web.3 n1 SHUTDOWN -> SHUTDOWN t3\
             """);
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -482,7 +482,7 @@ final class PassTest {
     world.image("web", "web:2");
     world.run();
     assertThat(world.tasks()).doesNotContain("RUNNING -> RUNNING t2", "RUNNING -> RUNNING t3");
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -529,7 +529,7 @@ final class PassTest {
     assertThat(world.run().tasks()).contains("n3 RUNNING -> RUNNING t4");
     world.image("agent", "agent:2");
     world.run();
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test

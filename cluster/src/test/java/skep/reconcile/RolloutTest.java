@@ -60,7 +60,7 @@ final class RolloutTest {
     world.pass(MONITOR);
     assertThat(world.settle()).isEqualTo("web -> completed   update completed");
     assertThat(status().completedAt()).contains(world.now());
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -183,7 +183,7 @@ final class RolloutTest {
     assertThat(running()).isEqualTo("web.1 web:1, web.2 web:1, web.3 web:1");
     assertThat(status().state()).isEqualTo(UpdateStatus.ROLLED_BACK);
     assertThat(web().previousSpec()).isEmpty();
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -296,7 +296,7 @@ final class RolloutTest {
 
     assertThat(running().split(", ")).hasSize(3).allMatch(task -> task.endsWith("web:2"));
     assertThat(status().state()).isEqualTo(UpdateStatus.COMPLETED);
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test

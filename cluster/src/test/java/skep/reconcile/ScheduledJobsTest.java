@@ -58,12 +58,12 @@ class ScheduledJobsTest {
   void neither_a_new_leader_nor_a_clock_that_is_set_back_repeats_a_run() {
     nightly(ServiceMode.job(1, 1));
     hours(3);
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
     end(TaskState.COMPLETE);
 
     for (int hours : List.of(-2, 1, 1, 1)) {
       hours(hours);
-      assertThat(world.lookAtEverything()).isEmpty();
+      assertThat(world.reconcileAll()).isEmpty();
     }
     assertThat(world.state().tasks()).hasSize(1);
   }
@@ -74,7 +74,7 @@ class ScheduledJobsTest {
     hours(3);
     world.remove(Task.KIND, "t1");
 
-    world.lookAtEverything();
+    world.reconcileAll();
 
     assertThat(live()).hasSize(1);
     assertThat(status().state()).isEqualTo(RunState.RUNNING);
@@ -86,7 +86,7 @@ class ScheduledJobsTest {
     hours(365 * 24);
     end(TaskState.COMPLETE);
     hours(-365 * 24);
-    world.lookAtEverything();
+    world.reconcileAll();
 
     assertThat(ScheduleText.next(status())).isEqualTo("2026-01-01 03:00");
   }

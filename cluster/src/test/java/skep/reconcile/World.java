@@ -60,7 +60,7 @@ public final class World {
   private int largestBatch;
   private CommitListener listener = (_, _, _) -> {};
 
-  /// Told of each commit.
+  /// Called for each commit.
   public interface CommitListener {
     void applied(ClusterState before, ClusterState after, Batch batch);
   }
@@ -124,20 +124,20 @@ public final class World {
     return String.join("\n", text);
   }
 
-  /// Looks at everything, as a new leader does; must decide nothing in a cluster that is settled.
-  public String lookAtEverything() {
+  /// Reconciles everything, as a new leader does; must decide nothing in a cluster that is settled.
+  public String reconcileAll() {
     dirty = Dirty.everything(state);
     return settle();
   }
 
   private List<String> once() {
-    var looked = dirty;
+    var inputs = dirty;
     dirty = Dirty.nothing();
     var draft = new Draft(state);
-    var plan = Pass.run(draft, looked, now, () -> "t" + ++tasksMade);
+    var plan = Pass.run(draft, inputs, now, () -> "t" + ++tasksMade);
     CauseChecks.checkProduced(state, plan);
-    CauseChecks.checkRewording(state, looked, now);
-    wakeAt.keySet().removeAll(looked.services());
+    CauseChecks.checkRewording(state, inputs, now);
+    wakeAt.keySet().removeAll(inputs.services());
     wakeAt.putAll(plan.wakeAt());
     commit(draft);
     for (var action : draft.batch().actions()) {

@@ -108,7 +108,7 @@ final class SchedulerTest {
     world.service(web(1)).settle();
 
     assertThat(err("t1")).isEqualTo("no suitable node");
-    assertThat(world.lookAtEverything()).isEmpty();
+    assertThat(world.reconcileAll()).isEmpty();
   }
 
   @Test
@@ -138,7 +138,7 @@ final class SchedulerTest {
   void an_unchanged_reason_is_not_written_again() {
     world.nodes("n1").service(placed(1, constraint("node.id==n9"))).settle();
     long revision = world.state().revision();
-    world.lookAtEverything();
+    world.reconcileAll();
 
     assertThat(world.state().revision()).isEqualTo(revision);
   }

@@ -13,8 +13,7 @@ import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
 
-/// What must hold after every commit, whatever failed before. Looks only at what the commit
-/// touched.
+/// What must hold after every commit, whatever failed before. Checks only what the commit touched.
 final class ClusterInvariants {
 
   private ClusterInvariants() {}

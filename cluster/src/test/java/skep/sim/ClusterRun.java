@@ -349,7 +349,7 @@ final class ClusterRun {
                     again.run();
                   }
                 });
-    // A leader that died took the answer with it.
+    // A leader that died took the response with it.
     world.schedule(
         Duration.ofSeconds(10),
         () -> {

@@ -84,7 +84,7 @@ final class SimCluster {
     return group.committed();
   }
 
-  /// @param listener told host and task of each container that starts
+  /// @param listener receives host and task of each container that starts
   void onContainerStart(BiConsumer<String, String> listener) {
     hosts.values().forEach(host -> host.engine.onStart(id -> listener.accept(host.name, id)));
   }

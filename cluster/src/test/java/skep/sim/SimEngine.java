@@ -56,7 +56,7 @@ final class SimEngine implements Engine {
     this.random = world.random("engine " + host);
   }
 
-  /// @param listener told the task of each container that starts
+  /// @param listener receives the task of each container that starts
   void onStart(Consumer<String> listener) {
     onStart = listener;
   }

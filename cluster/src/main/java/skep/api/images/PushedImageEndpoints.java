@@ -97,7 +97,7 @@ public final class PushedImageEndpoints {
   }
 
   /// Orders are decided after a read barrier: a deposed leader might have a node remove an image
-  /// that it never heard of.
+  /// that it does not know.
   private static CompletableFuture<ApiResponse> report(ManagerAccess manager, Call call) {
     var report = call.body(ImageReport.class);
     var node = call.sender(manager);

@@ -104,10 +104,10 @@ public record IngressView(ClusterState state, IngressFacts facts) {
         counters.map(PortCounters::refused).orElse(0L),
         counters.map(PortCounters::bytesIn).orElse(0L),
         counters.map(PortCounters::bytesOut).orElse(0L),
-        reported.stream().flatMap(report -> strangers(report, node, route)).toList());
+        reported.stream().flatMap(report -> blockedSources(report, node, route)).toList());
   }
 
-  private static Stream<IngressPort.Stranger> strangers(
+  private static Stream<IngressPort.Stranger> blockedSources(
       NodeFacts report, Node node, PortRoute route) {
     return report.strangers().stream()
         .filter(

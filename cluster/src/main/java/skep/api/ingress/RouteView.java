@@ -241,17 +241,17 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     return state.nodes().values().stream()
         .map(
             node -> {
-              var said = Optional.ofNullable(facts.nodes().get(node.id()));
+              var reported = Optional.ofNullable(facts.nodes().get(node.id()));
               var counters =
-                  said.stream()
-                      .flatMap(heard -> heard.routes().stream())
+                  reported.stream()
+                      .flatMap(report -> report.routes().stream())
                       .filter(route -> route.match().equals(match))
                       .findFirst();
               return new RequestsOfNode(
                   node.id(),
                   node.name(),
                   tooOld(node, spec)
-                      .or(() -> said.map(heard -> fault(heard, spec)))
+                      .or(() -> reported.map(report -> fault(report, spec)))
                       .orElse(RequestsOfNode.NO_SESSION),
                   counters.map(RouteCounters::answers).orElse(List.of()),
                   counters.map(RouteCounters::unanswered).orElse(0L),

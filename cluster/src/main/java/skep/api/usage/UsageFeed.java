@@ -27,7 +27,7 @@ final class UsageFeed implements LineSource {
   private final InstantSource clock;
   private final QueueFeed<String> samples = new QueueFeed<>(SAMPLES_WAITING_MAX, this::hangUp);
 
-  /// Nodes that were asked, with the answer once it has begun; guarded by itself.
+  /// Nodes that were asked, with the response once it has begun; guarded by itself.
   private final Map<String, Optional<LineSource>> open = new TreeMap<>();
 
   /// The last message about each unreachable node; for the reader only.

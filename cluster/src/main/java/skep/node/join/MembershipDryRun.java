@@ -49,7 +49,7 @@ public record MembershipDryRun(String hostname, Addresses addresses) {
   }
 
   public DryRun leave(boolean isManager) {
-    var what = isManager ? "a manager: the others go on without its vote" : "its tasks stop";
+    var what = isManager ? "a manager: the others continue without its vote" : "its tasks stop";
     return changes(change("remove", "node", hostname, what));
   }
 

@@ -24,7 +24,7 @@ final class QuorumWatch {
   private volatile Instant confirmed;
 
   /// @param nameOf name for people of a raft id
-  /// @param confirmed when this manager last heard a leader, before it was started
+  /// @param confirmed when this manager last heard from a leader, before it was started
   QuorumWatch(
       EventLoop loop, Supplier<GroupView> sight, UnaryOperator<String> nameOf, Instant confirmed) {
     this.loop = loop;

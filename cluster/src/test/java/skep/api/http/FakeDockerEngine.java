@@ -47,10 +47,10 @@ final class FakeDockerEngine implements AutoCloseable {
   }
 
   FakeDockerEngine on(String call, int status, String json) {
-    var answer =
+    var response =
         "HTTP/1.1 %d X\r\nContent-Type: application/json\r\nApi-Version: 1.41\r\nContent-Length: %d\r\n\r\n%s"
             .formatted(status, json.length(), json);
-    return on(call, (_, out) -> out.write(answer.getBytes(ISO_8859_1)));
+    return on(call, (_, out) -> out.write(response.getBytes(ISO_8859_1)));
   }
 
   EngineDialer dialer() {

@@ -71,7 +71,7 @@ class SessionsTest {
   }
 
   @Test
-  void both_ends_are_told_once_when_one_closes() throws Exception {
+  void both_ends_are_notified_once_when_one_closes() throws Exception {
     var link = connect(pair.address());
     assertThat(server.next()).startsWith("opened");
     assertThat(client.next()).startsWith("opened");

@@ -39,7 +39,7 @@ class RoleRulesTest {
         "a b          | b | ok        |",
         "a b          | a | ok        |",
         "a            | a | last      | managers 1 -> 0, can lose 0 -> 0",
-        // Another manager that never got a vote is none to go on with.
+        // Another manager that never got a vote does not count.
         "a b?         | a | last      | managers 1 -> 0, can lose 0 -> 0",
         "a B-         | a | last      | managers 1 -> 0, can lose 0 -> 0",
         "a b c!       | b | quorum    | managers 3 -> 2, can lose 0 -> 0 (1 of 2 answer, 2 needed)",
