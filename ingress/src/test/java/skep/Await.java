@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// Waits for what other threads and processes do. The limit only ends a test that hangs: it is no
-/// promise of the product, and far longer than a busy machine needs.
+/// Waits for what other threads and processes do. The limit only ends a test that hangs: it is not
+/// a promise of the product, and far longer than a busy machine needs.
 public final class Await {
   public static final long LIMIT_SECONDS = 60;
   public static final Duration LIMIT = Duration.ofSeconds(LIMIT_SECONDS);

@@ -13,7 +13,7 @@ services:
       - --certificatesresolvers.le.acme.httpchallenge.entrypoint=web
       - --global.checknewversion=false
     environment: [LEGO_CA_CERTIFICATES=/pebble.pem]
-    extra_hosts: ["acme.test:$AUTHORITY"]
+    extra_hosts: ["acme.test:$CA"]
     ports:
       - {target: 80, published: 80, mode: host}
       - {target: 443, published: 443, mode: host}

@@ -101,7 +101,7 @@ public final class Main {
     }
   }
 
-  /// For the daemon's archive of classes, which is to have nothing of the commands.
+  /// For the daemon's AOT cache, which must not contain the commands.
   private static int trainingRun(Console console, Map<String, String> environment) {
     try {
       DaemonMain.train(environment, version());

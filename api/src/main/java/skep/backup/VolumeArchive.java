@@ -62,7 +62,7 @@ public final class VolumeArchive {
   /// Reads the manifest without consuming it.
   ///
   /// @return empty for an archive that another program made
-  /// @throws IOException if the input is no tar archive
+  /// @throws IOException if the input is not a tar archive
   public static Optional<BackupManifest> peek(BufferedInputStream in) throws IOException {
     in.mark(BLOCK + MANIFEST_BYTES_MAX);
     try {

@@ -7,10 +7,10 @@ import io.avaje.jsonb.Json;
 /// @param client address from which the node got the request
 /// @param method and `host`, `path`: empty if the client sent no proper request
 /// @param path without the query, which may hold secrets
-/// @param status of the answer; 0: the client left before there was one
-/// @param bytes of the answer with its head
-/// @param micros from the request's head to the end of the answer, in microseconds
-/// @param isCut whether the connection ended in the middle of the answer
+/// @param status of the response; 0: the client left before there was one
+/// @param bytes of the response with its head
+/// @param micros from the request's head to the end of the response, in microseconds
+/// @param isCut whether the connection ended in the middle of the response
 @Json
 public record AnsweredRequest(
     @Json.Property("Client") String client,

@@ -82,7 +82,7 @@ public final class ApiClient {
     return new ApiClient(name, () -> hint, dialer, CONNECT_TIMEOUT, DEFAULT_TIMEOUT);
   }
 
-  /// The same client with another limit for a whole answer.
+  /// The same client with another limit for a whole response.
   public ApiClient withTimeout(Duration timeout) {
     return new ApiClient(name, hint, dialer, connectTimeout, timeout);
   }
@@ -173,9 +173,9 @@ public final class ApiClient {
     try (var call = new Call(request)) {
       try {
         var reader = call.open();
-        var answer = new ApiAnswer(reader.status(), reader.headers(), reader.body());
-        refuseErrors(answer.status(), answer.status() >= 400 ? answer.body() : "");
-        return answer;
+        var response = new ApiAnswer(reader.status(), reader.headers(), reader.body());
+        refuseErrors(response.status(), response.status() >= 400 ? response.body() : "");
+        return response;
       } catch (IOException e) {
         throw call.unreachable(e);
       }
@@ -254,14 +254,14 @@ public final class ApiClient {
         out.write(request.bytes());
         out.flush();
       } catch (IOException e) {
-        return earlyAnswer(e);
+        return earlyResponse(e);
       }
       return new HttpReader(connection.in());
     }
 
     /// A daemon that refuses a long request may answer and close the connection before it has read
     /// everything.
-    private HttpReader earlyAnswer(IOException failure) throws IOException {
+    private HttpReader earlyResponse(IOException failure) throws IOException {
       try {
         return new HttpReader(connection.in());
       } catch (IOException nothing) {
@@ -270,7 +270,7 @@ public final class ApiClient {
       }
     }
 
-    void heard() {
+    void markActive() {
       watchdog.extend(STREAM_SILENCE);
     }
 
@@ -346,7 +346,7 @@ public final class ApiClient {
         public void close() {}
       };
 
-  /// Answer of a daemon.
+  /// Response of a daemon.
   ///
   /// @param status HTTP status below 400; any other becomes an {@link ApiException}
   /// @param headers by name, case-insensitive; the last of several values counts
@@ -369,7 +369,7 @@ public final class ApiClient {
       return Optional.ofNullable(headers.get(name));
     }
 
-    /// Whether the answer is up to date. False: there was no leader, and a manager answered from
+    /// Whether the response is up to date. False: there was no leader, and a manager answered from
     /// its own copy.
     public boolean isLinearizable() {
       return !header("Skep-Linearizable").orElse("true").equals("false");
@@ -421,33 +421,33 @@ public final class ApiClient {
     }
 
     private void line(String line) {
-      call.heard();
+      call.markActive();
       if (!line.isBlank() && !call.isClosed()) {
         handler.line(line);
       }
     }
   }
 
-  /// Timer that interrupts a blocking call: it runs `bite` once, on its own thread, unless the
+  /// Timer that interrupts a blocking call: it runs `onTimeout` once, on its own thread, unless the
   /// deadline is extended in time. A channel of a unix socket has no time-out of its own, and a
   /// selector costs a one-shot command more than this thread.
   static final class Watchdog implements AutoCloseable {
-    private final Runnable bite;
+    private final Runnable onTimeout;
     private final Thread thread;
     private volatile long deadline;
     private volatile boolean closed;
     private volatile boolean bitten;
 
-    Watchdog(Duration patience, Runnable bite) {
-      this.bite = bite;
-      this.deadline = System.nanoTime() + patience.toNanos();
+    Watchdog(Duration timeout, Runnable onTimeout) {
+      this.onTimeout = onTimeout;
+      this.deadline = System.nanoTime() + timeout.toNanos();
       this.thread = Thread.ofPlatform().daemon(true).name("skep-watchdog").start(this::watch);
     }
 
     /// Restarts the timer.
-    void extend(Duration patience) {
+    void extend(Duration timeout) {
       long before = deadline;
-      deadline = System.nanoTime() + patience.toNanos();
+      deadline = System.nanoTime() + timeout.toNanos();
       if (deadline - before < 0) {
         LockSupport.unpark(thread);
       }
@@ -468,7 +468,7 @@ public final class ApiClient {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
           bitten = true;
-          bite.run();
+          onTimeout.run();
           return;
         }
         LockSupport.parkNanos(left);

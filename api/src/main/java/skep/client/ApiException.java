@@ -19,7 +19,7 @@ public final class ApiException extends RuntimeException {
     this.hint = hint;
   }
 
-  /// The refusal in a daemon's answer.
+  /// The refusal in a daemon's response.
   public static ApiException of(int status, String body) {
     var error = ErrorBody.parse(status, body);
     return new ApiException(

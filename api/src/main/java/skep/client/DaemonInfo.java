@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.model.Cluster;
 
-/// Answer to `GET /info`: the fields that Docker's clients read, filled in by a skep daemon.
+/// Response to `GET /info`: the fields that Docker's clients read, filled in by a skep daemon.
 ///
 /// @param id the node's id, empty outside a swarm
 /// @param name the host's name
@@ -79,7 +79,7 @@ public record DaemonInfo(
     }
   }
 
-  /// Answer to `GET /version`.
+  /// Response to `GET /version`.
   ///
   /// @param version of skep
   /// @param apiVersion newest supported version of Docker's API

@@ -3,7 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.util.List;
 
-/// Answer to a change with `dryRun=1`: the change is checked like any other, but not made.
+/// Response to a change with `dryRun=1`: the change is checked like any other, but not made.
 ///
 /// @param changes what the leader would change at once
 /// @param causes reasons, for people; empty when it changes only what was asked for

@@ -23,7 +23,7 @@ public record ExecSpec(
     directory = JsonDefaults.text(directory);
   }
 
-  /// Answer: the command is ready. `GET /skep/tasks/{task}/exec?exec=ID` starts it and reads its
+  /// Response: the command is ready. `GET /skep/tasks/{task}/exec?exec=ID` starts it and reads its
   /// output, within 10 s.
   @Json
   public record ExecCreated(@Json.Property("ID") String id) {}

@@ -31,7 +31,7 @@ public final class HttpReader {
     in = new BufferedInputStream(stream, 32 << 10);
     var first = headLine();
     if (!first.startsWith("HTTP/1.") || first.length() < 12) {
-      throw new IOException("not an HTTP answer: " + first);
+      throw new IOException("not an HTTP response: " + first);
     }
     status = number(first.substring(9, 12), 10);
     int bytes = first.length();
@@ -83,7 +83,7 @@ public final class HttpReader {
       bytes = stream().readNBytes(BODY_BYTES_MAX);
     }
     if (!ended) {
-      throw new IOException("answer longer than " + BODY_BYTES_MAX + " bytes");
+      throw new IOException("response longer than " + BODY_BYTES_MAX + " bytes");
     }
     return bytes;
   }
@@ -127,7 +127,7 @@ public final class HttpReader {
     int n = in.read(buffer, offset, wanted);
     if (n < 0) {
       if (left > 0) {
-        throw new EOFException("the answer was cut off");
+        throw new EOFException("the response was cut off");
       }
       ended = true;
       return -1;
@@ -171,9 +171,9 @@ public final class HttpReader {
         return number;
       }
     } catch (NumberFormatException bad) {
-      throw new IOException("bad number in HTTP answer: " + text, bad);
+      throw new IOException("bad number in HTTP response: " + text, bad);
     }
-    throw new IOException("negative number in HTTP answer: " + text);
+    throw new IOException("negative number in HTTP response: " + text);
   }
 
   private String headLine() throws IOException {
@@ -181,7 +181,7 @@ public final class HttpReader {
     for (int c = in.read(); c != '\n'; c = in.read()) {
       if (c < 0) {
         throw new EOFException(
-            line.size() == 0 ? "the connection was closed" : "the answer was cut off");
+            line.size() == 0 ? "the connection was closed" : "the response was cut off");
       }
       if (line.size() > HEAD_BYTES_MAX) {
         throw new IOException("bad or too long HTTP head: " + line.toString(US_ASCII).length());

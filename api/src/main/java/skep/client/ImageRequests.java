@@ -35,7 +35,7 @@ public final class ImageRequests {
     }
   }
 
-  /// A registry's answer for one image.
+  /// A registry's response for one image.
   ///
   /// @param digest `sha256:...`; empty if the registry did not tell it
   /// @param platforms that the image is for

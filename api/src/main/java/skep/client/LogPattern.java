@@ -24,7 +24,7 @@ public record LogPattern(Pattern pattern) {
           Pattern.compile(expression, Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE));
     } catch (PatternSyntaxException e) {
       throw new IllegalArgumentException(
-          "'%s' is no regular expression: %s".formatted(expression, e.getDescription()), e);
+          "'%s' is not a regular expression: %s".formatted(expression, e.getDescription()), e);
     }
   }
 
@@ -63,7 +63,7 @@ public record LogPattern(Pattern pattern) {
     }
   }
 
-  /// Text that counts how often it is looked at.
+  /// Text that counts how often it is read.
   private static final class CountedText implements CharSequence {
     private final CharSequence text;
     private int steps;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import skep.client.ManagerReport.PeerReport;
 import skep.model.Epoch;
 
-/// Answer to `GET /skep/manager`: one manager's own state and its view of the others, without
+/// Response to `GET /skep/manager`: one manager's own state and its view of the others, without
 /// asking them.
 ///
 /// @param id raft id
@@ -70,8 +70,8 @@ public record ManagerReport(
     }
   }
 
-  /// A manager's state in the group: answer to `GET /group` on the swarm port (managers only), and
-  /// part of {@link Survey}.
+  /// A manager's state in the group: response to `GET /group` on the swarm port (managers only),
+  /// and part of {@link Survey}.
   ///
   /// @param epoch of the swarm that its log belongs to
   /// @param role leader, follower, candidate, learner or stopped
@@ -100,7 +100,7 @@ public record ManagerReport(
             .thenComparingLong(PeerReport::lastIndex);
   }
 
-  /// Answer to `GET /skep/survey`: the state of every manager that this node knows, each asked
+  /// Response to `GET /skep/survey`: the state of every manager that this node knows, each asked
   /// directly.
   ///
   /// @param clusterName the text that the operator types to confirm

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 public final class NetworkRequests {
   private NetworkRequests() {}
 
-  /// Answer to `GET /networks/{id}`.
+  /// Response to `GET /networks/{id}`.
   ///
   /// @param services by name; only with `verbose=true`
   @Json
@@ -195,12 +195,12 @@ public final class NetworkRequests {
       @Json.Property("EndpointIP") String endpointIp,
       @Json.Property("Info") SortedMap<String, String> info) {}
 
-  /// Answer to `POST /networks/create`.
+  /// Response to `POST /networks/create`.
   @Json
   public record NetworkCreated(
       @Json.Property("Id") String id, @Json.Property("Warning") String warning) {}
 
-  /// Answer to `POST /networks/prune`: names.
+  /// Response to `POST /networks/prune`: names.
   @Json
   public record NetworksPruned(@Json.Property("NetworksDeleted") List<String> deleted) {
 

@@ -120,7 +120,7 @@ public record NodeUsage(
     }
   }
 
-  /// Answer to `GET /skep/stats`: current usage of every node and its tasks.
+  /// Response to `GET /skep/stats`: current usage of every node and its tasks.
   ///
   /// @param time by the leader's clock
   /// @param nodes sorted by id; a node that did not answer says why in `Error`

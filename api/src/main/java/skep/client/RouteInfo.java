@@ -12,8 +12,8 @@ import skep.model.StatusTexts;
 /// @param state one of the constants here
 /// @param notes why the route is not served, or not as requested
 /// @param requestsPerSecond answered on all nodes
-/// @param errorsPerSecond answers of 500 and more, and requests that no task answered
-/// @param p95Millis within which 95 % of the answers begin; 0 without recent requests
+/// @param errorsPerSecond responses of 500 and more, and requests that no task answered
+/// @param p95Millis within which 95 % of the responses begin; 0 without recent requests
 /// @param active requests that are not answered yet
 @Json
 public record RouteInfo(
@@ -96,7 +96,7 @@ public record RouteInfo(
   /// Requests that one node received since it serves the route.
   ///
   /// @param text why the node does not answer; empty when it does
-  /// @param answers number of answers by the first digit of their status, from 1 to 5
+  /// @param answers number of responses by the first digit of their status, from 1 to 5
   /// @param unanswered requests that no task answered
   @Json
   public record RequestsOfNode(

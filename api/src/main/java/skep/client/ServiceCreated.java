@@ -3,7 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.util.List;
 
-/// Answer to `POST /services/create`.
+/// Response to `POST /services/create`.
 @Json
 public record ServiceCreated(
     @Json.Property("ID") String id, @Json.Property("Warnings") List<String> warnings) {
@@ -13,11 +13,11 @@ public record ServiceCreated(
     warnings = JsonDefaults.list(warnings);
   }
 
-  /// Answer to `POST /secrets/create` and `POST /configs/create`.
+  /// Response to `POST /secrets/create` and `POST /configs/create`.
   @Json
   public record FileCreated(@Json.Property("ID") String id) {}
 
-  /// Answer to `POST /services/{id}/update`.
+  /// Response to `POST /services/{id}/update`.
   @Json
   public record ServiceUpdated(@Json.Property("Warnings") List<String> warnings) {
 

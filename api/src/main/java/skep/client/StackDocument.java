@@ -20,7 +20,7 @@ public record StackDocument(
     @Json.Property("configs") SortedMap<String, FileSpec> configs,
     @Json.Property("services") SortedMap<String, ServiceSpec> services) {
 
-  /// The answer is in the log, and it can be longer than a text that earlier versions read.
+  /// The response is in the log, and it can be longer than a text that earlier versions read.
   public static final Feature FEATURE = Feature.STACK_DOCUMENTS;
 
   public StackDocument {
@@ -34,7 +34,7 @@ public record StackDocument(
     return given == null ? new TreeMap<>() : given;
   }
 
-  /// Answer to a deployment, or to its dry run.
+  /// Response to a deployment, or to its dry run.
   ///
   /// @param changes in the order in which they were made
   /// @param unchanged number of objects that stay as they are

@@ -8,7 +8,7 @@ import skep.model.ClusterSpec;
 import skep.model.Epoch;
 import skep.model.Node.Availability;
 
-/// Requests that create, join, unlock and recover a swarm, and their answers.
+/// Requests that create, join, unlock and recover a swarm, and their responses.
 public final class SwarmRequests {
   private SwarmRequests() {}
 
@@ -107,7 +107,7 @@ public final class SwarmRequests {
     }
   }
 
-  /// Answer to `GET /swarm/unlockkey`, and body of `POST /swarm/unlock`. A secret.
+  /// Response to `GET /swarm/unlockkey`, and body of `POST /swarm/unlock`. A secret.
   ///
   /// @param unlockKey empty when autolock is off
   @Json
@@ -144,7 +144,7 @@ public final class SwarmRequests {
     }
   }
 
-  /// Answer to `POST /skep/recover` and `POST /skep/restore`.
+  /// Response to `POST /skep/recover` and `POST /skep/restore`.
   ///
   /// @param id of the node, now the only manager
   /// @param epoch of the swarm, newly begun
@@ -155,8 +155,8 @@ public final class SwarmRequests {
       @Json.Property("Epoch") Epoch epoch,
       @Json.Property("Kept") String kept) {}
 
-  /// Answer to `POST /skep/transfer-leader`. Both ids are the same if the named manager was already
-  /// the leader.
+  /// Response to `POST /skep/transfer-leader`. Both ids are the same if the named manager was
+  /// already the leader.
   ///
   /// @param from node id of the previous leader
   /// @param to node id of the manager that was asked to lead

@@ -9,7 +9,7 @@ import skep.client.ApiClient.ApiAnswer;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
 
-/// Answer to `GET /skep/status`: the manager group and the state of the swarm, as one node sees
+/// Response to `GET /skep/status`: the manager group and the state of the swarm, as one node sees
 /// them. Fields are only ever added.
 ///
 /// @param clusterId empty when unknown
@@ -193,7 +193,7 @@ public record SwarmStatus(
         .orElse(raftId);
   }
 
-  /// Age of an answer that may be out of date.
+  /// Age of a response that may be out of date.
   ///
   /// @param why `no quorum` or `no leader`
   /// @param age time since the answering manager last knew the newest state; empty when unknown
@@ -206,17 +206,17 @@ public record SwarmStatus(
     /// Header: milliseconds since the answering manager last knew the newest state.
     public static final String AGE_MS = "Skep-Age-Ms";
 
-    /// Empty when the answer is up to date.
-    public static Optional<Freshness> of(ApiAnswer answer) {
-      if (answer.isLinearizable()) {
+    /// Empty when the response is up to date.
+    public static Optional<Freshness> of(ApiAnswer response) {
+      if (response.isLinearizable()) {
         return Optional.empty();
       }
-      var quorum = answer.header(QUORUM).orElse("");
+      var quorum = response.header(QUORUM).orElse("");
       return Optional.of(
           new Freshness(
               quorum.startsWith("NO QUORUM") ? "no quorum" : "no leader",
-              answer.header(AGE_MS).flatMap(Freshness::millis),
-              answer.header("Skep-Source").orElse("this manager")));
+              response.header(AGE_MS).flatMap(Freshness::millis),
+              response.header("Skep-Source").orElse("this manager")));
     }
 
     /// `no quorum: as of 41s ago, from docker-node01`

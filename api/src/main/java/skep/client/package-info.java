@@ -1,9 +1,9 @@
 /// Client of a daemon's API: a small HTTP/1.1 client over any pair of streams, usually a unix
 /// socket, that starts quickly.
 ///
-/// What belongs here: requests, answers and errors. What does not: interpreting an answer (callers
-/// use {@link skep.model.ModelJson}), and anything of the daemon. Any package may import it; it
-/// imports only the model, `java.base` and the JSON library.
+/// What belongs here: requests, responses and errors. What does not: interpreting a response
+/// (callers use {@link skep.model.ModelJson}), and anything of the daemon. Any package may import
+/// it; it imports only the model, `java.base` and the JSON library.
 @NullMarked
 package skep.client;
 

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import skep.compose.Interpolation.LimitExceeded;
 
 /// The faults and warnings of some compose files, each with its place, collected so that they can
-/// be said at once. Not thread-safe.
+/// be reported at once. Not thread-safe.
 public final class ComposeFaults {
-  /// Nobody reads more; a file may have thousands.
+  /// A file may have thousands of faults; only this many are shown.
   private static final int SHOWN_MAX = 50;
 
   /// Characters of all values with variables: a few lines can multiply each other to gigabytes.
@@ -95,8 +95,7 @@ public final class ComposeFaults {
     }
   }
 
-  /// Whether the value of a key, or something in it, is wrong. What only follows from that is not
-  /// said.
+  /// Whether the value of a key, or something in it, is wrong. Follow-up errors are not reported.
   boolean isWrong(String path) {
     return wrongPaths.contains(path);
   }

@@ -102,7 +102,7 @@ sealed interface ComposeNode {
         texts.stream().map(text -> (ComposeNode) text(text, place)).toList(), place);
   }
 
-  /// The field called `name`; empty where this is no mapping or has no such field.
+  /// The field called `name`; empty where this is not a mapping or has no such field.
   default Optional<ComposeNode> get(String name) {
     return this instanceof Mapping mapping
         ? Optional.ofNullable(mapping.fields().get(name))

@@ -112,7 +112,7 @@ record Interpolation(
 
   private static IllegalArgumentException invalid(String inner) {
     return new IllegalArgumentException(
-        "${%s} is no variable; write $$ for a dollar sign".formatted(inner));
+        "${%s} is not a variable; write $$ for a dollar sign".formatted(inner));
   }
 
   private static LimitExceeded tooDeep() {

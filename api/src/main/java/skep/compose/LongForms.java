@@ -104,7 +104,7 @@ final class LongForms {
   }
 
   /// `host=ip` and `{host: [ip]}` are `host:ip`, without the brackets of IPv6. An empty line, as an
-  /// unset variable leaves it, is no host.
+  /// unset variable leaves it, is not a host.
   static ComposeNode hosts(ComposeNode node) {
     var hosts = new ArrayList<ComposeNode>();
     new TreeMap<>(node.asFields())

@@ -774,7 +774,7 @@ final class ServiceConverter {
   }
 
   /// `OS[/ARCHITECTURE[/VARIANT]]` as constraints. The field `Platforms` is not the place for it:
-  /// that belongs to the image, and every client replaces it with the registry's answer.
+  /// that belongs to the image, and every client replaces it with the registry's response.
   private List<String> platform() {
     var parts = service.text("platform").split("/", -1);
     if (parts[0].isEmpty()) {

@@ -4,14 +4,14 @@ import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.Optional;
 
-/// The swarm's account at an ACME certificate authority. There is one for each authority that was
-/// ever used. The API never returns it.
+/// The swarm's account at an ACME CA. There is one for each CA that was ever used. The API never
+/// returns it.
 ///
-/// @param id the authority's directory URL
-/// @param url by which the authority knows the account
+/// @param id the CA's directory URL
+/// @param url by which the CA knows the account
 /// @param keyPem that signs all requests; a secret
-/// @param email that the authority has, `""` for none; absent: not known
-/// @param nextTry after the authority has not taken a new address
+/// @param email that the CA has, `""` for none; absent: not known
+/// @param nextTry after the CA has not taken a new address
 @Json
 public record AcmeAccount(
     @Json.Property("ID") String id,
@@ -35,18 +35,18 @@ public record AcmeAccount(
     nextTry = Fields.option(nextTry);
   }
 
-  /// @param directory URL of the authority
+  /// @param directory URL of the CA
   public static AcmeAccount of(String directory, Instant now, String url, String keyPem) {
     return new AcmeAccount(
         directory, Version.NONE, now, url, keyPem, Optional.empty(), Optional.empty());
   }
 
-  /// The authority has taken this address.
+  /// The CA has taken this address.
   public AcmeAccount withEmail(String taken, Instant now) {
     return new AcmeAccount(id, version, now, url, keyPem, Optional.of(taken), Optional.empty());
   }
 
-  /// A change of the address has failed. The authority may have either address.
+  /// A change of the address has failed. The CA may have either address.
   public AcmeAccount withNextTry(Instant at) {
     return new AcmeAccount(id, version, updatedAt, url, keyPem, Optional.empty(), Optional.of(at));
   }

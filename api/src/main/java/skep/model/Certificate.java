@@ -10,18 +10,17 @@ import java.util.Optional;
 /// A certificate by which every node serves HTTPS for a host, and its key. The API never returns
 /// the key.
 ///
-/// An automatic one is also the place where its order stands, so that a new leader goes on with the
-/// same order.
+/// An automatic one is also the state of its order, so that a new leader resumes the same order.
 ///
 /// @param name the host that it was made for, or `*.example.com`
 /// @param hosts all names in the certificate; empty until there is one
 /// @param chainPem the certificate, then those of its issuers; empty until there is one
 /// @param keyPem a secret
-/// @param directory URL of the ACME authority that has issued it; empty: none, or not known
+/// @param directory URL of the ACME CA that has issued it; empty: none, or not known
 /// @param renewAt when an automatic certificate is replaced
-/// @param adviceAt when the authority is asked again for the best time to renew
-/// @param order at an ACME authority, while there is one
-/// @param problem the authority's last refusal, or what is in the way of an order; empty: none
+/// @param adviceAt when the CA is asked again for the best time to renew
+/// @param order at an ACME CA, while there is one
+/// @param problem the CA's last refusal, or what is in the way of an order; empty: none
 /// @param failures in a row; they delay the next attempt
 /// @param nextTry after a failure
 @Json
@@ -192,7 +191,7 @@ public record Certificate(
   public enum CertificateSource {
     /// A user has added it, and replaces it.
     GIVEN,
-    /// Ordered and renewed at an ACME authority.
+    /// Ordered and renewed at an ACME CA.
     ACME,
     /// Issued and renewed by the swarm's own {@link WebAuthority}.
     LOCAL;
@@ -203,10 +202,10 @@ public record Certificate(
     }
   }
 
-  /// An order at an ACME authority. Its steps can be repeated by any leader.
+  /// An order at an ACME CA. Its steps can be repeated by any leader.
   ///
-  /// @param url of the order, at the authority
-  /// @param directory URL of the authority
+  /// @param url of the order, at the CA
+  /// @param directory URL of the CA
   /// @param keyPem of the certificate that is ordered; a secret
   /// @param challenges that nodes answer
   @Json
@@ -236,12 +235,12 @@ public record Certificate(
     }
   }
 
-  /// A question of an authority, by which it makes sure that a host is ours.
+  /// A challenge by which a CA verifies that a host is ours.
   ///
   /// @param type `http-01` or `tls-alpn-01`
   /// @param host that is asked
-  /// @param url to tell the authority that it may ask
-  /// @param token that the question has
+  /// @param url to tell the CA that the challenge is ready
+  /// @param token of the challenge
   /// @param answer the key authorization
   @Json
   public record Challenge(

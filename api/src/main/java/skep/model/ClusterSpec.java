@@ -152,7 +152,7 @@ public record ClusterSpec(
       return numbers;
     }
 
-    /// Settings that somebody has changed, as `SnapshotInterval=5000`.
+    /// Settings that differ from the defaults, as `SnapshotInterval=5000`.
     public List<String> changed() {
       var usual = DEFAULT.numbers();
       return numbers().entrySet().stream()
@@ -216,8 +216,8 @@ public record ClusterSpec(
     }
   }
 
-  /// Settings of the swarm's certificate authority. The fields for a new root CA occur in requests
-  /// only and are never stored.
+  /// Settings of the swarm's CA. The fields for a new root CA occur in requests only and are never
+  /// stored.
   ///
   /// @param nodeCertExpiry absent: 90 days
   /// @param signingCaCert PEM of the new root certificate; empty: no change, or skep creates one
@@ -322,12 +322,11 @@ public record ClusterSpec(
     }
   }
 
-  /// The certificate authority of public HTTPS hosts, which speaks ACME (skep's own).
+  /// The CA of public HTTPS hosts, which speaks ACME (skep's own).
   ///
-  /// @param email that the authority gets with the account; empty: none
+  /// @param email that the CA gets with the account; empty: none
   /// @param url of its directory; empty: Let's Encrypt
-  /// @param caPem trusted for connections to the authority, for one that nobody trusts; empty: the
-  ///   usual ones
+  /// @param caPem trusted for connections to the CA, for a private one; empty: the usual ones
   /// @param externalAccount for a CA that requires an external account binding
   /// @param skipsHostCheck whether certificates are ordered without first checking that the name
   ///   leads to the swarm; for split DNS

@@ -80,7 +80,7 @@ public record HistoryEntry(
     /// Somebody requested it.
     CHANGE,
     FAILURE,
-    /// The swarm noticed it, and it is no failure: a node is back.
+    /// The swarm noticed it, and it is not a failure: a node is back.
     INFO;
 
     @Json.Value

@@ -50,7 +50,7 @@ public record IpRange(List<Integer> octets, int prefixLength) {
     return slash < 0 ? address : address.substring(0, slash);
   }
 
-  /// One spelling for each address, since Java and `ip` write IPv6 differently. Text that is no
+  /// One spelling for each address, since Java and `ip` write IPv6 differently. Text that is not an
   /// address is returned unchanged.
   public static String canonical(String address) {
     var octets = parseAddress(address);

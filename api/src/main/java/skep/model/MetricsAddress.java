@@ -21,10 +21,10 @@ public record MetricsAddress(String host, int port) {
         }
       }
     } catch (NumberFormatException _) {
-      // said below, as for a port out of range
+      // reported below, as for a port out of range
     }
     throw new IllegalArgumentException(
-        "\"%s\" is no IP address with a port, such as 0.0.0.0:9323"
+        "\"%s\" is not an IP address with a port, such as 0.0.0.0:9323"
             .formatted(Limits.shortened(text)));
   }
 

@@ -76,7 +76,7 @@ public final class ModelJson {
   /// Adds the model's adapters to `builder`, whose own adapters take precedence.
   public static Jsonb.Builder extend(Jsonb.Builder builder) {
     return builder
-        // Recycled buffers would keep the size of the longest answer ever written.
+        // Recycled buffers would keep the size of the longest response ever written.
         .bufferRecycling(BufferRecycleStrategy.NO_RECYCLING)
         .add(String.class, new TextJson())
         .add(Instant.class, new TimeJson().nullSafe())

@@ -142,7 +142,7 @@ public record Network(
   }
 
   /// Whether a node refuses the network if it would hide a route of the host. Networks of earlier
-  /// versions go on working there.
+  /// versions keep working there.
   public boolean avoidsRoutes() {
     return storedMtu().isPresent()
         && !driver.options().containsKey(ALLOW_ROUTE_OVERLAP)

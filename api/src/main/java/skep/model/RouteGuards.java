@@ -45,7 +45,7 @@ public record RouteGuards(
     return Stream.concat(list.stream(), Stream.of(more)).distinct().toList();
   }
 
-  /// Traefik's way to choose the address that a guard looks at. With neither a depth nor exclusions
+  /// Traefik's way to choose the address that a guard checks. With neither a depth nor exclusions
   /// it is the peer of the connection, even if that is a trusted proxy.
   ///
   /// @param depth position in `X-Forwarded-For` of a trusted proxy, counted from the right

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 /// @param match the requests that it gets; one route in the whole swarm has it
 /// @param priority of a Traefik router: the highest one wins among those that match; 0: the route
 ///   wins where it is the most exact one
-/// @param targetPort inside the containers; 0 when clients get an answer without a task
+/// @param targetPort inside the containers; 0 when clients get a response without a task
 /// @param isTaskHttp2 whether the tasks speak HTTP/2 without TLS, as servers of gRPC do
 /// @param tls the certificate of the host name: {@link #AUTOMATIC}, {@link #LOCAL} or the name of a
 ///   stored one; empty: plain HTTP only

@@ -25,7 +25,7 @@ import skep.model.TaskSpec.RestartPolicy;
 /// @param updateStatus progress of the last change of the template
 /// @param isReleased whether the services that it depends on were ready since its stack last stood
 ///   still (skep's field)
-/// @param jobStatus only in answers of the API, see {@link JobStatus}
+/// @param jobStatus only in responses of the API, see {@link JobStatus}
 /// @param scheduleStatus the runs of a job that has a schedule (skep's field)
 @Json
 @RecordBuilder

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// @param name unique, a DNS name component of at most 63 characters
 /// @param dependsOn what must be the case before its first tasks start: a condition by the name of
 ///   another service (skep's field)
-/// @param form how a client of Docker's API gave the spec, for its own answers (skep's field)
+/// @param form how a client of Docker's API gave the spec, for its own responses (skep's field)
 @Json
 @RecordBuilder
 public record ServiceSpec(

@@ -27,7 +27,7 @@ import skep.model.ServiceSpec.EndpointSpec;
 /// @param attempt number of consecutive failures in this slot before this task (skep's field:
 ///   growing restart delay)
 /// @param networks its addresses in overlay networks
-/// @param jobIteration only in answers of the API, for tasks of jobs
+/// @param jobIteration only in responses of the API, for tasks of jobs
 /// @param serviceLabels labels of its service, for templates (skep's field); only nodes get them,
 ///   they are not stored
 /// @param genericResources what it has of its node's resources
@@ -157,7 +157,7 @@ public record Task(
     }
   }
 
-  /// A network that a task is in. The log has its id only, answers of the API the whole network.
+  /// A network that a task is in. The log has its id only, responses of the API the whole network.
   @Json
   public record AttachedNetwork(
       @Json.Property("ID") String id,

@@ -34,7 +34,7 @@ final class TraefikGuards {
 
   /// @param type one of {@link #TYPES}
   /// @param options by their names below the type
-  /// @param leftOut told the harmless options that have no effect
+  /// @param leftOut receives the harmless options that have no effect
   /// @throws IllegalArgumentException if the guard cannot be enforced as it is written
   static RouteSpec add(
       RouteSpec route, String type, SortedMap<String, String> options, Consumer<String> leftOut) {

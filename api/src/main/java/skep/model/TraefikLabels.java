@@ -300,7 +300,7 @@ final class TraefikLabels {
   private int portOf(String label) {
     var port = needed(label);
     if (!port.matches("[1-9]\\d{0,4}")) {
-      throw new IllegalArgumentException(label + "=" + port + " is no port");
+      throw new IllegalArgumentException(label + "=" + port + " is not a port");
     }
     return Integer.parseInt(port);
   }

@@ -323,7 +323,7 @@ final class TraefikMiddlewares {
   private static SortedMap<String, String> with(
       SortedMap<String, String> headers, String name, String value) {
     if (!name.matches("[a-z0-9_-]+") || value.matches(".*\\p{Cntrl}.*")) {
-      throw new IllegalArgumentException("'%s: %s' is no header".formatted(name, value));
+      throw new IllegalArgumentException("'%s: %s' is not a valid header".formatted(name, value));
     }
     var more = new TreeMap<>(headers);
     more.put(name, value);

@@ -4,7 +4,7 @@ import io.avaje.jsonb.Json;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 
-/// What a node is told about a volume whose home it is. Not stored.
+/// What a node receives about a volume that has its home there. Not stored.
 @Json
 public record VolumeClaim(
     @Json.Property("Name") String name,

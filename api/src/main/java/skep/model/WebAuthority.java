@@ -3,8 +3,8 @@ package skep.model;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 
-/// The swarm's own authority for web certificates of names that are not public. Its root is not the
-/// one that nodes trust: there, a certificate is membership. The API shows its certificate only.
+/// The swarm's own CA for web certificates of names that are not public. Its root is not the one
+/// that nodes trust: there, a certificate is membership. The API shows its certificate only.
 ///
 /// @param certificatePem for browsers
 /// @param keyPem a secret

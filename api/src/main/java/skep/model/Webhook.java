@@ -85,7 +85,7 @@ public record Webhook(
     return new Webhook(ID, Version.NONE, now, url, revision, Fields.map(null), List.of(), "");
   }
 
-  /// The part of an address that is no secret: `https://hooks.slack.com/...`. Tokens are in the
+  /// The part of an address that is not secret: `https://hooks.slack.com/...`. Tokens are in the
   /// user name, the path or the query.
   public static String shown(String url) {
     int host = url.indexOf("://") + 3;

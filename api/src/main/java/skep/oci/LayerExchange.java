@@ -69,7 +69,7 @@ public final class LayerExchange {
   }
 
   /// @param compress whether the link is slower than gzip
-  /// @param sent told the size of each chunk
+  /// @param sent receives the size of each chunk
   public void sendLayer(InputStream layer, boolean compress, LongConsumer sent) throws IOException {
     var in = new BufferedInputStream(layer);
     var chunks = new BufferedOutputStream(new ChunkOutput(stream.out(), sent), CHUNK_BYTES);

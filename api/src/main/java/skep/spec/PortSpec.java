@@ -189,7 +189,7 @@ public record PortSpec(
   /// `address` in its stored form; nothing for all addresses. The ingress opens a port on every
   /// node, so only a loopback address fits it. A port of mode `host` may have any.
   ///
-  /// @throws IllegalArgumentException if it is no IP address, or does not fit the mode
+  /// @throws IllegalArgumentException if it is not an IP address, or does not fit the mode
   public static List<String> hostIps(String address, String mode) {
     if (address.isEmpty()) {
       return List.of();

@@ -16,7 +16,7 @@ class Functions {
           "print", "println", "printf", "eq", "ne", "lt", "le", "gt", "ge", "and", "or", "not",
           "len", "index", "slice", "html", "js");
 
-  /// Wider is no column but a mistake.
+  /// A wider column is taken to be a mistake.
   static final int WIDEST = 10_000;
 
   private static final int DIGITS = 6;

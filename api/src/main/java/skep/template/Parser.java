@@ -12,7 +12,7 @@ import skep.text.Value;
 /// Builds the tree of a template by recursive descent.
 final class Parser {
   /// Limit of nested blocks, and of the pipes and parentheses of one action: each is a call on the
-  /// stack of whoever renders the template.
+  /// stack of the rendering thread.
   private static final int DEPTH_MAX = 100;
 
   private final List<Piece> pieces;

@@ -155,7 +155,7 @@ public final class TaskTemplate implements UnaryOperator<String> {
   }
 
   private FileSpec file(FileSpec spec, SortedMap<String, FileSpec> data) {
-    var functions = new TaskFunctions(true, (name, argument) -> looked(name, argument, data));
+    var functions = new TaskFunctions(true, (name, argument) -> lookUp(name, argument, data));
     var made = expand(new String(spec.bytes(), ISO_8859_1), functions).getBytes(ISO_8859_1);
     if (made.length >= FILE_BYTES_MAX) {
       throw new TemplateException(
@@ -166,7 +166,7 @@ public final class TaskTemplate implements UnaryOperator<String> {
   }
 
   /// The value of an environment variable, or the data of a secret or config by its target.
-  private String looked(String function, String name, SortedMap<String, FileSpec> data) {
+  private String lookUp(String function, String name, SortedMap<String, FileSpec> data) {
     var container = task.spec().containerSpec();
     if (function.equals("env")) {
       return container.env().stream()
@@ -199,12 +199,12 @@ public final class TaskTemplate implements UnaryOperator<String> {
     private static final List<String> IN_FILES = List.of("env", "secret", "config");
 
     private final boolean isFile;
-    private final BinaryOperator<String> looked;
+    private final BinaryOperator<String> lookup;
 
-    /// @param looked the value for one of those functions and its argument
-    TaskFunctions(boolean isFile, BinaryOperator<String> looked) {
+    /// @param lookUp the value for one of those functions and its argument
+    TaskFunctions(boolean isFile, BinaryOperator<String> lookup) {
       this.isFile = isFile;
-      this.looked = looked;
+      this.lookup = lookup;
     }
 
     @Override
@@ -219,7 +219,7 @@ public final class TaskTemplate implements UnaryOperator<String> {
         return Value.of(joined(arguments.subList(1, arguments.size()), separator, budget));
       }
       if (IN_FILES.contains(name)) {
-        return Value.of(looked.apply(name, argument(name, arguments, 0).text()));
+        return Value.of(lookup.apply(name, argument(name, arguments, 0).text()));
       }
       var value = super.call(name, arguments, budget);
       // All maps are labels: an absent one is empty, as in Go.

@@ -69,7 +69,7 @@ public final class Template {
 
   /// A template for `--format`, with the functions of Docker's client.
   ///
-  /// @throws TemplateException when the text is no template or uses what is not supported
+  /// @throws TemplateException when the text is not a template or uses what is not supported
   public static Template compile(String source) {
     return compile(source, new FormatFunctions());
   }

@@ -3,7 +3,7 @@ package skep.text;
 import java.util.Collection;
 import java.util.Optional;
 
-/// Finds what somebody probably meant.
+/// Finds what the user probably meant.
 public final class ClosestWord {
   private ClosestWord() {}
 

@@ -22,7 +22,7 @@ public final class ImageName {
   }
 
   /// `image` with its tag, `latest` if it has none, and without the parts that Docker leaves out:
-  /// `docker.io/library/nginx` is `nginx:latest`. What is no name of an image stays as it is.
+  /// `docker.io/library/nginx` is `nginx:latest`. An invalid name is returned unchanged.
   public static String complete(String image) {
     var reference = REFERENCE.matcher(image);
     if (!reference.matches()) {

@@ -150,7 +150,7 @@ public sealed interface Value {
     return new Items(values);
   }
 
-  /// The field called `name`; [Nothing] when this is no object or has no such field.
+  /// The field called `name`; [Nothing] when this is not an object or has no such field.
   default Value get(String name) {
     return this instanceof Fields(var values) ? values.getOrDefault(name, nothing()) : nothing();
   }

@@ -53,7 +53,7 @@ public record EventLine(
   public static Optional<EventLine> of(
       ObjectChange change, Optional<ClusterObject> known, SwarmObjects names) {
     var object = change.object();
-    var said =
+    var summary =
         switch (object) {
           case Node node -> node(change, node, known.map(Node.class::cast));
           case Service service -> service(change, service, known.map(Service.class::cast));
@@ -70,7 +70,7 @@ public record EventLine(
           default -> object.name();
         };
     var node = object instanceof Task task ? task.nodeId().map(names::nodeName).orElse("") : "";
-    return said.map(
+    return summary.map(
         words ->
             new EventLine(
                 0,
@@ -121,7 +121,7 @@ public record EventLine(
     return new EventLine(number, time, kind, id, subject, node, text, tone);
   }
 
-  /// Whether the line is important enough to interrupt somebody.
+  /// Whether the line is important enough to interrupt the user.
   public boolean isNews() {
     return switch (kind) {
       case QUORUM, CONNECTION -> true;
@@ -131,8 +131,7 @@ public record EventLine(
     };
   }
 
-  /// Whether the line is worth calling somebody who looks elsewhere: a failure or a finished
-  /// rollout.
+  /// Whether the line is worth an alert: a failure or a finished rollout.
   public boolean isAlert() {
     return switch (kind) {
       case "service" -> isNews();
@@ -146,27 +145,28 @@ public record EventLine(
     return (subject.equals(kind) ? kind : kind + " " + subject) + " " + text;
   }
 
-  private record Said(String text, Tone tone) {}
+  private record Summary(String text, Tone tone) {}
 
-  private static Optional<Said> other(ObjectChange change, ClusterObject object, boolean isKnown) {
+  private static Optional<Summary> other(
+      ObjectChange change, ClusterObject object, boolean isKnown) {
     if (object instanceof Cluster) {
-      return Optional.of(new Said("settings of the swarm changed", Tone.PLAIN));
+      return Optional.of(new Summary("settings of the swarm changed", Tone.PLAIN));
     }
     return Optional.of(
         change.isRemoval()
-            ? new Said("removed", Tone.WARNING)
-            : new Said(isKnown ? "updated" : "created", Tone.PLAIN));
+            ? new Summary("removed", Tone.WARNING)
+            : new Summary(isKnown ? "updated" : "created", Tone.PLAIN));
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private static Optional<Said> node(ObjectChange change, Node node, Optional<Node> before) {
+  private static Optional<Summary> node(ObjectChange change, Node node, Optional<Node> before) {
     if (change.isRemoval()) {
-      return Optional.of(new Said("removed from the swarm", Tone.WARNING));
+      return Optional.of(new Summary("removed from the swarm", Tone.WARNING));
     }
     if (before.isEmpty()) {
       boolean isNew = node.updatedAt().equals(node.createdAt());
       return Optional.of(
-          isNew ? new Said("joined as a " + node.spec().role().wire(), Tone.GOOD) : state(node));
+          isNew ? new Summary("joined as a " + node.spec().role().wire(), Tone.GOOD) : state(node));
     }
     var old = before.get();
     var parts = new ArrayList<String>();
@@ -188,11 +188,11 @@ public record EventLine(
     if (!old.spec().labels().equals(node.spec().labels())) {
       parts.add("labels " + node.spec().labels());
     }
-    return said(parts, tone);
+    return summary(parts, tone);
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private static Optional<Said> volume(Volume volume, Optional<Volume> before) {
+  private static Optional<Summary> volume(Volume volume, Optional<Volume> before) {
     var old = before.orElse(Volume.named(volume.name(), volume.createdAt()));
     var parts = new ArrayList<String>();
     if (before.isEmpty() || !old.spec().equals(volume.spec())) {
@@ -208,27 +208,27 @@ public record EventLine(
         .filter(
             copy -> !volume.isSetAsideOn(copy.nodeId()) && volume.homeOn(copy.nodeId()).isEmpty())
         .forEach(copy -> parts.add("copy on %s is gone".formatted(copy.nodeName())));
-    return said(parts, setAside.isEmpty() ? Tone.PLAIN : Tone.WARNING);
+    return summary(parts, setAside.isEmpty() ? Tone.PLAIN : Tone.WARNING);
   }
 
-  private static Said state(Node node) {
+  private static Summary state(Node node) {
     var state = node.status().state();
     return state == NodeState.READY
-        ? new Said("ready", Tone.GOOD)
-        : new Said(
+        ? new Summary("ready", Tone.GOOD)
+        : new Summary(
             because(state.name(), NodeHealth.cause(node.status().message())),
             state == NodeState.DOWN ? Tone.BAD : Tone.WARNING);
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private static Optional<Said> service(
+  private static Optional<Summary> service(
       ObjectChange change, Service service, Optional<Service> before) {
     if (change.isRemoval()) {
-      return Optional.of(new Said("removed", Tone.WARNING));
+      return Optional.of(new Summary("removed", Tone.WARNING));
     }
     if (before.isEmpty()) {
       boolean isNew = service.updatedAt().equals(service.createdAt());
-      return Optional.of(new Said(isNew ? "created" : "changed", Tone.PLAIN));
+      return Optional.of(new Summary(isNew ? "created" : "changed", Tone.PLAIN));
     }
     var old = before.get().spec();
     var now = service.spec();
@@ -246,11 +246,11 @@ public record EventLine(
     if (parts.isEmpty() && !old.equals(now)) {
       parts.add("updated");
     }
-    return said(parts, Tone.PLAIN);
+    return summary(parts, Tone.PLAIN);
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private static Optional<Said> task(ObjectChange change, Task task, Optional<Task> before) {
+  private static Optional<Summary> task(ObjectChange change, Task task, Optional<Task> before) {
     boolean isNews =
         before.isEmpty()
             || before.get().state() != task.state()
@@ -262,17 +262,17 @@ public record EventLine(
     return switch (task.state()) {
       case RUNNING ->
           Optional.of(
-              new Said(
+              new Summary(
                   task.desiredState() == TaskState.RUNNING ? "running" : "stopping", Tone.GOOD));
       case NEW, PENDING ->
           error.isEmpty()
               ? Optional.empty()
-              : Optional.of(new Said("PENDING: " + error, Tone.WARNING));
+              : Optional.of(new Summary("PENDING: " + error, Tone.WARNING));
       case ASSIGNED, ACCEPTED, READY -> Optional.empty();
       case PREPARING, STARTING, COMPLETE, SHUTDOWN, REMOVE ->
-          Optional.of(new Said(task.state().wire(), Tone.FAINT));
+          Optional.of(new Summary(task.state().wire(), Tone.FAINT));
       case FAILED, REJECTED, ORPHANED ->
-          Optional.of(new Said(because(task.state().name(), error), Tone.BAD));
+          Optional.of(new Summary(because(task.state().name(), error), Tone.BAD));
     };
   }
 
@@ -280,9 +280,9 @@ public record EventLine(
     return reason.isEmpty() ? word : word + ": " + reason.strip().replace('\n', ' ');
   }
 
-  private static Optional<Said> said(List<String> parts, Tone tone) {
+  private static Optional<Summary> summary(List<String> parts, Tone tone) {
     return parts.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Said(String.join(", ", parts), tone));
+        : Optional.of(new Summary(String.join(", ", parts), tone));
   }
 }

@@ -28,7 +28,7 @@ public record GroupView(
     List<Member> members,
     Optional<Duration> sinceWrite) {
 
-  /// A leader considers a follower lost after this time without an answer, and a follower its
+  /// A leader considers a follower lost after this time without a response, and a follower its
   /// leader.
   static final Duration LED_LIMIT = Duration.ofSeconds(2);
 
@@ -64,7 +64,7 @@ public record GroupView(
       Optional<Duration> sinceHeard,
       Optional<Long> matchIndex) {
 
-    private boolean isHeardWithin(Duration limit) {
+    private boolean hadContactWithin(Duration limit) {
       return isLinked && sinceRaft.filter(age -> age.compareTo(limit) < 0).isPresent();
     }
   }
@@ -96,12 +96,12 @@ public record GroupView(
       return role != RaftRole.STOPPED;
     }
     if (isLeader() || leader.filter(member.id()::equals).isPresent()) {
-      return member.isHeardWithin(LED_LIMIT);
+      return member.hadContactWithin(LED_LIMIT);
     }
     boolean isAskedForVotes =
         leader.isEmpty() && role != RaftRole.LEARNER && leaderless.compareTo(VOTE_LIMIT) >= 0;
     return (isAskedForVotes && member.voter())
-        ? member.isHeardWithin(VOTE_LIMIT)
+        ? member.hadContactWithin(VOTE_LIMIT)
         : member.isLinked();
   }
 

@@ -43,8 +43,8 @@ public record ServiceHealth(
       Comparator.comparing(ServiceHealth::name, NaturalOrder.ORDER)
           .thenComparing(row -> row.service().id());
 
-  /// A task that failed after a longer life is not part of a crash loop.
-  private static final Duration LONG_LIFE = Duration.ofMinutes(10);
+  /// A task that failed after a longer run is not part of a crash loop.
+  private static final Duration LONG_RUN = Duration.ofMinutes(10);
 
   private static final Duration SHORTEST_PROOF = Duration.ofSeconds(15);
 
@@ -328,7 +328,7 @@ public record ServiceHealth(
                     row.isFailed()
                         && !row.isInterrupted()
                         && row.task().specVersion().equals(current.specVersion())
-                        && life(row.task(), row.task().status().timestamp()).compareTo(LONG_LIFE)
+                        && runTime(row.task(), row.task().status().timestamp()).compareTo(LONG_RUN)
                             < 0)
             .toList();
     if (!current.isLive() || (current.attempt() == 0 && failed.size() < 2)) {
@@ -336,17 +336,17 @@ public record ServiceHealth(
     }
     var proof =
         failed.stream()
-            .map(row -> life(row.task(), row.task().status().timestamp()).multipliedBy(2))
-            .filter(life -> life.compareTo(SHORTEST_PROOF) > 0)
+            .map(row -> runTime(row.task(), row.task().status().timestamp()).multipliedBy(2))
+            .filter(runTime -> runTime.compareTo(SHORTEST_PROOF) > 0)
             .max(Comparator.naturalOrder())
             .orElse(SHORTEST_PROOF);
-    return life(current, now).compareTo(proof) < 0
+    return runTime(current, now).compareTo(proof) < 0
         ? failed.stream().findFirst().or(() -> Optional.of(slot.getFirst()))
         : Optional.empty();
   }
 
   /// Time since the task was allowed to start.
-  private static Duration life(Task task, Instant until) {
+  private static Duration runTime(Task task, Instant until) {
     return Duration.between(task.startAfter().orElse(task.createdAt()), until);
   }
 

@@ -150,7 +150,7 @@ public record SwarmHealth(
     var groups = new LinkedHashMap<String, List<TaskHealth>>();
     for (int from = 0; from < tasks.size(); ) {
       var id = tasks.get(from).task().serviceId();
-      // A look at each of thousands of tasks would take most of the time.
+      // Checking each of thousands of tasks would take most of the time.
       int to = from + Math.max(1, known.getOrDefault(id, List.of()).size());
       while (to < tasks.size() && tasks.get(to).task().serviceId().equals(id)) {
         to++;

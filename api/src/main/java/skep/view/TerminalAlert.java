@@ -3,8 +3,8 @@ package skep.view;
 import java.util.List;
 import java.util.Map;
 
-/// Control sequence by which a terminal calls a person who looks elsewhere: a desktop notice if the
-/// terminal shows them (OSC 9 or OSC 777), otherwise its bell.
+/// Control sequence that makes a terminal alert the user: a desktop notice if the terminal shows
+/// them (OSC 9 or OSC 777), otherwise its bell.
 public final class TerminalAlert {
   /// Environment variable: `off`, or `bell` for no desktop notices.
   public static final String SETTING = "SKEP_ALERTS";
@@ -14,7 +14,7 @@ public final class TerminalAlert {
 
   private TerminalAlert() {}
 
-  /// @return empty if nobody wants to be called
+  /// @return empty if alerts are off
   public static String of(String text, Map<String, String> environment) {
     var setting = environment.getOrDefault(SETTING, "");
     if (setting.equals("off")) {

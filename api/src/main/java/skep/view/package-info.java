@@ -3,7 +3,7 @@
 ///
 /// What belongs here: arithmetic and wording that the command line, the API and the dashboard must
 /// agree on. What does not: layout, colours and flags (shell), and decisions that change the swarm.
-/// Everything above the decisions floor may import it.
+/// Everything above the decisions layer may import it.
 @NullMarked
 package skep.view;
 

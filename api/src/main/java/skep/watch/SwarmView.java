@@ -52,7 +52,7 @@ public record SwarmView(
   /// How long a task that has just been placed is shown as new.
   public static final Duration FRESH = Duration.ofSeconds(6);
 
-  /// After this time without an answer, screens show the age of their data.
+  /// After this time without a response, screens show the age of their data.
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
   public static final SwarmView UNKNOWN =
@@ -107,13 +107,13 @@ public record SwarmView(
   /// State of the connection to the daemon.
   public sealed interface DaemonConnection {
 
-    /// No answer yet.
+    /// No response yet.
     record Opening() implements DaemonConnection {}
 
     /// The daemon answers, and changes arrive as they are made.
     ///
     /// @param via the node that answers
-    /// @param latency of its last answer
+    /// @param latency of its last response
     /// @param withheld why the daemon does not show the swarm's objects; empty if it does
     record Live(String via, Duration latency, String withheld) implements DaemonConnection {}
 
@@ -121,8 +121,8 @@ public record SwarmView(
     ///
     /// @param why for people
     /// @param isAnswered whether a daemon answers but refuses, for example outside of a swarm
-    /// @param attempt number of attempts since the last answer, from 1
-    /// @param since time of the last answer
+    /// @param attempt number of attempts since the last response, from 1
+    /// @param since time of the last response
     /// @param next time of the next attempt
     record Lost(String why, boolean isAnswered, int attempt, Instant since, Instant next)
         implements DaemonConnection {}

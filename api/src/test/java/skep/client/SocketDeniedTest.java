@@ -14,7 +14,7 @@ class SocketDeniedTest {
   @TempDir Path directory;
 
   @Test
-  void it_says_for_whom_the_socket_is() {
+  void it_says_who_may_use_the_socket() {
     var denied = SocketDenied.of("it", "root", "docker");
 
     assertThat(denied).hasMessage("permission denied: it is for user root and group docker");

@@ -129,7 +129,7 @@ class ComposeProjectTest {
   }
 
   @Test
-  void all_faults_are_said_at_once_with_the_nearest_right_key() {
+  void all_faults_are_reported_at_once_with_the_nearest_right_key() {
     assertThat(
             faults(
                 """

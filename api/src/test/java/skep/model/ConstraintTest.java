@@ -62,7 +62,7 @@ final class ConstraintTest {
 
   @ParameterizedTest
   @CsvSource({"10.0.0", "10.0.0.256", "10.0.0.0/33", "10.0.0.0/", "1::2::3", "12345::", ":1", "x"})
-  void what_is_no_range_is_refused(String range) {
+  void an_invalid_range_is_refused(String range) {
     assertThat(IpRange.parse(range)).isEmpty();
   }
 }

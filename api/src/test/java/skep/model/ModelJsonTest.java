@@ -107,7 +107,7 @@ class ModelJsonTest {
         "1",
         "{\"Name\" \"a\"}",
       })
-  void what_is_no_such_object_is_refused(String json) {
+  void an_invalid_object_is_refused(String json) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ModelJson.read(NodeSpec.class, json))
         .withMessageStartingWith("not a NodeSpec: ");

@@ -38,7 +38,7 @@ class TimeJsonTest {
         "2026-12-24T20:19:1xZ",
         "2026-12-24 20:19:18Z",
       })
-  void what_is_no_time_is_refused(String text) {
+  void an_invalid_time_is_refused(String text) {
     assertThatThrownBy(() -> TimeJson.read(text)).isInstanceOf(DateTimeException.class);
   }
 }

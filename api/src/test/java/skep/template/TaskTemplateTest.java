@@ -129,7 +129,7 @@ class TaskTemplateTest {
   }
 
   @Test
-  void bytes_that_are_no_text_come_out_as_they_were() {
+  void bytes_that_are_not_text_come_out_as_they_were() {
     var all = new byte[256];
     for (int i = 0; i < all.length; i++) {
       all[i] = (byte) i;

@@ -24,7 +24,7 @@ class JsonTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "{", "[1,", "{\"a\" 1}", "tru", "1 2", "\"open", "--1"})
-  void what_is_no_json_is_refused_with_its_place(String text) {
+  void invalid_json_is_refused_with_its_place(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> JsonText.read(text))
         .withMessageContaining("at character");

@@ -13,7 +13,7 @@ import skep.view.GroupView.RaftRole;
 
 class LeaderStatusTest {
 
-  /// `m1` looks at `m2` and `m3`: each is `gone` (the transport lost it) or was heard in the group
+  /// `m1`'s view of `m2` and `m3`: each is `gone` (the transport lost it) or had its last contact
   /// so many milliseconds ago.
   @ParameterizedTest
   @CsvSource({
@@ -44,7 +44,7 @@ class LeaderStatusTest {
     "LEARNER, '', 60000, 9999999, 9999999, electing, NO QUORUM",
     "STOPPED, '', 60000, 100, 100, out, NOT RUNNING",
   })
-  void an_election_is_told_from_a_lost_quorum(
+  void an_election_is_distinguished_from_a_lost_quorum(
       String part,
       String leader,
       int leaderless,
@@ -105,12 +105,12 @@ class LeaderStatusTest {
         new GroupView.Member(
             "m1", true, true, Optional.empty(), Optional.empty(), Optional.empty()));
     for (var other : others) {
-      var heard = other.substring(3);
+      var millis = other.substring(3);
       Optional<Duration> age =
-          heard.equals("gone") || heard.equals("never")
+          millis.equals("gone") || millis.equals("never")
               ? Optional.empty()
-              : Optional.of(Duration.ofMillis(Long.parseLong(heard)));
-      boolean isLinked = !heard.equals("gone") && !heard.equals("never");
+              : Optional.of(Duration.ofMillis(Long.parseLong(millis)));
+      boolean isLinked = !millis.equals("gone") && !millis.equals("never");
       members.add(
           new GroupView.Member(other.substring(0, 2), true, isLinked, age, age, Optional.empty()));
     }

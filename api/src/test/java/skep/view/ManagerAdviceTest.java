@@ -31,7 +31,7 @@ class ManagerAdviceTest {
         "7 |         |",
         "9 |         | 9 managers: more than 7 make every change slower",
       })
-  void the_risk_and_the_way_out_are_said(int voters, String workers, String advice) {
+  void the_risk_and_the_way_out_are_reported(int voters, String workers, String advice) {
     var names = workers == null ? List.<String>of() : List.of(workers.split(" "));
 
     assertThat(ManagerAdvice.of(new Quorum(voters, voters), names).orElse(null)).isEqualTo(advice);

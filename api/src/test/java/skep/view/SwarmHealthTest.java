@@ -73,7 +73,7 @@ class SwarmHealthTest {
     assertThat(row.word() + " " + row.count()).isEqualTo(word + " " + count);
   }
 
-  /// A life is written `START-END` in seconds, the last one goes on.
+  /// A run is written `START-END` in seconds; the last one has not ended.
   @ParameterizedTest
   @CsvSource({
     // lives, now, word
@@ -81,14 +81,14 @@ class SwarmHealthTest {
     "0-1 6-7 17, 18, FAILING",
     "0-1 6-7 17, 31, FAILING",
     "0-1 6-7 17, 32, running",
-    // each life of two minutes: only a longer one shows that the next does not fail
+    // each run takes two minutes: only a longer one shows that the next does not fail
     "0-120 125-245 255, 400, FAILING",
     "0-120 125-245 255, 500, running",
-    // once a day is no loop
+    // once a day is not a loop
     "0-86400 86405-172800 172805, 172806, running",
   })
   void a_task_that_starts_and_fails_again_and_again_makes_its_service_fail(
-      String lives, int now, String word) {
+      String runs, int now, String word) {
     var objects = new ArrayList<ClusterObject>(List.of(node("n1", "ready")));
     objects.add(
         ModelJson.read(
@@ -96,8 +96,8 @@ class SwarmHealthTest {
             """
             {"ID":"s","Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{"ContainerSpec":{"Image":"new"}}}}\
             """));
-    for (var life : lives.split(" ")) {
-      var ends = life.split("-");
+    for (var run : runs.split(" ")) {
+      var ends = run.split("-");
       boolean hasEnded = ends.length > 1;
       objects.add(
           ModelJson.read(

@@ -179,7 +179,7 @@ public final class AcmeWorker implements CertificateWorker {
               .findFirst()
               .orElseGet(
                   () -> {
-                    var made = keys.authority(state.cluster().map(Cluster::id).orElse(""), now);
+                    var made = keys.createCa(state.cluster().map(Cluster::id).orElse(""), now);
                     results.add(made);
                     return made;
                   });

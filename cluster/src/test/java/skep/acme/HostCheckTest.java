@@ -89,7 +89,7 @@ class HostCheckTest {
   /// With a certificate that nobody trusts.
   private static HttpsServer httpsServer() throws Exception {
     var keys = new WebKey(new SecureRandom());
-    var issued = keys.issue(keys.authority("x", Instant.now()), "other.test", Instant.now());
+    var issued = keys.issue(keys.createCa("x", Instant.now()), "other.test", Instant.now());
     var chain =
         CertificateFactory.getInstance("X.509")
             .generateCertificates(new ByteArrayInputStream(issued.chainPem().getBytes(US_ASCII)));

@@ -33,7 +33,7 @@ record Pebble(Process dns, Process server, Path log, AcmeConfig config, int http
   static Pebble start(Path directory, boolean requiresBinding) throws Exception {
     var ports = freePorts(6);
     var keys = new WebKey(new SecureRandom());
-    var root = keys.authority("pebble", Instant.now());
+    var root = keys.createCa("pebble", Instant.now());
     var own = keys.issue(root, "localhost", Instant.now());
     Files.writeString(directory.resolve("pebble.pem"), own.chainPem());
     Files.writeString(directory.resolve("pebble.key"), own.keyPem());

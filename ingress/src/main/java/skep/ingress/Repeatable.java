@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.List;
 
-/// Recognises requests that a proxy may send to a second task if the first task closes without an
-/// answer. The first task may already have acted, so only HTTP's safe methods qualify, which change
-/// nothing (RFC 9110, 9.2.1 and 9.2.2).
+/// Recognises requests that a proxy may send to a second task if the first task closes without a
+/// response. The first task may already have acted, so only HTTP's safe methods qualify, which
+/// change nothing (RFC 9110, 9.2.1 and 9.2.2).
 public final class Repeatable {
   private static final byte[] NOTHING = {};
   private static final List<byte[]> SAFE =

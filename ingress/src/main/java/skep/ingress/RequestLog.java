@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import skep.client.AnsweredRequest;
 
 /// The last requests for routes that this node answered, in memory only. Requests are numbered from
-/// 0, in the order in which their answers ended. Any thread may call it.
+/// 0, in the order in which their responses ended. Any thread may call it.
 public final class RequestLog implements RequestSource {
   /// Requests that are kept.
   public static final int SIZE = 1000;
@@ -23,7 +23,7 @@ public final class RequestLog implements RequestSource {
   private int readers;
   private long lastEpochNanos;
 
-  /// @param time when the answer ended; later than that of all earlier ones
+  /// @param time when the response ended; later than that of all earlier ones
   /// @param taskId that answered; empty: the node itself
   @Json
   public record LoggedRequest(Instant time, String taskId, AnsweredRequest request) {}
@@ -150,7 +150,7 @@ public final class RequestLog implements RequestSource {
       isOpen = true;
     }
 
-    /// An answer begins; without {@link #begin} it is one to something that is no request.
+    /// A response begins. Without {@link #begin}, it is the response to a malformed request.
     ///
     /// @param taskId empty: the node itself answers
     public void answered(int status, String taskId) {
@@ -172,7 +172,7 @@ public final class RequestLog implements RequestSource {
 
     /// Writes it down. Without an open request, nothing happens.
     ///
-    /// @param isCut whether the connection ended before the answer
+    /// @param isCut whether the connection ended before the response
     public void end(boolean isCut) {
       if (isOpen) {
         isOpen = false;

@@ -19,7 +19,7 @@ public final class ServedRoute {
   /// Tasks are chosen and counted as those of a port; a connection there is a request here.
   private final ServedPort requests;
 
-  private final AtomicLong[] answers = zeros(5);
+  private final AtomicLong[] responses = zeros(5);
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
   private final AtomicLong totalMicros = new AtomicLong();
   private volatile HttpRoute route;
@@ -57,7 +57,7 @@ public final class ServedRoute {
   ///
   /// @param nanos since the request
   public void answered(int status, long nanos) {
-    answers[Math.clamp(status / 100, 1, 5) - 1].incrementAndGet();
+    responses[Math.clamp(status / 100, 1, 5) - 1].incrementAndGet();
     long millis = nanos / 1_000_000;
     int group = 0;
     while (group < RouteCounters.LIMITS_MILLIS.size()
@@ -73,7 +73,7 @@ public final class ServedRoute {
     return new RouteCounters(
         route.match(),
         traffic.active(),
-        values(answers),
+        values(responses),
         traffic.refused(),
         traffic.bytesIn(),
         traffic.bytesOut(),

@@ -83,7 +83,7 @@ public final class Target {
     closed.incrementAndGet();
   }
 
-  /// Whether the task has HTTP requests for whose answers it should not be stopped yet.
+  /// Whether the task has HTTP requests for whose responses it should not be stopped yet.
   public boolean isAwaited() {
     return awaited.get() > 0;
   }

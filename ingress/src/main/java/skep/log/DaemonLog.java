@@ -37,7 +37,7 @@ public final class DaemonLog {
     quiet("com.github.dockerjava", Level.OFF);
   }
 
-  /// For a command whose output is for a person: what needs no look is left out.
+  /// For a command whose output is for a person: what needs no attention is left out.
   public static void onlyTrouble() {
     Logger.getLogger("").setLevel(Level.SEVERE);
   }
@@ -49,7 +49,7 @@ public final class DaemonLog {
     }
   }
 
-  /// A logger that nobody holds forgets its level.
+  /// An unreferenced logger is collected and loses its level.
   private static final List<Logger> HELD = new ArrayList<>();
 
   private static void quiet(String name, Level level) {

@@ -8,7 +8,7 @@ import java.util.SequencedMap;
 import java.util.logging.Filter;
 import java.util.logging.LogRecord;
 
-/// Bounds the log lines of one cause in a minute: whoever can cause one from outside could fill the
+/// Bounds the log lines of one cause in a minute: a remote client that can cause one could fill the
 /// disk with them. The next line says how many were left out. A cause is a place in the code.
 final class LogLimit implements Filter {
   static final int LINES_MAX = 20;

@@ -1,9 +1,8 @@
 package skep.pem;
 
-/// Invalid input to the certificate authority: a token, request, certificate or file that is
-/// malformed, damaged or not acceptable. Checked, because most input comes from strangers on the
-/// network and must never look like a bug of skep. The message can be shown to users and contains
-/// no secret.
+/// Invalid input to the CA: a token, request, certificate or file that is malformed, damaged or not
+/// acceptable. Checked, because most input comes from unauthenticated peers and must never look
+/// like a bug of skep. The message can be shown to users and contains no secret.
 public final class CaException extends Exception {
   private static final long serialVersionUID = 1L;
 

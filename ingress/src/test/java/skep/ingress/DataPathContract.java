@@ -41,12 +41,12 @@ abstract class DataPathContract extends DataPathFixture {
   void tasks_take_turns_exactly() throws IOException {
     serve(started(TcpTask.naming("a")), started(TcpTask.naming("b")), started(TcpTask.naming("c")));
 
-    var answers = new StringBuilder();
+    var responses = new StringBuilder();
     for (int i = 0; i < 12; i++) {
-      answers.append(Client.ask(port, ""));
+      responses.append(Client.ask(port, ""));
     }
 
-    assertThat("abcabcabcabcabc").contains(answers);
+    assertThat("abcabcabcabcabc").contains(responses);
     assertThat(traffic().backends()).extracting(each -> each.accepted()).containsOnly(4L);
   }
 
@@ -66,14 +66,14 @@ abstract class DataPathContract extends DataPathFixture {
 
   @Test
   void a_task_may_end_first_and_listen_on() throws IOException {
-    var heard = new ConcurrentLinkedQueue<String>();
+    var arrived = new ConcurrentLinkedQueue<String>();
     var task =
         new TcpTask(
             "a",
             client -> {
               client.getOutputStream().write("bye".getBytes(UTF_8));
               client.shutdownOutput();
-              heard.add(new String(client.getInputStream().readAllBytes(), UTF_8));
+              arrived.add(new String(client.getInputStream().readAllBytes(), UTF_8));
             });
     serve(started(task));
 
@@ -81,7 +81,7 @@ abstract class DataPathContract extends DataPathFixture {
       assertThat(socket.getInputStream().readAllBytes()).isEqualTo("bye".getBytes(UTF_8));
       socket.getOutputStream().write("last words".getBytes(UTF_8));
     }
-    await("the words arrive", () -> heard.contains("last words"));
+    await("the words arrive", () -> arrived.contains("last words"));
   }
 
   @Test
@@ -213,7 +213,7 @@ abstract class DataPathContract extends DataPathFixture {
   }
 
   @Test
-  void who_has_said_nothing_yet_is_given_to_another_task_if_the_first_goes() throws IOException {
+  void a_client_that_has_sent_nothing_gets_another_task_if_the_first_goes() throws IOException {
     for (boolean isReset : List.of(true, false)) {
       var going = new Semaphore(0);
       TcpTask.Talk leaving =
@@ -288,12 +288,13 @@ abstract class DataPathContract extends DataPathFixture {
             });
     serve(started(task), started(TcpTask.echoing("b")));
 
-    var answers = new ArrayList<String>();
+    var responses = new ArrayList<String>();
     for (int i = 0; i < 4; i++) {
-      answers.add(asked("GET /"));
+      responses.add(asked("GET /"));
     }
-    assertThat(answers).noneMatch(answer -> answer.equals("halfGET /"));
-    assertThat(answers).anyMatch(answer -> answer.startsWith("half") || answer.contains("reset"));
+    assertThat(responses).noneMatch(response -> response.equals("halfGET /"));
+    assertThat(responses)
+        .anyMatch(response -> response.startsWith("half") || response.contains("reset"));
   }
 
   @Test
@@ -337,10 +338,10 @@ abstract class DataPathContract extends DataPathFixture {
     assertThat(Client.ask(port, "") + Client.ask(port, "")).isEqualTo("bb");
     started(new TcpTask("a", returning, client -> client.getOutputStream().write('a')));
 
-    var answers = new ArrayList<String>();
-    await("a answers", () -> answers.add(asked(port)) && answers.contains("a"));
+    var responses = new ArrayList<String>();
+    await("a answers", () -> responses.add(asked(port)) && responses.contains("a"));
 
-    assertThat(answers).allMatch(answer -> answer.equals("a") || answer.equals("b"));
+    assertThat(responses).allMatch(response -> response.equals("a") || response.equals("b"));
     assertThat(traffic().backends().getFirst().isEjected()).isFalse();
     assertThat(traffic().refused()).isZero();
   }
@@ -444,9 +445,9 @@ abstract class DataPathContract extends DataPathFixture {
 
   @Test
   void a_task_learns_the_client_by_the_proxy_protocol() throws IOException {
-    var heard = new ConcurrentLinkedQueue<byte[]>();
+    var arrived = new ConcurrentLinkedQueue<byte[]>();
     var task =
-        started(new TcpTask("a", client -> heard.add(client.getInputStream().readAllBytes())));
+        started(new TcpTask("a", client -> arrived.add(client.getInputStream().readAllBytes())));
     var options = new RouteOptions(true, false, false);
     apply(route(PublishedPort.tcp(port), options, List.of(task.backend())));
 
@@ -455,9 +456,9 @@ abstract class DataPathContract extends DataPathFixture {
       source = socket.getLocalPort();
       socket.getOutputStream().write("hello".getBytes(UTF_8));
     }
-    await("the task hears it", () -> !heard.isEmpty());
+    await("the task hears it", () -> !arrived.isEmpty());
 
-    var bytes = ByteBuffer.wrap(heard.element());
+    var bytes = ByteBuffer.wrap(arrived.element());
     bytes.position(12);
     assertThat(bytes.getShort()).isEqualTo((short) 0x2111);
     assertThat(bytes.getShort()).isEqualTo((short) 12);
@@ -509,11 +510,11 @@ abstract class DataPathContract extends DataPathFixture {
 
   private static int echoed(Socket socket, int octet) throws IOException {
     socket.getOutputStream().write(octet);
-    int answer = socket.getInputStream().read();
-    if (answer < 0) {
+    int response = socket.getInputStream().read();
+    if (response < 0) {
       throw new EOFException();
     }
-    return answer;
+    return response;
   }
 
   private static void join(Thread thread) {

@@ -67,10 +67,10 @@ class FloodTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    var patient =
+    var longTimeouts =
         new DataPathSettings(
             settings.nodeId(), CONNECT_TIMEOUT, EJECTION, Duration.ofHours(1), settings.onBug());
-    return new LinuxDataPath(patient.withCertificates(certificates), BUDGET);
+    return new LinuxDataPath(longTimeouts.withCertificates(certificates), BUDGET);
   }
 
   private static void respond(Socket client) throws IOException {

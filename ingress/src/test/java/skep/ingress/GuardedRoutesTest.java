@@ -31,7 +31,7 @@ import skep.model.TrustedProxies;
 
 /// Trusted proxies, allow lists, rate limits and forward auth over real sockets.
 class GuardedRoutesTest extends DataPathFixture {
-  private static final String STRANGER = "127.0.0.2";
+  private static final String UNTRUSTED = "127.0.0.2";
   private static final String CDN = "127.0.0.3";
   private static final String BALANCER = "127.0.0.4";
   private static final String AUTH = "http://sso_auth:9091/verify?rd=x";
@@ -129,7 +129,7 @@ class GuardedRoutesTest extends DataPathFixture {
       "X-Forwarded-Host: b.test"
     };
 
-    assertThat(get(STRANGER, headers)).startsWith("HTTP/1.1 308 ");
+    assertThat(get(UNTRUSTED, headers)).startsWith("HTTP/1.1 308 ");
     assertThat(get(CDN, headers))
         .contains(
             "x-forwarded-for: 203.0.113.9\n",
@@ -140,10 +140,10 @@ class GuardedRoutesTest extends DataPathFixture {
   }
 
   @Test
-  void an_allow_list_looks_at_the_client() throws IOException {
+  void an_allow_list_checks_the_client() throws IOException {
     serve("80/http,allow=203.0.113.0/24,allow=127.0.0.9");
 
-    assertThat(get(STRANGER, "X-Forwarded-For: 203.0.113.9")).startsWith("HTTP/1.1 403 ");
+    assertThat(get(UNTRUSTED, "X-Forwarded-For: 203.0.113.9")).startsWith("HTTP/1.1 403 ");
     assertThat(get(CDN, "X-Forwarded-For: 203.0.113.9, 198.51.100.1")).startsWith("HTTP/1.1 403 ");
     assertThat(seenByTask).isEmpty();
     assertThat(get(CDN, "X-Forwarded-For: 203.0.113.9")).startsWith("HTTP/1.1 200 ");
@@ -154,8 +154,8 @@ class GuardedRoutesTest extends DataPathFixture {
   void a_rate_limit_counts_each_client() throws IOException {
     serve("80/http,rate-limit=2/h");
 
-    assertThat(get(STRANGER) + get(STRANGER)).doesNotContain("HTTP/1.1 429");
-    assertThat(get(STRANGER, "X-Forwarded-For: 10.0.0.1"))
+    assertThat(get(UNTRUSTED) + get(UNTRUSTED)).doesNotContain("HTTP/1.1 429");
+    assertThat(get(UNTRUSTED, "X-Forwarded-For: 10.0.0.1"))
         .startsWith("HTTP/1.1 429 ")
         .contains("Retry-After: 1");
     assertThat(get("127.0.0.9")).startsWith("HTTP/1.1 200 ");
@@ -209,7 +209,7 @@ class GuardedRoutesTest extends DataPathFixture {
             .replace("GET", "POST")
             .replace("a.test", "A.test.");
 
-    var response = exchange(connect(STRANGER, port), post + "body");
+    var response = exchange(connect(UNTRUSTED, port), post + "body");
 
     assertThat(response)
         .contains("POST /x?y\n", "remote-user: ann\n")
@@ -237,17 +237,17 @@ class GuardedRoutesTest extends DataPathFixture {
   @Test
   void the_client_gets_the_refusal_of_the_auth_server() throws IOException {
     serve(PROTECTED, auth);
-    get(STRANGER, "Cookie: ann");
+    get(UNTRUSTED, "Cookie: ann");
     seenByTask.clear();
 
-    assertThat(get(STRANGER))
+    assertThat(get(UNTRUSTED))
         .startsWith("HTTP/1.1 302 ")
         .containsIgnoringCase("Location: /login\r\n")
         .containsIgnoringCase("Content-Type: text/html\r\n")
         .contains("a=1\r\n", "b=2\r\n")
         .doesNotContain("text/plain")
         .endsWith("\r\n\r\n<a>login</a>");
-    assertThat(get(STRANGER, "Cookie: challenge"))
+    assertThat(get(UNTRUSTED, "Cookie: challenge"))
         .startsWith("HTTP/1.1 401 ")
         .contains("realm=\"sso\"");
     assertThat(seenByTask).isEmpty();
@@ -257,16 +257,16 @@ class GuardedRoutesTest extends DataPathFixture {
   void forward_auth_fails_closed() throws IOException {
     var dead = TcpTask.backend("a0", Client.freePort());
     serve(PROTECTED);
-    assertThat(get(STRANGER, "Cookie: ann")).startsWith("HTTP/1.1 503 ");
+    assertThat(get(UNTRUSTED, "Cookie: ann")).startsWith("HTTP/1.1 503 ");
     serve(PROTECTED, dead);
-    assertThat(get(STRANGER, "Cookie: ann")).startsWith("HTTP/1.1 503 ");
+    assertThat(get(UNTRUSTED, "Cookie: ann")).startsWith("HTTP/1.1 503 ");
     serve(PROTECTED, auth);
-    assertThat(get(STRANGER, "Cookie: crash")).startsWith("HTTP/1.1 503 ");
-    assertThat(get(STRANGER, "Cookie: huge")).startsWith("HTTP/1.1 503 ");
+    assertThat(get(UNTRUSTED, "Cookie: crash")).startsWith("HTTP/1.1 503 ");
+    assertThat(get(UNTRUSTED, "Cookie: huge")).startsWith("HTTP/1.1 503 ");
     assertThat(seenByTask).isEmpty();
 
     serve(PROTECTED, dead, auth);
-    assertThat(List.of(get(STRANGER, "Cookie: ann"), get(STRANGER, "Cookie: ann")))
+    assertThat(List.of(get(UNTRUSTED, "Cookie: ann"), get(UNTRUSTED, "Cookie: ann")))
         .allMatch(response -> response.startsWith("HTTP/1.1 200 "));
   }
 
@@ -275,9 +275,9 @@ class GuardedRoutesTest extends DataPathFixture {
     var address = "http://127.0.0.1:" + auth.port();
     serve("80/http,forward-auth=" + address);
 
-    assertThat(get(STRANGER, "Cookie: ann", "X-Long: " + "x".repeat(20_000)))
+    assertThat(get(UNTRUSTED, "Cookie: ann", "X-Long: " + "x".repeat(20_000)))
         .startsWith("HTTP/1.1 200 ");
-    assertThat(get(STRANGER)).contains(": " + address + "/login\r\n");
+    assertThat(get(UNTRUSTED)).contains(": " + address + "/login\r\n");
   }
 
   @Test

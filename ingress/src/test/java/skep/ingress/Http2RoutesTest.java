@@ -153,7 +153,7 @@ class Http2RoutesTest extends DataPathFixture {
             reached.countDown();
             answered.acquireUninterruptibly();
           }
-          byte[] answer =
+          byte[] response =
               switch (target) {
                 case "/echo" -> body;
                 case "/large", "/chunks" -> new byte[5 * MEGABYTE];
@@ -167,8 +167,8 @@ class Http2RoutesTest extends DataPathFixture {
                             + headers.getFirst("X-Forwarded-Proto"))
                         .getBytes(UTF_8);
               };
-          exchange.sendResponseHeaders(200, target.equals("/chunks") ? 0 : answer.length);
-          exchange.getResponseBody().write(answer);
+          exchange.sendResponseHeaders(200, target.equals("/chunks") ? 0 : response.length);
+          exchange.getResponseBody().write(response);
           exchange.close();
         });
     server.start();
@@ -191,9 +191,9 @@ class Http2RoutesTest extends DataPathFixture {
 
   @Test
   void requests_have_the_same_routes_and_rules_as_those_of_http_1() throws Exception {
-    var answer = get("/x?y=1");
-    assertThat(answer.version()).isEqualTo(Version.HTTP_2);
-    assertThat(answer.body()).isEqualTo("GET /x?y=1 a.test https");
+    var response = get("/x?y=1");
+    assertThat(response.version()).isEqualTo(Version.HTTP_2);
+    assertThat(response.body()).isEqualTo("GET /x?y=1 a.test https");
     assertThat(get("/old/x").headers().firstValue("location").orElse("")).contains("://b.test");
     assertThat(get("/in").statusCode()).isEqualTo(401);
     assertThat(get("/x/..%2fin").statusCode()).isEqualTo(400);
@@ -204,13 +204,13 @@ class Http2RoutesTest extends DataPathFixture {
   @Test
   void many_requests_share_a_connection() throws Exception {
     get("/first");
-    var answers = new ArrayList<CompletableFuture<HttpResponse<String>>>();
+    var responses = new ArrayList<CompletableFuture<HttpResponse<String>>>();
     for (int i = 0; i < 90; i++) {
-      answers.add(client.sendAsync(to("/" + i).build(), BodyHandlers.ofString()));
+      responses.add(client.sendAsync(to("/" + i).build(), BodyHandlers.ofString()));
     }
 
-    for (int i = 0; i < answers.size(); i++) {
-      assertThat(answers.get(i).get().body()).isEqualTo("GET /" + i + " a.test https");
+    for (int i = 0; i < responses.size(); i++) {
+      assertThat(responses.get(i).get().body()).isEqualTo("GET /" + i + " a.test https");
     }
     await("all are over", () -> active() == 0);
   }
@@ -319,8 +319,8 @@ class Http2RoutesTest extends DataPathFixture {
         head.append((char) in.read());
       }
       int length = in.readNBytes(500_000).length;
-      var answer = "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n" + length;
-      client.getOutputStream().write(answer.getBytes(UTF_8));
+      var response = "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n" + length;
+      client.getOutputStream().write(response.getBytes(UTF_8));
     } catch (IOException | InterruptedException _) {
       // The upload was given up.
     }
@@ -411,7 +411,7 @@ class Http2RoutesTest extends DataPathFixture {
         socket.shutdownOutput();
         socket.getInputStream().readAllBytes();
       } catch (IOException _) {
-        // A reset is an answer, too.
+        // A reset is a response, too.
       }
     }
     assertThat(get("/next").statusCode()).isEqualTo(200);

@@ -53,7 +53,7 @@ class HttpRoutesTest extends DataPathFixture {
         exchange -> {
           var path = exchange.getRequestURI().toString();
           var text = name + " " + exchange.getRequestMethod() + " " + path;
-          byte[] answer =
+          byte[] response =
               switch (path) {
                 case "/headers" ->
                     exchange.getRequestHeaders().entrySet().toString().getBytes(UTF_8);
@@ -62,8 +62,8 @@ class HttpRoutesTest extends DataPathFixture {
                 default -> text.getBytes(UTF_8);
               };
           boolean isChunked = path.equals("/chunks");
-          exchange.sendResponseHeaders(200, isChunked ? 0 : answer.length);
-          exchange.getResponseBody().write(answer);
+          exchange.sendResponseHeaders(200, isChunked ? 0 : response.length);
+          exchange.getResponseBody().write(response);
           exchange.close();
         });
     server.start();
@@ -92,8 +92,8 @@ class HttpRoutesTest extends DataPathFixture {
     }
   }
 
-  /// One answer of several on a connection: head and body.
-  private static String answer(InputStream from) throws IOException {
+  /// One response of several on a connection: head and body.
+  private static String readResponse(InputStream from) throws IOException {
     var head = new StringBuilder();
     while (!head.toString().endsWith("\r\n\r\n")) {
       int next = from.read();
@@ -125,7 +125,7 @@ class HttpRoutesTest extends DataPathFixture {
   @Test
   void each_request_is_written_down_without_its_query() throws Exception {
     serve(route("a.test", "80/http", web("t1")));
-    var answer = get("a.test", "/x?token=secret");
+    var response = get("a.test", "/x?token=secret");
     get("c.test", "/");
     ask("nonsense\r\n\r\n");
     var cut =
@@ -133,7 +133,7 @@ class HttpRoutesTest extends DataPathFixture {
             new TcpTask(
                 "t2",
                 client -> {
-                  answerHead(client);
+                  responseHead(client);
                   client
                       .getOutputStream()
                       .write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf".getBytes(UTF_8));
@@ -161,7 +161,7 @@ class HttpRoutesTest extends DataPathFixture {
             "127.0.0.1 GET c.test/ 404 ",
             "127.0.0.1   400 ",
             "127.0.0.1 GET a.test/half 200 t2 cut");
-    assertThat(requests.getFirst().request().bytes()).isEqualTo(answer.length());
+    assertThat(requests.getFirst().request().bytes()).isEqualTo(response.length());
   }
 
   @Test
@@ -171,18 +171,18 @@ class HttpRoutesTest extends DataPathFixture {
       var in = new BufferedInputStream(socket.getInputStream());
       var request = "GET /%d HTTP/1.1\r\nHost: a.test\r\n\r\n";
       socket.getOutputStream().write(request.formatted(1).getBytes(UTF_8));
-      assertThat(answer(in)).endsWith("t1 GET /1");
-      // Two at once: the second waits for the first answer.
+      assertThat(readResponse(in)).endsWith("t1 GET /1");
+      // Two at once: the second waits for the first response.
       var two = request.formatted(2) + request.formatted(3);
       socket.getOutputStream().write(two.getBytes(UTF_8));
-      assertThat(answer(in)).endsWith("t2 GET /2");
-      assertThat(answer(in)).endsWith("t1 GET /3");
+      assertThat(readResponse(in)).endsWith("t2 GET /2");
+      assertThat(readResponse(in)).endsWith("t1 GET /3");
     }
   }
 
-  /// Short answers of tasks wait for the end of the loop's turn; the node's own ones do not.
+  /// Short responses of tasks wait for the end of the loop's turn; the node's own ones do not.
   @Test
-  void answers_keep_their_order_for_a_client_that_has_sent_everything() throws IOException {
+  void responses_keep_their_order_for_a_client_that_has_sent_everything() throws IOException {
     var whole =
         "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok".getBytes(UTF_8);
     var task =
@@ -190,7 +190,7 @@ class HttpRoutesTest extends DataPathFixture {
             new TcpTask(
                 "t1",
                 client -> {
-                  answer(client.getInputStream());
+                  readResponse(client.getInputStream());
                   client.getOutputStream().write(whole);
                 }));
     serve(route("a.test", "80/http", task.backend()));
@@ -201,8 +201,8 @@ class HttpRoutesTest extends DataPathFixture {
 
       var in = new BufferedInputStream(socket.getInputStream());
       for (int i = 0; i < 50; i++) {
-        assertThat(answer(in)).startsWith("HTTP/1.1 404 ");
-        assertThat(answer(in)).endsWith("ok");
+        assertThat(readResponse(in)).startsWith("HTTP/1.1 404 ");
+        assertThat(readResponse(in)).endsWith("ok");
       }
       assertThat(in.read()).isEqualTo(-1);
     }
@@ -262,14 +262,14 @@ class HttpRoutesTest extends DataPathFixture {
   }
 
   @Test
-  void a_task_may_close_its_connection_after_any_answer() throws IOException {
+  void a_task_may_close_its_connection_after_any_response() throws IOException {
     var asked = new AtomicInteger();
     var closing =
         started(
             new TcpTask(
                 "t1",
                 client -> {
-                  answer(client.getInputStream());
+                  readResponse(client.getInputStream());
                   asked.incrementAndGet();
                   client
                       .getOutputStream()
@@ -279,7 +279,7 @@ class HttpRoutesTest extends DataPathFixture {
     try (var socket = Client.connect(port)) {
       for (int i = 0; i < 200; i++) {
         socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a.test\r\n\r\n".getBytes(UTF_8));
-        assertThat(answer(socket.getInputStream())).endsWith("ok");
+        assertThat(readResponse(socket.getInputStream())).endsWith("ok");
       }
     }
     assertThat(asked).hasValue(200);
@@ -292,7 +292,7 @@ class HttpRoutesTest extends DataPathFixture {
             new TcpTask(
                 "t1",
                 client -> {
-                  var head = answer(client.getInputStream());
+                  var head = readResponse(client.getInputStream());
                   assertThat(head).contains("Upgrade: websocket", "Connection: Upgrade");
                   client
                       .getOutputStream()
@@ -308,7 +308,7 @@ class HttpRoutesTest extends DataPathFixture {
           .write(
               "GET / HTTP/1.1\r\nHost: a.test\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\nGET "
                   .getBytes(UTF_8));
-      assertThat(answer(socket.getInputStream())).startsWith("HTTP/1.1 101 ");
+      assertThat(readResponse(socket.getInputStream())).startsWith("HTTP/1.1 101 ");
       assertThat(socket.getInputStream().readNBytes(10)).asString(UTF_8).isEqualTo("hello GET ");
       socket.getOutputStream().write("more".getBytes(UTF_8));
       socket.shutdownOutput();
@@ -324,7 +324,7 @@ class HttpRoutesTest extends DataPathFixture {
                 "t1",
                 client -> {
                   var out = client.getOutputStream();
-                  assertThat(answerHead(client)).contains("Expect: 100-continue");
+                  assertThat(responseHead(client)).contains("Expect: 100-continue");
                   out.write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(UTF_8));
                   var body = client.getInputStream().readNBytes(4);
                   out.write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
@@ -335,7 +335,7 @@ class HttpRoutesTest extends DataPathFixture {
       var head =
           "PUT / HTTP/1.1\r\nHost: a.test\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n";
       socket.getOutputStream().write(head.getBytes(UTF_8));
-      assertThat(answer(socket.getInputStream())).startsWith("HTTP/1.1 100 ");
+      assertThat(readResponse(socket.getInputStream())).startsWith("HTTP/1.1 100 ");
       socket.getOutputStream().write("body".getBytes(UTF_8));
       assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).endsWith("\r\n\r\nbody");
     }
@@ -347,7 +347,7 @@ class HttpRoutesTest extends DataPathFixture {
             new TcpTask(
                 "t1",
                 client -> {
-                  answerHead(client);
+                  responseHead(client);
                   client.getOutputStream().write(text.getBytes(UTF_8));
                 }))
         .backend();
@@ -368,7 +368,7 @@ class HttpRoutesTest extends DataPathFixture {
   }
 
   @Test
-  void a_task_that_refuses_an_upload_is_heard() throws IOException {
+  void the_refusal_of_an_upload_reaches_the_client() throws IOException {
     serve(route("a.test", "80/http", answering("HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n")));
     var upload =
         "PUT / HTTP/1.1\r\nHost: a.test\r\nContent-Length: %d\r\n\r\n%s"
@@ -398,11 +398,11 @@ class HttpRoutesTest extends DataPathFixture {
       socket.getOutputStream().write("GET / HTTP/1.1\r\nHo".getBytes(UTF_8));
 
       assertThat(get("a.test", "/")).as("others are answered meanwhile").endsWith("t1 GET /");
-      assertThat(answer(socket.getInputStream())).startsWith("HTTP/1.1 408 ");
+      assertThat(readResponse(socket.getInputStream())).startsWith("HTTP/1.1 408 ");
     }
   }
 
-  private static String answerHead(Socket client) throws IOException {
+  private static String responseHead(Socket client) throws IOException {
     var head = new StringBuilder();
     while (!head.toString().endsWith("\r\n\r\n")) {
       head.append((char) client.getInputStream().read());

@@ -60,8 +60,7 @@ import skep.model.WebAuthority;
 /// HTTPS over real sockets, seen by the JDK's client.
 class HttpsRoutesTest extends DataPathFixture {
   private static final WebKey KEYS = new WebKey(new SecureRandom());
-  static final WebAuthority AUTHORITY =
-      KEYS.authority("swarm1", Instant.parse("2026-01-01T00:00:00Z"));
+  static final WebAuthority CA = KEYS.createCa("swarm1", Instant.parse("2026-01-01T00:00:00Z"));
 
   @TempDir private static Path directory;
 
@@ -83,7 +82,7 @@ class HttpsRoutesTest extends DataPathFixture {
   }
 
   static Certificate certificate(String host) throws Exception {
-    var issued = KEYS.issue(AUTHORITY, host, Instant.now());
+    var issued = KEYS.issue(CA, host, Instant.now());
     return Certificate.of(host, Instant.now(), host, CertificateSource.LOCAL)
         .withHosts(issued.hosts())
         .withChainPem(issued.chainPem())
@@ -99,12 +98,12 @@ class HttpsRoutesTest extends DataPathFixture {
         "/",
         exchange -> {
           var body = exchange.getRequestBody().readAllBytes();
-          var answer =
+          var response =
               exchange.getRequestMethod().equals("POST")
                   ? body
                   : exchange.getRequestHeaders().getFirst("X-Forwarded-Proto").getBytes(UTF_8);
-          exchange.sendResponseHeaders(200, answer.length);
-          exchange.getResponseBody().write(answer);
+          exchange.sendResponseHeaders(200, response.length);
+          exchange.getResponseBody().write(response);
           exchange.close();
         });
     server.start();
@@ -130,8 +129,7 @@ class HttpsRoutesTest extends DataPathFixture {
     trusted.setCertificateEntry(
         "root",
         CertificateFactory.getInstance("X.509")
-            .generateCertificate(
-                new ByteArrayInputStream(AUTHORITY.certificatePem().getBytes(UTF_8))));
+            .generateCertificate(new ByteArrayInputStream(CA.certificatePem().getBytes(UTF_8))));
     var trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(trusted);
     var context = SSLContext.getInstance("TLS");
@@ -173,9 +171,10 @@ class HttpsRoutesTest extends DataPathFixture {
     out.write(head.getBytes(UTF_8));
     out.write(sent);
     out.flush();
-    var answer = socket.getInputStream().readAllBytes();
-    int end = new String(answer, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("\r\n\r\n");
-    return Arrays.copyOfRange(answer, end + 4, answer.length);
+    var response = socket.getInputStream().readAllBytes();
+    int end =
+        new String(response, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("\r\n\r\n");
+    return Arrays.copyOfRange(response, end + 4, response.length);
   }
 
   @Test
@@ -226,7 +225,7 @@ class HttpsRoutesTest extends DataPathFixture {
   }
 
   @Test
-  void plain_http_is_redirected_and_authorities_are_answered() throws Exception {
+  void plain_http_is_redirected_and_acme_challenges_are_answered() throws Exception {
     var order =
         new Order(
             "url",
@@ -247,7 +246,7 @@ class HttpsRoutesTest extends DataPathFixture {
     try (var socket = connect("a.test", "acme-tls/1")) {
       var parameters = socket.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("");
-      // The certificate proves something to the authority only, so nobody trusts it.
+      // The certificate proves something to the CA only, so nobody trusts it.
       assertThatThrownBy(socket::startHandshake).hasMessageContaining("PKIX");
     }
   }
@@ -284,8 +283,8 @@ class HttpsRoutesTest extends DataPathFixture {
     }
   }
 
-  /// Resets connections in the first message of the handshake, before and in the answer to it, and
-  /// after a wrong last message.
+  /// Resets connections in the first message of the handshake, before and in the response to it,
+  /// and after a wrong last message.
   private void cut(int connections) throws Exception {
     var random = new Random(7);
     var client = trusting().createSSLEngine("a.test", 443);

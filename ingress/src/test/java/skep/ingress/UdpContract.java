@@ -41,7 +41,7 @@ abstract class UdpContract extends DataPathFixture {
   }
 
   @Test
-  void answers_come_from_the_address_that_was_asked() throws IOException {
+  void responses_come_from_the_address_that_was_asked() throws IOException {
     serve(new UdpTask("a"));
 
     try (var client = client()) {
@@ -129,11 +129,11 @@ abstract class UdpContract extends DataPathFixture {
 
   private String asked(DatagramSocket client, String address) throws IOException {
     client.send(packet(new byte[] {'?'}, address));
-    var answer = new DatagramPacket(new byte[100], 100);
-    client.receive(answer);
-    assertThat(answer.getAddress()).isEqualTo(InetAddress.ofLiteral(address));
-    assertThat(answer.getPort()).isEqualTo(port);
-    return new String(answer.getData(), 0, answer.getLength(), UTF_8);
+    var response = new DatagramPacket(new byte[100], 100);
+    client.receive(response);
+    assertThat(response.getAddress()).isEqualTo(InetAddress.ofLiteral(address));
+    assertThat(response.getPort()).isEqualTo(port);
+    return new String(response.getData(), 0, response.getLength(), UTF_8);
   }
 
   private String askedOrNothing(DatagramSocket client) {
@@ -169,8 +169,8 @@ abstract class UdpContract extends DataPathFixture {
         try {
           packet.setLength(65_536);
           socket.receive(packet);
-          var answer = name.getBytes(UTF_8);
-          socket.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
+          var response = name.getBytes(UTF_8);
+          socket.send(new DatagramPacket(response, response.length, packet.getSocketAddress()));
         } catch (IOException e) {
           return;
         }

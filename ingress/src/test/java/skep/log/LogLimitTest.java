@@ -13,7 +13,7 @@ class LogLimitTest {
   private final LogLimit limit = new LogLimit();
 
   private static LogRecord line(String method, int second) {
-    var line = new LogRecord(Level.WARNING, "a stranger called");
+    var line = new LogRecord(Level.WARNING, "an unknown peer connected");
     line.setSourceClassName("Some");
     line.setSourceMethodName(method);
     line.setInstant(T.plusSeconds(second));
@@ -32,6 +32,6 @@ class LogLimitTest {
     assertThat(limit.isLoggable(line("other", 1))).isTrue();
     assertThat(limit.isLoggable(next)).isTrue();
     assertThat(next.getMessage())
-        .isEqualTo("a stranger called (980 more lines like this were left out)");
+        .isEqualTo("an unknown peer connected (980 more lines like this were left out)");
   }
 }

@@ -28,7 +28,7 @@ final class Arm64Test {
                     List.of(
                         Files.exists(Path.of("arm64-java")) ? "./arm64-java" : "lab/arm64-java"))
                 .ok());
-    var lab = Lab.anew(2, "--no-java");
+    var lab = Lab.recreate(2, "--no-java");
     try (var temurin = TemurinServer.of(home.resolve("mirror"), jre, "aarch64")) {
       var operator = Operator.at(home);
       var worker = lab.host(2);

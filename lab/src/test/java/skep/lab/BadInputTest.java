@@ -50,7 +50,7 @@ final class BadInputTest {
   }
 
   @Test
-  void an_image_that_does_not_exist_is_told_in_the_registrys_words() {
+  void an_image_that_does_not_exist_is_reported_in_the_registrys_words() {
     var missing = skep().image("none");
 
     var refused = skep().run(1, "service", "create", "--name", "noimage", missing);

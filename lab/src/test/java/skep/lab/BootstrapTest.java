@@ -52,11 +52,11 @@ final class BootstrapTest {
     }
   }
 
-  /// What a program is told: one line of JSON.
+  /// The output for programs: one line of JSON.
   private static String document(Operator operator, String verb, String file) {
-    var said = operator.skep("bootstrap", verb, "--format", "json", "-f", file).ok();
-    assertThat(said.lines()).hasSize(1);
-    return said;
+    var output = operator.skep("bootstrap", verb, "--format", "json", "-f", file).ok();
+    assertThat(output.lines()).hasSize(1);
+    return output;
   }
 
   private static String inventory(BareHosts bare) {

@@ -320,7 +320,7 @@ public final class CapacityBenchmark {
     return send(host, socket, UnixHttp.Request.get("/v1.41" + path)).body();
   }
 
-  private UnixHttp.Answer send(int host, String socket, UnixHttp.Request request) {
+  private UnixHttp.Response send(int host, String socket, UnixHttp.Request request) {
     try {
       return new UnixHttp(roots.get(host - 1).resolve(socket)).ask(request, TIMEOUT);
     } catch (IOException e) {

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The copier in its unit, beside the daemon's hardened one: no freeze outlives whoever made it,
-/// and a move keeps what only root can keep.
+/// The copier in its unit, beside the daemon's hardened one: no freeze outlives the process that
+/// made it, and a move keeps what only root can keep.
 @Tag("slow")
 final class CopierTest {
   private static final String DATA = "/var/lib/docker/volumes/data/_data";
@@ -56,7 +56,7 @@ final class CopierTest {
   @ValueSource(strings = {"--systemd", "--cgroup2"})
   void a_freeze_ends_whatever_is_killed_and_a_move_keeps_all_metadata(String kindOfHost) {
     assumeTrue(Files.isExecutable(Path.of("/lib/systemd/systemd")), "needs systemd");
-    var lab = Lab.anew(2, kindOfHost);
+    var lab = Lab.recreate(2, kindOfHost);
     try {
       var source = lab.host(2);
       if (kindOfHost.equals("--cgroup2")) {

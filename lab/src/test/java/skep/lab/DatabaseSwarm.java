@@ -19,7 +19,7 @@ record DatabaseSwarm(Lab lab, Operator operator) implements AutoCloseable {
   static DatabaseSwarm up(Path home) {
     assumeTrue(Files.isExecutable(Path.of("/lib/systemd/systemd")), "needs systemd");
     assumeTrue(Files.isDirectory(Path.of("/usr/lib/postgresql")), "needs PostgreSQL");
-    return new DatabaseSwarm(Lab.anew(3, "--systemd"), Operator.at(home));
+    return new DatabaseSwarm(Lab.recreate(3, "--systemd"), Operator.at(home));
   }
 
   /// Installs or upgrades skep.

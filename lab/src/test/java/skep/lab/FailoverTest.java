@@ -68,7 +68,7 @@ final class FailoverTest {
     assertThat(waits.getLast()).isLessThanOrEqualTo(Await.onThisMachine(Duration.ofSeconds(10)));
   }
 
-  /// Until it is acknowledged: an answer that says otherwise is noted and tried again.
+  /// Until it is acknowledged: a response that says otherwise is noted and tried again.
   private static void write(SwarmSocket client, String name, List<String> refused) {
     for (int attempt = 0; attempt < 10; attempt++) {
       try {

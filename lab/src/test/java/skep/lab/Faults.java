@@ -208,8 +208,8 @@ final class Faults implements Runnable {
     swarm.undisturbed(host);
   }
 
-  /// Mends what is broken, clocks too, and has every daemon running.
-  void mend() {
+  /// Repairs all faults, including clocks, and starts every daemon.
+  void repair() {
     for (int host : swarm.hosts()) {
       host(host).heal();
       if (isClockMovable) {

@@ -33,7 +33,7 @@ class FirewallTest {
 
   @BeforeEach
   void start() throws IOException {
-    lab = Lab.anew(2, "--apart");
+    lab = Lab.recreate(2, "--apart");
     operator = Operator.at(home);
     ufw = lab.host(1);
     firewalld = lab.host(2);

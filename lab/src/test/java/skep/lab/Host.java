@@ -84,8 +84,8 @@ record Host(String name, String address) {
     lab(EXEC_LIMIT, "cut").ok();
   }
 
-  /// Nothing that `from` send reaches it any more, though it can still be heard; empty: nothing at
-  /// all. Ended by {@link #heal}.
+  /// Nothing that `from` send reaches it any more, though its own packets still arrive; empty:
+  /// nothing at all. Ended by {@link #heal}.
   void deafen(List<Host> from) {
     lab(EXEC_LIMIT, "deafen", from.stream().map(Host::name).toArray(String[]::new)).ok();
   }

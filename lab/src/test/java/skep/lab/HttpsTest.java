@@ -12,36 +12,36 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// HTTPS on three real hosts, with certificates of a {@link LabAuthority}.
+/// HTTPS on three real hosts, with certificates of a {@link LabCa}.
 @Tag("slow")
 final class HttpsTest {
   private static final Duration ORDERED = Duration.ofSeconds(40);
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
 
   /// A certificate is renewed after two thirds of it.
-  private static final Duration LIFE = Duration.ofSeconds(45);
+  private static final Duration VALIDITY = Duration.ofSeconds(45);
 
-  private static Optional<LabAuthority> authority = Optional.empty();
+  private static Optional<LabCa> ca = Optional.empty();
 
   @BeforeAll
   static void form() {
     var skep = Skep.onFreshHosts();
     skep.form("manager", "manager");
-    var started = LabAuthority.start(skep, 2, LIFE, List.of("app.test.example.com"));
-    started.useAt(LabAuthority.PORT);
-    authority = Optional.of(started);
+    var started = LabCa.start(skep, 2, VALIDITY, List.of("app.test.example.com"));
+    started.useAt(LabCa.PORT);
+    ca = Optional.of(started);
   }
 
   private static Skep skep() {
-    return authority.orElseThrow().skep();
+    return ca.orElseThrow().skep();
   }
 
   private static Result https(int host, String name) {
-    return authority.orElseThrow().https(host, name);
+    return ca.orElseThrow().https(host, name);
   }
 
   private static long orders() {
-    return authority.orElseThrow().orders();
+    return ca.orElseThrow().orders();
   }
 
   private static String certificate(String name) {
@@ -65,7 +65,8 @@ final class HttpsTest {
             "app.test.example.com:80/https",
             image);
     Await.within(ORDERED, "HTTPS answers", () -> https(2, "app.test.example.com").exit() == 0);
-    System.out.printf("first HTTPS answer after %d ms%n", (System.nanoTime() - begun) / 1_000_000);
+    System.out.printf(
+        "first HTTPS response after %d ms%n", (System.nanoTime() - begun) / 1_000_000);
 
     Await.within(
         ORDERED,
@@ -74,7 +75,8 @@ final class HttpsTest {
     assertThat(orders()).isEqualTo(before + 1);
     var first = certificate("app.test.example.com");
 
-    Await.within(LIFE, "it is renewed", () -> !certificate("app.test.example.com").equals(first));
+    Await.within(
+        VALIDITY, "it is renewed", () -> !certificate("app.test.example.com").equals(first));
     for (int host : HOSTS) {
       assertThat(https(host, "app.test.example.com").ok())
           .contains("index page")
@@ -138,8 +140,8 @@ final class HttpsTest {
     skep().ok(1, "stack", "rm", "web");
   }
 
-  /// What a browser on host 3 makes of a node's page. It has no list of authorities of its own to
-  /// which the test's one could be added, so it gets the key of the issuer.
+  /// What a browser on host 3 makes of a node's page. It has no list of CAs of its own to which the
+  /// test's one could be added, so it gets the key of the issuer.
   private static String browser(int host) {
     return skep()
         .shell(

@@ -191,7 +191,7 @@ final class IngressFailureTest {
   }
 
   @Test
-  void no_request_fails_while_a_daemon_is_started_anew() {
+  void no_request_fails_while_a_daemon_restarts() {
     publish("");
     var load = ask(2);
 

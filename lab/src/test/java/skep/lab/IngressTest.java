@@ -50,11 +50,11 @@ final class IngressTest {
     for (var at : List.of("10.0.0.0", "localhost", "[::1]")) {
       for (int host : HOSTS) {
         var address = at.equals("10.0.0.0") ? skep().host(host).address() : at;
-        var answers = curl(host, "http://" + address + "/", 10);
-        assertThat(answers).as("%s of h%d", address, host).hasSize(10);
-        assertThat(answers.subList(0, 3))
+        var responses = curl(host, "http://" + address + "/", 10);
+        assertThat(responses).as("%s of h%d", address, host).hasSize(10);
+        assertThat(responses.subList(0, 3))
             .containsExactlyInAnyOrder("this is h1 page", "this is h2 page", "this is h3 page");
-        assertThat(answers.subList(3, 10)).isEqualTo(answers.subList(0, 7));
+        assertThat(responses.subList(3, 10)).isEqualTo(responses.subList(0, 7));
       }
     }
     assertThat(skep().ok(1, "ingress", "test", "80").lines().skip(1))
@@ -85,7 +85,7 @@ final class IngressTest {
     Await.within(Skep.SOON, "rules that are taken away come back", () -> !isOpen(task));
   }
 
-  /// Whether it lets this machine in, which is no node of the swarm.
+  /// Whether it lets this machine in, which is not a node of the swarm.
   private static boolean isOpen(InetSocketAddress address) {
     try (var socket = new Socket()) {
       socket.connect(address, 1_000);
@@ -153,7 +153,7 @@ final class IngressTest {
 
     var asked = HOSTS.stream().map(IngressTest::stopAsking).toList();
     assertThat(asked).allMatch(times -> times > 100);
-    // Nobody can repair an answer that its task had begun when it was killed.
+    // Nobody can repair a response that its task had begun when it was killed.
     assertThat(cutByKill).allMatch(failure -> failure.contains("HTTP 200"));
     assertThat(HOSTS.stream().flatMap(host -> failures(host).stream()))
         .containsExactlyInAnyOrderElementsOf(cutByKill);
@@ -250,12 +250,12 @@ final class IngressTest {
     }
   }
 
-  /// The answers that came, a line each.
+  /// The responses that came, a line each.
   private static List<String> curl(int host, String url, int times) {
-    var answers = new ArrayList<String>();
+    var responses = new ArrayList<String>();
     var script = "for i in $(seq %d); do curl -sf -m 3 '%s'; done; true".formatted(times, url);
-    skep().shell(host, script).ok().lines().forEach(answers::add);
-    return answers;
+    skep().shell(host, script).ok().lines().forEach(responses::add);
+    return responses;
   }
 
   /// Every host asks itself for the port and for the route, one request after the other, until told

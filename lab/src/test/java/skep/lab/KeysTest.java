@@ -85,9 +85,9 @@ final class KeysTest {
   @Test
   @Order(4)
   void a_locked_manager_comes_back_with_its_key_only() {
-    var said = skep().ok(1, "swarm", "update", "--autolock");
+    var output = skep().ok(1, "swarm", "update", "--autolock");
     var key = skep().ok(1, "swarm", "unlock-key", "-q");
-    assertThat(said).startsWith("Swarm updated.").contains(key);
+    assertThat(output).startsWith("Swarm updated.").contains(key);
     Await.within(
         BACK,
         "the key is on no disk",

@@ -66,7 +66,7 @@ final class KilledBootstrapTest {
     /// Reads on to its end.
     int exit() throws IOException, InterruptedException {
       while (events.readLine() != null) {
-        // what it says is not what is looked at
+        // its output is not checked
       }
       assertThat(process.waitFor(Operator.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       return process.exitValue();

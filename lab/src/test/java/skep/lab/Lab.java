@@ -47,7 +47,7 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
   }
 
   /// The same with hosts that are all new, whatever was there.
-  static Lab anew(int count, String... options) {
+  static Lab recreate(int count, String... options) {
     downIfOurs();
     return up(count, options);
   }

@@ -30,13 +30,13 @@ final class LeaderWatch implements Runnable {
   public void run() {
     while (!isOver.get()) {
       for (int host : swarm.hosts()) {
-        Thread.ofVirtual().start(() -> look(host));
+        Thread.ofVirtual().start(() -> poll(host));
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
   }
 
-  /// The host that led when last heard of.
+  /// The last known leader.
   int leadingHost() {
     return leadingHost;
   }
@@ -46,13 +46,13 @@ final class LeaderWatch implements Runnable {
     return leaders.size();
   }
 
-  private void look(int host) {
+  private void poll(int host) {
     var reply = swarm.ask(host, Request.get("/skep/status"));
-    var leader = leader(reply.answer().body());
+    var leader = leader(reply.response().body());
     if (reply.fate() != Fate.DONE || leader.isEmpty()) {
       return;
     }
-    var body = reply.answer().body();
+    var body = reply.response().body();
     var term = TERM.matcher(body);
     if (term.find()) {
       led(Long.parseLong(term.group(1)), leader.get());

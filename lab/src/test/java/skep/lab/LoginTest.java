@@ -68,7 +68,7 @@ final class LoginTest {
   private Result check(String password, String... more) {
     var words = new ArrayList<>(List.of("bootstrap", "check", target(), "--password-stdin"));
     words.addAll(List.of(more));
-    return operator.told(password, words.toArray(String[]::new));
+    return operator.withInput(password, words.toArray(String[]::new));
   }
 
   @ParameterizedTest

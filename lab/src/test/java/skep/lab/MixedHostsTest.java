@@ -33,11 +33,11 @@ final class MixedHostsTest {
       var foreign = bare.host(5).exec("docker", "run", "-d", image).ok();
       var before = engine(bare.host(5), foreign);
 
-      var refused = operator.told(PASSWORD, words("check", inventory(bare, 4, "")));
+      var refused = operator.withInput(PASSWORD, words("check", inventory(bare, 4, "")));
       assertThat(refused.exit()).isEqualTo(4);
       assertThat(refused.stdout()).contains("n3 has no Docker Engine").contains("1 problem");
       var file = inventory(bare, 4, "docker: {install: if-missing}");
-      var made = operator.told(PASSWORD, words("apply", file));
+      var made = operator.withInput(PASSWORD, words("apply", file));
       assertThat(made.ok()).contains("quorum 3/3, tolerates 1, 4 of 4 nodes ready");
       assertThat(made.stderr()).contains("n3 docker.install ok").contains("n3 docker.start ok");
       assertThat(bare.host(2).exec("pgrep", "-af", "^/opt/skep/.*skep.Main daemon").ok())
@@ -45,14 +45,14 @@ final class MixedHostsTest {
           .contains("/opt/skep/");
 
       var all = inventory(bare, 5, "docker: {install: if-missing}");
-      var adopted = operator.told(PASSWORD, words("adopt", all));
+      var adopted = operator.withInput(PASSWORD, words("adopt", all));
       assertThat(adopted.ok())
           .contains("5 of 5 nodes ready")
           .contains("no Docker Engine was restarted");
       assertThat(engine(bare.host(5), foreign)).isEqualTo(before);
 
       operator
-          .told(
+          .withInput(
               PASSWORD,
               "service",
               "create",

@@ -47,7 +47,7 @@ class MixedVersionsTest {
 
   @BeforeEach
   void start_hosts() {
-    skep = new Skep(Lab.anew(4));
+    skep = new Skep(Lab.recreate(4));
   }
 
   @AfterEach
@@ -221,7 +221,7 @@ class MixedVersionsTest {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Ids of the tasks that run. A task has one container all its life.
+  /// Ids of the tasks that run. A task never changes its container.
   private Set<String> containers() {
     return node("worker").socket().tasks().stream()
         .filter(SwarmSocket.TaskSeen::isRunning)
@@ -229,27 +229,27 @@ class MixedVersionsTest {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /// Through the worker, which never stops and finds whoever leads.
+  /// Through the worker, which never stops and finds the current leader.
   private String ask(String method, String target, String body) {
     if (!method.equals("GET")) {
       return exchange(node("worker"), method, target, body);
     }
     // A read has two seconds, and on a busy machine a change of leader takes longer.
-    var answers = new ArrayList<String>();
+    var responses = new ArrayList<String>();
     Await.within(
         SOON,
         "an answer to " + target,
         () -> {
           try {
-            return answers.add(exchange(node("worker"), method, target, body));
+            return responses.add(exchange(node("worker"), method, target, body));
           } catch (UncheckedIOException notYet) {
             return false;
           }
         });
-    return answers.getFirst();
+    return responses.getFirst();
   }
 
-  /// @throws IllegalStateException with the answer when it is refused
+  /// @throws IllegalStateException with the response when it is refused
   private static String exchange(Node node, String method, String target, String body) {
     return node.socket().exchange(method, target, body);
   }

@@ -49,8 +49,8 @@ final class NamesTest {
         Skep.SOON,
         "web reaches all tasks of api in turn",
         () -> {
-          var answers = inside(1, "web", "for i in 1 2 3; do curl -sm 3 http://api/; done");
-          return answers.size() == 3 && tasks.equals(new TreeSet<>(answers));
+          var responses = inside(1, "web", "for i in 1 2 3; do curl -sm 3 http://api/; done");
+          return responses.size() == 3 && tasks.equals(new TreeSet<>(responses));
         });
     assertThat(inside(hostOfApi, "api", "curl -sm 3 http://db/"))
         .containsExactly(skep().containers(2, "db").getFirst().substring(0, 12));

@@ -15,7 +15,7 @@ final class NatBootstrapTest {
 
   @Test
   void private_addresses_are_used_if_they_connect_and_members_keep_theirs() {
-    var lab = Lab.anew(2, "--rough");
+    var lab = Lab.recreate(2, "--rough");
     try {
       var operator = Operator.at(home);
       var first = lab.host(1);

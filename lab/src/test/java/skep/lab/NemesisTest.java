@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import skep.lab.TormentedSwarm.Fate;
-import skep.lab.UnixHttp.Answer;
 import skep.lab.UnixHttp.Request;
+import skep.lab.UnixHttp.Response;
 
 /// Real managers that are killed, paused, cut off, made deaf, put on full, frozen, slow and damaged
 /// disks, given wrong clocks and sent poison, while clients write through all of them without a
@@ -106,10 +106,10 @@ final class NemesisTest {
     }
 
     void verify() {
-      faults.mend();
-      long mended = System.nanoTime();
+      faults.repair();
+      long repaired = System.nanoTime();
       awaitHealth(swarm);
-      swarm.tally().took("recovery", Duration.ofNanos(System.nanoTime() - mended));
+      swarm.tally().took("recovery", Duration.ofNanos(System.nanoTime() - repaired));
       awaitWeb();
       awaitEqualStates();
       for (var register : registers.all()) {
@@ -142,18 +142,18 @@ final class NemesisTest {
     private Set<String> statesOf(String kind) {
       var states = new TreeSet<String>();
       for (int host : swarm.hosts()) {
-        var answer = swarm.ask(host, Request.get(kind + "?local=1")).answer();
+        var response = swarm.ask(host, Request.get(kind + "?local=1")).response();
         states.add(
-            answer.header("Skep-Revision").orElse("none")
-                + answer
+            response.header("Skep-Revision").orElse("none")
+                + response
                     .body()
                     .replaceAll("\"Leader\":(true|false)|\"Reachability\":\"\\w+\"", ""));
       }
       return states;
     }
 
-    private Answer read(String target) {
-      var answer = new ArrayList<Answer>();
+    private Response read(String target) {
+      var response = new ArrayList<Response>();
       Await.within(
           RECOVERY,
           target + " can be read",
@@ -161,9 +161,9 @@ final class NemesisTest {
             var reply = swarm.ask(1, Request.get(target));
             return reply.fate() == Fate.DONE
                 && reply.isLinearizable()
-                && answer.add(reply.answer());
+                && response.add(reply.response());
           });
-      return answer.getFirst();
+      return response.getFirst();
     }
 
     private void holds(Runnable law) {
@@ -216,7 +216,7 @@ final class NemesisTest {
   private static boolean isHealthy(TormentedSwarm swarm) {
     var leaders = new TreeSet<String>();
     for (int host : swarm.hosts()) {
-      var status = swarm.ask(host, Request.get("/skep/status")).answer().body();
+      var status = swarm.ask(host, Request.get("/skep/status")).response().body();
       leaders.add(LeaderWatch.leader(status).orElse("none of h" + host));
       if (!status.contains("\"Writable\":true")
           || status.contains("\"Reachable\":false")
@@ -225,7 +225,7 @@ final class NemesisTest {
       }
     }
     var nodes = swarm.ask(1, Request.get("/nodes"));
-    int ready = nodes.answer().body().split("\"State\":\"ready\"", -1).length - 1;
+    int ready = nodes.response().body().split("\"State\":\"ready\"", -1).length - 1;
     return leaders.size() == 1 && nodes.isLinearizable() && ready == swarm.hosts().length;
   }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 record Operator(Path home, Path jar, Path sshConfig) {
   static final Duration LIMIT = Duration.ofMinutes(4);
 
-  /// Whom all hosts know, and who knows all hosts.
+  /// An operator whose key all hosts accept, and who knows all host keys.
   static Operator at(Path home) {
     return new Operator(home, Skep.jar(), Path.of(Lab.run(LIMIT, List.of("ssh-config")).ok()));
   }
@@ -61,7 +61,7 @@ record Operator(Path home, Path jar, Path sshConfig) {
   }
 
   /// Runs one command line of skep with something on its standard input.
-  Result told(String input, String... words) {
+  Result withInput(String input, String... words) {
     var file = write("input", input + "\n");
     var command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" <" + file, "sh"));
     command.addAll(command(words));

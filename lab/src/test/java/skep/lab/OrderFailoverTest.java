@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Orders of certificates whose leader is killed. The authority has carried out a request each
-/// time, and the leader has not got the answer.
+/// Orders of certificates whose leader is killed. The CA has carried out a request each time, and
+/// the leader has not got the response.
 @Tag("slow")
 final class OrderFailoverTest {
   private static final Duration ORDERED = Duration.ofSeconds(40);
@@ -40,14 +40,14 @@ final class OrderFailoverTest {
     var skep = Skep.onFreshHosts(WORKER);
     skep.form("manager", "manager", "worker");
     var names = STAGES.stream().map(Stage::host).toList();
-    var authority = LabAuthority.start(skep, WORKER, Duration.ofDays(1), names);
+    var ca = LabCa.start(skep, WORKER, Duration.ofDays(1), names);
     skep.host(1).install(Path.of("src/test/resources/https/acme-proxy.py"), "/root/acme-proxy.py");
     skep.shell(1, "setsid python3 /root/acme-proxy.py >/tmp/proxy.log 2>&1 </dev/null &").ok();
-    authority.useAt(PROXY_PORT);
+    ca.useAt(PROXY_PORT);
     skep.typed(1, "service create --name web -p web.lan:80/http " + skep.image("nginx")).ok();
 
     for (var stage : STAGES) {
-      long before = authority.orders();
+      long before = ca.orders();
       int leader = skep.leader();
       skep.shell(1, "rm -f /tmp/held; echo '%s' >/tmp/hold".formatted(stage.request())).ok();
       skep.typed(1, "service update -d --publish-add %s:80/https web".formatted(stage.host())).ok();
@@ -60,16 +60,14 @@ final class OrderFailoverTest {
       skep.killDaemon(leader);
 
       Await.within(
-          ORDERED, "HTTPS after " + stage, () -> authority.https(WORKER, stage.host()).exit() == 0);
+          ORDERED, "HTTPS after " + stage, () -> ca.https(WORKER, stage.host()).exit() == 0);
       System.out.printf(
           "%s: HTTPS %d ms after the kill%n",
           stage.name(), (System.nanoTime() - killed) / 1_000_000);
-      assertThat(authority.orders()).as(stage.name()).isEqualTo(before + 1);
+      assertThat(ca.orders()).as(stage.name()).isEqualTo(before + 1);
       skep.startDaemon(leader);
       Await.within(
-          ORDERED,
-          "the old leader has it",
-          () -> authority.https(leader, stage.host()).exit() == 0);
+          ORDERED, "the old leader has it", () -> ca.https(leader, stage.host()).exit() == 0);
     }
   }
 }

@@ -35,7 +35,7 @@ final class OutgoingProxyTest {
   void certificates_and_notices_arrive_once_the_host_trusts_the_root() {
     assumeTrue(Files.isExecutable(Path.of("/lib/systemd/systemd")), "apt install systemd");
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/pebble")), "apt install pebble");
-    var lab = Lab.anew(1, "--systemd");
+    var lab = Lab.recreate(1, "--systemd");
     try {
       var host = lab.host(1);
       host.install(Skep.jar(), "/usr/local/lib/skep.jar");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("lab")
 final class OverlayTest {
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
-  private static final Duration MENDED = Duration.ofSeconds(30);
+  private static final Duration CONVERGED = Duration.ofSeconds(30);
   private static Optional<Skep> hosts = Optional.empty();
 
   @BeforeAll
@@ -65,9 +65,10 @@ final class OverlayTest {
   }
 
   private static void awaitPages() {
-    Await.within(MENDED, "web reaches api", () -> page(1, "web", "api").startsWith("this is"));
-    Await.within(MENDED, "api reaches db", () -> page(2, "api", "db").startsWith("this is"));
-    Await.within(MENDED, "db reaches web", () -> page(3, "db", "tasks.web").startsWith("this is"));
+    Await.within(CONVERGED, "web reaches api", () -> page(1, "web", "api").startsWith("this is"));
+    Await.within(CONVERGED, "api reaches db", () -> page(2, "api", "db").startsWith("this is"));
+    Await.within(
+        CONVERGED, "db reaches web", () -> page(3, "db", "tasks.web").startsWith("this is"));
   }
 
   @Test
@@ -82,7 +83,7 @@ final class OverlayTest {
     for (int host : HOSTS) {
       var ask = "curl -sm 3 http://%s:8080".formatted(skep().host(host).address());
       Await.within(
-          MENDED,
+          CONVERGED,
           "h%d answers".formatted(host),
           () -> skep().shell(host, ask).stdout().startsWith("this is"));
     }
@@ -108,7 +109,7 @@ final class OverlayTest {
         "service create -d --no-resolve-image --network other --name spy --constraint"
             + " node.hostname==docker-node01 "
             + skep().image("nginx"));
-    Await.within(MENDED, "the spy runs", () -> skep().running("spy", 1) == 1);
+    Await.within(CONVERGED, "the spy runs", () -> skep().running("spy", 1) == 1);
 
     assertThat(page(1, "spy", "spy")).startsWith("this is");
     for (var address : List.of("web", addressOf(1, "web"), addressOf(2, "api"))) {
@@ -152,7 +153,7 @@ final class OverlayTest {
 
     // Without the rules they do, as packets of host 1.
     Await.within(
-        MENDED,
+        CONVERGED,
         "host 2 knows the sender",
         () -> {
           skep().shell(1, "nft delete table inet skep_vxlan");
@@ -165,7 +166,7 @@ final class OverlayTest {
 
   private static void awaitRules() {
     Await.within(
-        MENDED,
+        CONVERGED,
         "the rules are back",
         () -> skep().shell(1, "nft list table inet skep_vxlan").exit() == 0);
   }
@@ -197,13 +198,13 @@ final class OverlayTest {
 
     // Without the rules they get in, until the rules are put back.
     Await.within(
-        MENDED,
+        CONVERGED,
         "the page is there for the asking",
         () -> {
           skep().shell(1, "nft delete table inet skep_vxlan");
           return skep().shell(4, ask).stdout().startsWith("this is");
         });
-    Await.within(MENDED, "it is not", () -> skep().shell(4, ask).stdout().isEmpty());
+    Await.within(CONVERGED, "it is not", () -> skep().shell(4, ask).stdout().isEmpty());
     skep().shell(4, "ip link del forged").ok();
   }
 
@@ -220,14 +221,14 @@ final class OverlayTest {
                   .formatted(host)
               + " node.hostname==docker-node0%d %s".formatted(host, skep().image("nginx")));
     }
-    Await.within(MENDED, "they run", () -> skep().running("safe2", 2) == 1);
-    Await.within(MENDED, "they meet", () -> page(1, "safe1", "safe2").startsWith("this is"));
+    Await.within(CONVERGED, "they run", () -> skep().running("safe2", 2) == 1);
+    Await.within(CONVERGED, "they meet", () -> page(1, "safe1", "safe2").startsWith("this is"));
 
     skep()
         .shell(
             2, "timeout 20 tcpdump -Uni any -w /tmp/sent udp port 51871 or 4789 >/tmp/out 2>&1 &");
     Await.within(
-        MENDED,
+        CONVERGED,
         "packets are seen",
         () -> {
           page(1, "safe1", "safe2");
@@ -248,8 +249,8 @@ final class OverlayTest {
                   .formatted(host)
               + " node.hostname==docker-node0%d %s".formatted(host, skep().image("nginx")));
     }
-    Await.within(MENDED, "they run", () -> skep().running("in2", 2) == 1);
-    Await.within(MENDED, "they meet", () -> page(1, "in1", "in2").startsWith("this is"));
+    Await.within(CONVERGED, "they run", () -> skep().running("in2", 2) == 1);
+    Await.within(CONVERGED, "they meet", () -> page(1, "in1", "in2").startsWith("this is"));
     var ipv6 =
         skep()
             .shell(
@@ -258,7 +259,7 @@ final class OverlayTest {
                     + skep().containers(2, "in2").getFirst())
             .ok();
     assertThat(ipv6).startsWith("fd00:5::");
-    Await.within(MENDED, "also by IPv6", () -> page(1, "in1", ipv6).startsWith("this is"));
+    Await.within(CONVERGED, "also by IPv6", () -> page(1, "in1", ipv6).startsWith("this is"));
 
     // Every host answers on the published port of `web`.
     var outside = "echo | timeout 3 nc -w 2 %s 8080".formatted(skep().host(2).address());

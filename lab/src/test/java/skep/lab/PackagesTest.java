@@ -24,7 +24,7 @@ final class PackagesTest {
             LIMIT,
             List.of("env", "SKEP_PROGRAM=" + Skep.program(), "../packaging/build", directory + ""))
         .ok();
-    var lab = Lab.anew(2);
+    var lab = Lab.recreate(2);
     try {
       prepare(lab);
       var operator = lab.host(1);
@@ -68,7 +68,7 @@ final class PackagesTest {
   void a_clone_bootstraps_a_swarm() {
     var bundle = directory.resolve("skep.bundle");
     Result.of(LIMIT, List.of("git", "bundle", "create", bundle.toString(), "HEAD")).ok();
-    var lab = Lab.anew(2);
+    var lab = Lab.recreate(2);
     try {
       prepare(lab);
       var operator = lab.host(1);

@@ -18,9 +18,9 @@ import skep.lab.TormentedSwarm.Fate;
 import skep.lab.UnixHttp.Request;
 
 /// Requests that once stopped a manager: text that is not Unicode, more replicas than any swarm can
-/// hold, JSON that is nested too deep, strangers that hold many connections. Each must be refused,
-/// whatever else is broken; what it does to others is for the other clients to notice. One thread
-/// of its own.
+/// hold, JSON that is nested too deep, unauthenticated peers that hold many connections. Each must
+/// be refused, whatever else is broken; what it does to others is for the other clients to notice.
+/// One thread of its own.
 final class Poison implements Runnable {
   private static final int SWARM_PORT = 2377;
   private static final int CONNECTIONS = 100;
@@ -68,14 +68,14 @@ final class Poison implements Runnable {
 
   private void ask(int host, Request request) {
     var reply = swarm.ask(host, request);
-    swarm.tally().count("poison " + reply.told());
+    swarm.tally().count("poison " + reply.summary());
     if (reply.fate() == Fate.DONE) {
       var start = request.body().substring(0, Math.min(60, request.body().length()));
-      swarm.violated("h%d took %s: %s".formatted(host, start, reply.answer()));
+      swarm.violated("h%d took %s: %s".formatted(host, start, reply.response()));
     }
   }
 
-  /// Strangers without a certificate, each of which sends almost all of a large body and waits.
+  /// Peers without a certificate, each of which sends almost all of a large body and waits.
   private void holdConnections(int host) {
     swarm.tally().count("poison connections");
     var address = new InetSocketAddress(swarm.skep().host(host).address(), SWARM_PORT);
@@ -114,7 +114,7 @@ final class Poison implements Runnable {
     }
   }
 
-  /// A stranger does not mind who it talks to.
+  /// An unauthenticated peer does not verify the server.
   private static final class TrustAll implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) {}

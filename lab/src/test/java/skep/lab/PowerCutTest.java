@@ -20,7 +20,7 @@ final class PowerCutTest {
 
   @Test
   void a_bootstrap_a_pushed_image_a_backup_and_a_restore_are_durable() {
-    var lab = Lab.anew(2, "--cgroup2", "--no-java");
+    var lab = Lab.recreate(2, "--cgroup2", "--no-java");
     try {
       var host = lab.host(1);
       var operator = Operator.at(home);

@@ -33,12 +33,12 @@ final class ProxiedHostTest {
         var operator = operator(host);
         assertThat(
                 operator
-                    .told(PASSWORD, "bootstrap", "check", "--password-stdin", "ops@box:2202")
+                    .withInput(PASSWORD, "bootstrap", "check", "--password-stdin", "ops@box:2202")
                     .stdout())
             .contains("its key is new");
         assertThat(
                 operator
-                    .told(
+                    .withInput(
                         PASSWORD, "bootstrap", "apply", "--yes", "--password-stdin", "ops@box:2202")
                     .ok())
             .contains("1 of 1 nodes ready");
@@ -55,7 +55,9 @@ final class ProxiedHostTest {
           assertThat(Result.of(TIMEOUT, command).ok()).contains("Leader");
         }
         assertKillLeavesNoSsh(operator);
-        operator.told(PASSWORD, "bootstrap", "reset", "--confirm=skep", "--password-stdin").ok();
+        operator
+            .withInput(PASSWORD, "bootstrap", "reset", "--confirm=skep", "--password-stdin")
+            .ok();
       } finally {
         host.exec(
             "sh",

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three managers and a worker; two managers are killed, stopped or cut off. Nothing hangs and
-/// nothing is hidden: not that the quorum is lost, not how old an answer is, not what can be done.
+/// nothing is hidden: not that the quorum is lost, not how old a response is, not what can be done.
 /// A power cut of all three loses nothing. Each test leaves three managers.
 @Tag("lab")
 final class QuorumTest {
@@ -119,7 +119,7 @@ final class QuorumTest {
 
   /// How long the daemon of a node took to answer, without a command's own start.
   private static double seconds(int node, String method, String path, int status) {
-    var answer =
+    var response =
         skep()
             .shell(
                 node,
@@ -128,8 +128,8 @@ final class QuorumTest {
                     + " --unix-socket /run/skep/skep.sock http://skep"
                     + path)
             .ok();
-    var matcher = CURL.matcher(answer);
-    assertThat(matcher.matches()).as(answer).isTrue();
+    var matcher = CURL.matcher(response);
+    assertThat(matcher.matches()).as(response).isTrue();
     assertThat(matcher.group(1)).isEqualTo(String.valueOf(status));
     return Double.parseDouble(matcher.group(2));
   }

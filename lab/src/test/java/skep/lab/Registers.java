@@ -83,7 +83,7 @@ final class Registers {
         name + " is made",
         () -> {
           var reply = swarm.ask(hosts[ids.size() % hosts.length], request);
-          var id = ID.matcher(reply.answer().body());
+          var id = ID.matcher(reply.response().body());
           return reply.fate() == Fate.DONE && id.find() && ids.add(id.group(1));
         });
     return new Register("/services/" + ids.getFirst(), template(name));

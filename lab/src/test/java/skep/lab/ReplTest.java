@@ -94,12 +94,12 @@ final class ReplTest {
       Await.within(
           Duration.ofSeconds(5), "red", () -> screen.colouredText().contains("\033[31mnodx"));
       // With the next prompt, since what is typed before it is echoed between the lines.
-      var said = "^first-line\nlocal .*›$";
-      screen.press("C-u").line("echo first-line").shows(said);
+      var expected = "^first-line\nlocal .*›$";
+      screen.press("C-u").line("echo first-line").shows(expected);
       clear(screen).press("C-r").type("first").shows("bck-i-search: first");
-      screen.press("Enter").shows(said);
+      screen.press("Enter").shows(expected);
       clear(screen).type("echo fi").shows("› echo first-line");
-      screen.press("End", "Enter").shows(said);
+      screen.press("End", "Enter").shows(expected);
     }
   }
 

@@ -30,7 +30,7 @@ final class ReplTutorialTest {
         var two = shell(2);
         var three = shell(3)) {
       formASwarm(one, two, three);
-      lookAtNodes(one);
+      inspectNodes(one);
       changeRoles(one);
       runAService(one);
       leave(one, three);
@@ -53,7 +53,7 @@ final class ReplTutorialTest {
     }
   }
 
-  private static void lookAtNodes(Screen one) {
+  private static void inspectNodes(Screen one) {
     one.line("docker node ls")
         .shows("\\* +docker-node01 +Ready +Active +Leader")
         .shows("docker-node03 +Ready +Active");

@@ -38,7 +38,7 @@ final class RolesTest {
 
   @Test
   @Order(1)
-  void nodes_in_use_are_not_removed_and_it_is_said_what_to_do() {
+  void nodes_in_use_are_not_removed_and_it_is_reported_what_to_do() {
     assertThat(skep().typed(1, "node rm docker-node03").stderr())
         .matches(
             REFUSED

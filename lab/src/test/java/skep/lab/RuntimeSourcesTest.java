@@ -23,7 +23,7 @@ final class RuntimeSourcesTest {
   void each_host_gets_a_runtime_that_starts_there() throws IOException {
     var jre = pack("jre.tar.gz", "bin/java conf lib release");
     var broken = pack("broken.tar.gz", "bin/java release");
-    var lab = Lab.anew(2);
+    var lab = Lab.recreate(2);
     try (var temurin = TemurinServer.of(home.resolve("mirror"), jre, "x64")) {
       var operator = Operator.at(home);
       var hosts = " root@%s root@%s".formatted(lab.host(1).address(), lab.host(2).address());

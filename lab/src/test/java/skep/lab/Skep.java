@@ -60,7 +60,7 @@ record Skep(Lab lab) {
 
   /// On hosts that these options of `lab up` have shaped. The test has to {@link #scrap} them.
   static Skep onNewHosts(int count, String... options) {
-    Lab.anew(count, options);
+    Lab.recreate(count, options);
     INSTALLED.clear();
     return onFreshHosts(count);
   }

@@ -44,7 +44,7 @@ final class SlowHostsTest {
         grep -q '^nr_throttled [1-9]' "$group/cpu.stat"
       """;
 
-  private final Lab lab = Lab.anew(3, "--systemd");
+  private final Lab lab = Lab.recreate(3, "--systemd");
   private final BareHosts hosts = new BareHosts(lab);
   private List<String> containers = List.of();
 

@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What one command costs from the installed launcher, asking a daemon. Of time only the CPU's is
-/// looked at: a wall clock on a busy machine measures the machine.
+/// What one command costs from the installed launcher, asking a daemon. Only CPU time is checked: a
+/// wall clock on a busy machine measures the machine.
 final class StartUpTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -34,7 +34,7 @@ final class StartUpTest {
               .formatted(demo.socket(), directory, System.getProperty("java.home"));
 
       var listed = run("sh", "-c", environment + skep + " node ls");
-      Await.within(LIMIT, "the archive of classes is made", () -> archives() == 1);
+      Await.within(LIMIT, "the AOT cache is written", () -> archives() == 1);
       var timed =
           Result.of(
               LIMIT,

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// A program that is run inside a host: asks an address for a page so many times a second, each
-/// time on a new connection and without waiting for the answers before, until a file appears. Then
-/// it prints how many it asked, how many failed, how many took longer than 300 ms, and the first
-/// failure.
+/// time on a new connection and without waiting for the responses before, until a file appears.
+/// Then it prints how many it asked, how many failed, how many took longer than 300 ms, and the
+/// first failure.
 ///
 /// `SteadyClient ADDRESS PORT PER_SECOND STOP_FILE`
 final class SteadyClient {
@@ -66,9 +66,9 @@ final class SteadyClient {
       socket
           .getOutputStream()
           .write("GET / HTTP/1.0\r\nHost: web\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-      var answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      if (!answer.startsWith("HTTP/1.") || !answer.contains(" 200 ")) {
-        fail("answered " + answer.lines().findFirst().orElse("nothing"));
+      var response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      if (!response.startsWith("HTTP/1.") || !response.contains(" 200 ")) {
+        fail("answered " + response.lines().findFirst().orElse("nothing"));
       }
     } catch (IOException e) {
       fail(String.valueOf(e.getMessage()));

@@ -293,7 +293,7 @@ public final class SwarmBenchmark {
     return Long.parseLong(kilobytes) / 1024.0;
   }
 
-  /// A swarm without a leader refuses or does not answer; that is no answer yet.
+  /// A swarm without a leader refuses or does not answer; that counts as not yet.
   private static boolean answers(BooleanSupplier question) {
     try {
       return question.getAsBoolean();

@@ -33,7 +33,7 @@ record SwarmSocket(Path path) {
 
   /// Creates a replicated service.
   ///
-  /// @throws IllegalStateException with the answer when it is refused
+  /// @throws IllegalStateException with the response when it is refused
   void create(String name, int replicas, String image) {
     var body =
         """
@@ -89,17 +89,17 @@ record SwarmSocket(Path path) {
     return matcher.find() ? matcher.group(1) : "";
   }
 
-  /// @throws UncheckedIOException when there is no answer in time
+  /// @throws UncheckedIOException when there is no response in time
   String exchange(String method, String target, String body) {
     var limit = method.equals("GET") ? READ_LIMIT : WRITE_LIMIT;
     try {
-      var answer =
+      var response =
           new UnixHttp(path).ask(new UnixHttp.Request(method, VERSION + target, body, ""), limit);
-      if (answer.status() / 100 != 2) {
-        throw new IllegalStateException("refused: " + answer);
+      if (response.status() / 100 != 2) {
+        throw new IllegalStateException("refused: " + response);
       }
-      return answer.body();
-    } catch (UnixHttp.NoAnswerException e) {
+      return response.body();
+    } catch (UnixHttp.NoResponseException e) {
       throw new UncheckedIOException(e);
     }
   }

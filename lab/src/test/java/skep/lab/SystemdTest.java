@@ -29,7 +29,7 @@ final class SystemdTest {
   @Test
   void the_unit_runs_all_that_a_daemon_does() {
     assumeTrue(Files.isExecutable(SYSTEMD), "there is no systemd on this machine");
-    var lab = Lab.anew(3, "--systemd");
+    var lab = Lab.recreate(3, "--systemd");
     try {
       var operator = Operator.at(home);
       var inventory = operator.write("hosts.yaml", inventory(lab)).toString();
@@ -74,7 +74,7 @@ final class SystemdTest {
   @Test
   void a_host_that_joined_by_hand_comes_back_after_a_power_cut() {
     assumeTrue(Files.isExecutable(SYSTEMD), "there is no systemd on this machine");
-    var lab = Lab.anew(1, "--systemd");
+    var lab = Lab.recreate(1, "--systemd");
     try {
       var host = lab.host(1);
       host.install(Skep.jar(), "/usr/local/lib/skep.jar");
@@ -108,7 +108,7 @@ final class SystemdTest {
   @Test
   void names_resolve_while_the_daemon_is_stopped() {
     assumeTrue(Files.isExecutable(SYSTEMD), "there is no systemd on this machine");
-    var lab = Lab.anew(1, "--systemd");
+    var lab = Lab.recreate(1, "--systemd");
     try {
       var host = lab.host(1);
       var operator = Operator.at(home);
@@ -147,7 +147,7 @@ final class SystemdTest {
   @Test
   void the_proxy_has_a_unit_of_its_own() throws IOException {
     assumeTrue(Files.isExecutable(SYSTEMD), "there is no systemd on this machine");
-    var lab = Lab.anew(1, "--systemd");
+    var lab = Lab.recreate(1, "--systemd");
     try {
       var host = lab.host(1);
       var operator = Operator.at(home);
@@ -213,8 +213,8 @@ final class SystemdTest {
         () -> host.exec("sh", "-c", question).stdout().contains("\"Name\":\"reader\""));
   }
 
-  /// Clients wait for the next daemon, and the program that writes its archive of classes may take
-  /// long to end.
+  /// Clients wait for the next daemon, and the program that writes its AOT cache may take long to
+  /// end.
   private static void assertNextDaemonWaitsForNoProgram(Host host) {
     host.exec(
             "sh",

@@ -143,7 +143,7 @@ final class ToolsTest {
       skep().typed(1, "service update --image " + skep().image("nginx:2") + " shop").ok();
       Await.within(Duration.ofMinutes(1), "the failure is told", () -> notices.size() == 3);
       skep().typed(1, "service rm pay").ok();
-      // Notices arrive in order: what is told twice comes before this one.
+      // Notices arrive in order: a duplicate would come before this one.
       skep().typed(1, "service update --image " + skep().image("nginx:1") + " shop").ok();
       Await.within(SOON, "another update is told", () -> notices.size() > 3);
 

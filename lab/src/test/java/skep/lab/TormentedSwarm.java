@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import skep.lab.UnixHttp.Answer;
-import skep.lab.UnixHttp.NoAnswerException;
+import skep.lab.UnixHttp.NoResponseException;
 import skep.lab.UnixHttp.Request;
+import skep.lab.UnixHttp.Response;
 
 /// A swarm of managers under faults, as its clients meet it: any request may be refused or stay
-/// without an answer, but none may hang, and no answer may be nonsense. Thread-safe.
+/// without a response, but none may hang, and no response may be nonsense. Thread-safe.
 final class TormentedSwarm {
-  /// What a daemon may take for any answer, whatever befell the others.
-  static final Duration PATIENCE = Duration.ofSeconds(15);
+  /// How long a daemon may take to respond, whatever happens to the others.
+  static final Duration RESPONSE_LIMIT = Duration.ofSeconds(15);
 
   private static final Duration GIVE_UP = Duration.ofSeconds(40);
   private static final String WAIT = "wait for an answer";
@@ -37,23 +37,23 @@ final class TormentedSwarm {
     NOT_SENT
   }
 
-  /// @param answer status 0 and no text when there was none
-  record Reply(Fate fate, Answer answer) {
+  /// @param response status 0 and no text when there was none
+  record Reply(Fate fate, Response response) {
     private static final Pattern KIND = Pattern.compile("\"kind\":\"(\\w+)\"");
 
     /// Of a refusal; empty for others.
     String kind() {
-      var kind = KIND.matcher(fate == Fate.REFUSED ? answer.body() : "");
+      var kind = KIND.matcher(fate == Fate.REFUSED ? response.body() : "");
       return kind.find() ? kind.group(1) : "";
     }
 
     /// For a report.
-    String told() {
+    String summary() {
       return (fate + " " + kind()).strip();
     }
 
     boolean isLinearizable() {
-      return answer.header("Skep-Linearizable").filter("true"::equals).isPresent();
+      return response.header("Skep-Linearizable").filter("true"::equals).isPresent();
     }
   }
 
@@ -105,14 +105,14 @@ final class TormentedSwarm {
   Reply ask(int host, Request request) {
     long asked = System.nanoTime();
     try {
-      var answer = new UnixHttp(sockets[host]).ask(request, GIVE_UP);
+      var response = new UnixHttp(sockets[host]).ask(request, GIVE_UP);
       waited(host, request, asked);
-      return new Reply(fate(request, answer), answer);
-    } catch (NoAnswerException e) {
+      return new Reply(fate(request, response), response);
+    } catch (NoResponseException e) {
       if (e.isSent()) {
         waited(host, request, asked);
       }
-      var none = new Answer(0, java.util.Collections.emptySortedMap(), "");
+      var none = new Response(0, java.util.Collections.emptySortedMap(), "");
       return new Reply(e.isSent() ? Fate.UNKNOWN : Fate.NOT_SENT, none);
     }
   }
@@ -123,7 +123,7 @@ final class TormentedSwarm {
     }
     var wait = Duration.ofNanos(System.nanoTime() - askedNanos);
     tally.took(WAIT, wait);
-    if (wait.compareTo(Await.onThisMachine(PATIENCE)) > 0) {
+    if (wait.compareTo(Await.onThisMachine(RESPONSE_LIMIT)) > 0) {
       violated("%s %s on h%d took %s".formatted(request.method(), request.target(), host, wait));
     }
   }
@@ -133,16 +133,16 @@ final class TormentedSwarm {
     return at == Long.MAX_VALUE || at - sinceNanos > 0;
   }
 
-  private Fate fate(Request request, Answer answer) {
-    int status = answer.status();
+  private Fate fate(Request request, Response response) {
+    int status = response.status();
     if (status < 300) {
       return Fate.DONE;
     }
-    if (answer.body().contains("\"kind\":\"OUTCOME_UNKNOWN\"")) {
+    if (response.body().contains("\"kind\":\"OUTCOME_UNKNOWN\"")) {
       return Fate.UNKNOWN;
     }
-    if (status >= 500 && !answer.body().contains("\"kind\":")) {
-      violated("%s %s: %s".formatted(request.method(), request.target(), answer));
+    if (status >= 500 && !response.body().contains("\"kind\":")) {
+      violated("%s %s: %s".formatted(request.method(), request.target(), response));
       return Fate.UNKNOWN;
     }
     return Fate.REFUSED;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The takeover from a real Traefik, which is the judge of what its labels mean. It serves a stack
-/// and orders a certificate. Then skep must give the same answers with the same certificate.
+/// and orders a certificate. Then skep must give the same responses with the same certificate.
 @Tag("slow")
 final class TraefikTest {
   private static final Path FILES = Path.of("src/test/resources/https");
@@ -35,12 +35,12 @@ final class TraefikTest {
     assumeTrue(!program.isEmpty(), "-Dskep.traefik=PATH names the program of Traefik 3");
     var skep = Skep.onFreshHosts();
     skep.form("worker", "worker");
-    var authority = LabAuthority.start(skep, 1, Duration.ofDays(90), List.of(ADMIN));
-    authority.useAt(LabAuthority.PORT);
+    var ca = LabCa.start(skep, 1, Duration.ofDays(90), List.of(ADMIN));
+    ca.useAt(LabCa.PORT);
     deploy(skep, Path.of(program));
-    Await.within(SERVED, "Traefik serves HTTPS", () -> authority.https(1, ADMIN).exit() == 0);
+    Await.within(SERVED, "Traefik serves HTTPS", () -> ca.https(1, ADMIN).exit() == 0);
     assertThat(skep.ok(1, "route", "ls")).contains("sleeping").doesNotContain("serving");
-    var expected = answers(skep, 1);
+    var expected = responses(skep, 1);
     var certificate = certificate(skep, 1);
 
     skep.ok(1, "certificate", "import", "/root/traefik/acme.json");
@@ -50,12 +50,12 @@ final class TraefikTest {
       Await.within(
           SERVED,
           "skep answers on host " + host,
-          () -> authority.https(host, ADMIN).stdout().contains("user and password"));
+          () -> ca.https(host, ADMIN).stdout().contains("user and password"));
       Await.within(
           SERVED,
           "port 80 is open",
-          () -> answer(skep, host, "http://paths.test/").contains("200"));
-      var actual = answers(skep, host);
+          () -> response(skep, host, "http://paths.test/").contains("200"));
+      var actual = responses(skep, host);
       assertSoftly(
           all ->
               expected.forEach(
@@ -75,7 +75,7 @@ final class TraefikTest {
     }
     skep.shell(
             1,
-            "IMAGE=%s AUTHORITY=%s skep stack deploy -c /root/traefik.yml old"
+            "IMAGE=%s CA=%s skep stack deploy -c /root/traefik.yml old"
                 .formatted(skep.image("nginx"), skep.host(1).address()))
         .ok();
   }
@@ -88,21 +88,21 @@ final class TraefikTest {
         .ok();
   }
 
-  private static Map<String, List<String>> answers(Skep skep, int host) throws IOException {
-    var answers = new LinkedHashMap<String, List<String>>();
+  private static Map<String, List<String>> responses(Skep skep, int host) throws IOException {
+    var responses = new LinkedHashMap<String, List<String>>();
     for (var request : Files.readAllLines(FILES.resolve("traefik-requests.txt"))) {
-      var answer = answer(skep, host, request);
+      var answer = response(skep, host, request);
       assertThat(answer).as(request).isNotEmpty();
-      answers.put(request, answer);
+      responses.put(request, answer);
     }
-    return answers;
+    return responses;
   }
 
-  /// Status and headers of a node's answer, and what the task has got. Of the proxy's own answers,
-  /// only status and location count.
+  /// Status and headers of a node's response, and what the task has got. Of the proxy's own
+  /// responses, only status and location count.
   ///
   /// @param request arguments of curl
-  private static List<String> answer(Skep skep, int host, String request) {
+  private static List<String> response(Skep skep, int host, String request) {
     var curl =
         "curl -si -m 5 --cacert /tmp/root.pem --connect-to :443:%1$s:443 --connect-to ::%1$s:80 "
             .formatted(skep.host(host).address());

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /// time and with an exit code of the manual. One thread of its own.
 final class TypedCommands implements Runnable {
   /// What a command may take, its JVM's start on a busy machine included.
-  private static final Duration PATIENCE = Duration.ofSeconds(25);
+  private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(25);
 
   private static final int PAUSE_MILLIS = 6_000;
   private static final List<Integer> KNOWN_EXITS = List.of(0, 1, 3, 4, 5, 6, 7);
@@ -49,7 +49,7 @@ final class TypedCommands implements Runnable {
     }
     var took = Duration.ofNanos(System.nanoTime() - begun);
     swarm.tally().took("command", took);
-    if (took.compareTo(Await.onThisMachine(PATIENCE)) > 0) {
+    if (took.compareTo(Await.onThisMachine(RESPONSE_LIMIT)) > 0) {
       swarm.violated("`%s` on h%d took %s".formatted(line, host, took));
     }
   }

@@ -46,18 +46,18 @@ record UnixHttp(Path path) {
   }
 
   /// @param headers by lower-case name
-  record Answer(int status, SortedMap<String, String> headers, String body) {
+  record Response(int status, SortedMap<String, String> headers, String body) {
     Optional<String> header(String name) {
       return Optional.ofNullable(headers.get(name.toLowerCase(Locale.ROOT)));
     }
   }
 
-  /// There is no answer. What became of the request is known only if it was never sent.
-  static final class NoAnswerException extends IOException {
+  /// There is no response. What became of the request is known only if it was never sent.
+  static final class NoResponseException extends IOException {
     private static final long serialVersionUID = 1;
     private final boolean isSent;
 
-    NoAnswerException(String message, boolean isSent, Throwable cause) {
+    NoResponseException(String message, boolean isSent, Throwable cause) {
       super(message, cause);
       this.isSent = isSent;
     }
@@ -67,26 +67,26 @@ record UnixHttp(Path path) {
     }
   }
 
-  /// @throws NoAnswerException when there is no whole answer within `limit`
-  Answer ask(Request request, Duration limit) throws NoAnswerException {
+  /// @throws NoResponseException when there is no whole response within `limit`
+  Response ask(Request request, Duration limit) throws NoResponseException {
     var isSent = new AtomicBoolean();
-    var answer = new FutureTask<>(() -> exchange(request, isSent));
-    var thread = Thread.ofVirtual().start(answer);
+    var response = new FutureTask<>(() -> exchange(request, isSent));
+    var thread = Thread.ofVirtual().start(response);
     var what = request.method() + " " + request.target() + " on " + path;
     try {
-      return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      throw new NoAnswerException(what + ": " + e.getCause(), isSent.get(), e);
+      throw new NoResponseException(what + ": " + e.getCause(), isSent.get(), e);
     } catch (TimeoutException e) {
       thread.interrupt(); // closes the channel
-      throw new NoAnswerException(what + " within " + limit, isSent.get(), e);
+      throw new NoResponseException(what + " within " + limit, isSent.get(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new NoAnswerException(what, isSent.get(), e);
+      throw new NoResponseException(what, isSent.get(), e);
     }
   }
 
-  private Answer exchange(Request request, AtomicBoolean isSent) throws IOException {
+  private Response exchange(Request request, AtomicBoolean isSent) throws IOException {
     try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       channel.connect(UnixDomainSocketAddress.of(path));
       isSent.set(true);
@@ -94,17 +94,17 @@ record UnixHttp(Path path) {
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }
-      var answer = new ByteArrayOutputStream();
+      var response = new ByteArrayOutputStream();
       var buffer = ByteBuffer.allocate(1 << 16);
       while (channel.read(buffer) >= 0) {
-        answer.write(buffer.array(), 0, buffer.position());
+        response.write(buffer.array(), 0, buffer.position());
         buffer.clear();
       }
-      return parse(answer.toString(StandardCharsets.UTF_8));
+      return parse(response.toString(StandardCharsets.UTF_8));
     }
   }
 
-  private static Answer parse(String text) throws IOException {
+  private static Response parse(String text) throws IOException {
     int end = text.indexOf("\r\n\r\n");
     if (end < 0 || !text.startsWith("HTTP/1.1 ")) {
       throw new IOException("not an answer: '" + text + "'");
@@ -119,7 +119,7 @@ record UnixHttp(Path path) {
     }
     var body = text.substring(end + 4);
     var encoding = headers.getOrDefault("transfer-encoding", "");
-    return new Answer(
+    return new Response(
         Integer.parseInt(lines[0].split(" ")[1]),
         headers,
         encoding.equals("chunked") ? unchunked(body) : whole(body, headers));

@@ -50,7 +50,7 @@ final class UpgradeTest {
   }
 
   private void upgradeFrom(Release release) {
-    var lab = Lab.anew(3, "--systemd");
+    var lab = Lab.recreate(3, "--systemd");
     try {
       var hosts = new BareHosts(lab);
       var now = Operator.at(home);

@@ -35,7 +35,7 @@ final class VmTest {
     var check = vm("check");
     assumeTrue(check.exit() == 0, check.stderr().strip());
     var program = Skep.program();
-    var lab = Lab.anew(1);
+    var lab = Lab.recreate(1);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> vm("kill"), "vm-kill"));
     try {
       var spare = imageWithOwnLayer(lab);

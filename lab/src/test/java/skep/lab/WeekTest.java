@@ -99,7 +99,7 @@ final class WeekTest {
     assumeTrue(Files.isExecutable(Path.of("/lib/systemd/systemd")), "needs systemd");
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/pg_restore")), "needs PostgreSQL");
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/sudo")), "needs sudo");
-    rented = Optional.of(Lab.anew(3, "--systemd"));
+    rented = Optional.of(Lab.recreate(3, "--systemd"));
     lab().hosts().forEach(host -> host.exec("sh", "-ec", ACCOUNT).ok());
     receiver = Optional.of(listen());
     var operator = Operator.at(home);

@@ -11,8 +11,8 @@ import skep.lab.TormentedSwarm.Reply;
 import skep.lab.UnixHttp.Request;
 
 /// A user who never rests: puts items into registers through any manager, and now and then makes a
-/// service and removes it again. A request of which nothing was heard is sent again, or not, under
-/// the same id. One thread of its own.
+/// service and removes it again. A request without a response is sent again, or not, under the same
+/// id. One thread of its own.
 final class WritingClient implements Runnable {
   private static final long PAUSE_NANOS = 30_000_000;
   private static final int TRIES = 4;
@@ -64,12 +64,12 @@ final class WritingClient implements Runnable {
         .tally()
         .count(
             "read "
-                + read.told()
+                + read.summary()
                 + (read.fate() == Fate.DONE && !read.isLinearizable() ? " (stale)" : ""));
     if (read.fate() != Fate.DONE) {
       return;
     }
-    var value = register.read(read.answer().body(), read.isLinearizable() ? needed : Set.of());
+    var value = register.read(read.response().body(), read.isLinearizable() ? needed : Set.of());
     var item = name + "x" + written;
     var items = new ArrayList<>(value.items());
     items.add(item);
@@ -92,7 +92,7 @@ final class WritingClient implements Runnable {
   private Fate remove(String service) {
     var request = new Request("DELETE", "/services/" + service, "", "rm-" + service);
     var reply = swarm.ask(anyHost(), request);
-    swarm.tally().count("remove " + reply.told());
+    swarm.tally().count("remove " + reply.summary());
     return reply.fate();
   }
 
@@ -101,17 +101,17 @@ final class WritingClient implements Runnable {
   private Fate send(String kind, String target, String body, String id, int repetitions) {
     var request = new Request("POST", target, body, id);
     Reply reply = swarm.ask(anyHost(), request);
-    swarm.tally().count(kind + " " + reply.told());
+    swarm.tally().count(kind + " " + reply.summary());
     var fate = reply.fate();
     for (int i = 0; i < repetitions && fate == Fate.UNKNOWN && !isOver.get(); i++) {
       LockSupport.parkNanos(random.nextLong(2_000_000_000));
       reply = swarm.ask(anyHost(), request);
-      swarm.tally().count(kind + " again " + reply.told());
+      swarm.tally().count(kind + " again " + reply.summary());
       boolean isSettled = reply.fate() == Fate.DONE || reply.kind().equals("OUT_OF_SEQUENCE");
       fate = isSettled ? reply.fate() : Fate.UNKNOWN;
     }
     if (reply.kind().equals("EXISTS")) {
-      throw new AssertionError(target + " " + id + " was done twice: " + reply.answer());
+      throw new AssertionError(target + " " + id + " was done twice: " + reply.response());
     }
     return fate;
   }

@@ -90,7 +90,7 @@ final class CommandFrames implements LineSource {
         put(frame);
       }
     } catch (IOException _) {
-      // nobody reads on
+      // the reader has gone
     }
     held.clear();
   }
@@ -115,7 +115,7 @@ final class CommandFrames implements LineSource {
     try {
       put(kind, content, 0, content.length);
     } catch (IOException _) {
-      // nobody reads on
+      // the reader has gone
     }
   }
 
@@ -160,7 +160,7 @@ final class CommandFrames implements LineSource {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new IOException("nobody reads on");
+    throw new IOException("the reader has gone");
   }
 
   /// Each character is one byte.

@@ -79,7 +79,7 @@ final class DaemonCommands implements CommandHandler {
         throw new ElsewhereException("the launcher has another version of skep");
       }
       if (call.isFromAfar() && swarm.copy().isEmpty()) {
-        throw new ElsewhereException("this node is no manager, another one may be asked");
+        throw new ElsewhereException("this node is not a manager; try another one");
       }
       boolean isTab = call.words().getFirst().equals(Program.COMPLETE);
       if (!isTab && !Shell.isReading(table(), call.words())) {
@@ -151,7 +151,7 @@ final class DaemonCommands implements CommandHandler {
           .run(words.subList(1, words.size()));
     }
     try (var api = new DaemonReads(swarm, console::warn, () -> follow(permit), output)) {
-      var session =
+      var context =
           new CommandContext(
               console,
               api,
@@ -161,7 +161,7 @@ final class DaemonCommands implements CommandHandler {
               },
               NO_NODE,
               version);
-      return new Shell(table(), session).run(words);
+      return new Shell(table(), context).run(words);
     }
   }
 
@@ -192,7 +192,7 @@ final class DaemonCommands implements CommandHandler {
   }
 
   private Names names(ReadAccess swarm) {
-    var copy = swarm.copy().orElseThrow(() -> new ElsewhereException("this node is no manager"));
+    var copy = swarm.copy().orElseThrow(() -> new ElsewhereException("this node is not a manager"));
     var names = known;
     if (!names.isOf(copy)) {
       names = new KnownNames(copy.objects().revision(), copy.leader(), new ConcurrentHashMap<>());
@@ -209,8 +209,7 @@ final class DaemonCommands implements CommandHandler {
         });
   }
 
-  /// The names that were asked for in one state of the swarm. To make them, all tasks are looked
-  /// at.
+  /// The names that were asked for in one state of the swarm. Computing them scans all tasks.
   private record KnownNames(
       long revision, String leader, Map<Names.Kind, SequencedMap<String, String>> byKind) {
     static final KnownNames NONE = new KnownNames(-1, "", Map.of());

@@ -35,7 +35,7 @@ final class DaemonReads implements Api, AutoCloseable {
   private int taken;
   private boolean hasWarned;
 
-  /// @param warnings told what a person should know beside the answer
+  /// @param warnings receives the warnings that accompany a response
   /// @param onStream called before a stream is opened
   /// @param output of the command, which is given up when it needs more
   DaemonReads(
@@ -55,7 +55,7 @@ final class DaemonReads implements Api, AutoCloseable {
     }
     var text = response.text();
     if (!ROOM.tryAcquire(text.length())) {
-      throw output.givenUp("an answer is too long to be read here");
+      throw output.givenUp("a response is too long to be read here");
     }
     taken += text.length();
     if (!hasWarned) {
@@ -79,7 +79,7 @@ final class DaemonReads implements Api, AutoCloseable {
       return response;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw output.givenUp("nobody waits for the answer");
+      throw output.givenUp("nobody waits for the response");
     } catch (ExecutionException | TimeoutException e) {
       throw output.givenUp("no answer: " + e);
     }
@@ -104,7 +104,7 @@ final class DaemonReads implements Api, AutoCloseable {
     };
   }
 
-  /// Gives back the room that the answers have taken.
+  /// Releases the memory that the responses have reserved.
   @Override
   public void close() {
     ROOM.release(taken);

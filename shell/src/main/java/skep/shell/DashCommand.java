@@ -50,10 +50,10 @@ public final class DashCommand {
         .runs(DashCommand::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
-    var environment = session.console().environment();
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var environment = context.console().environment();
     var terminal = environment.getOrDefault("TERM", "");
-    if (!session.console().isTerminal()) {
+    if (!context.console().isTerminal()) {
       throw UserError.usage(
           "the dashboard needs a terminal, and the output is not one",
           "in scripts, use commands: `skep node ls`, `skep service ls`");
@@ -65,7 +65,7 @@ public final class DashCommand {
           "set TERM to what your terminal is, such as xterm-256color");
     }
     try {
-      return open(session, TtyDevice.open(), arguments.isOn(ASCII), arguments.isOn(READ_ONLY));
+      return open(context, TtyDevice.open(), arguments.isOn(ASCII), arguments.isOn(READ_ONLY));
     } catch (IOException e) {
       throw UserError.usage(
           "the dashboard needs a terminal: " + e.getMessage(),
@@ -77,19 +77,19 @@ public final class DashCommand {
   ///
   /// @throws IOException when the terminal fails
   public static Exit open(
-      CommandContext session, TerminalDevice device, boolean isPlain, boolean isReadOnly)
+      CommandContext context, TerminalDevice device, boolean isPlain, boolean isReadOnly)
       throws IOException {
     var demo =
-        session.nodeEntry() instanceof NodeEntries entries
-            ? entries.demoAt(session.api())
+        context.nodeEntry() instanceof NodeEntries entries
+            ? entries.demoAt(context.api())
             : Optional.<InteractiveDemo>empty();
-    show(session, device, isPlain, isReadOnly, demo);
+    show(context, device, isPlain, isReadOnly, demo);
     return Exit.OK;
   }
 
   /// @param demo that the daemon belongs to, if it runs in this process
   static Dashboard.Departure show(
-      CommandContext session,
+      CommandContext context,
       TerminalDevice device,
       boolean isPlain,
       boolean isReadOnly,
@@ -103,16 +103,16 @@ public final class DashCommand {
               .formatted(size.width(), size.height(), least.width(), least.height()),
           "enlarge it, or use commands: `skep node ls`, `skep service ls`");
     }
-    if (!(session.api() instanceof DaemonApi daemon)) {
+    if (!(context.api() instanceof DaemonApi daemon)) {
       throw new UserError(Exit.UNREACHABLE, "there is no daemon to follow", "");
     }
-    var environment = session.console().environment();
+    var environment = context.console().environment();
     var notices = new ArrayList<String>();
     demo.ifPresent(running -> notices.add(running.greeting()));
     var setup =
         new Dashboard.Setup(
             daemon.client(),
-            new DashboardCommands(session, daemon),
+            new DashboardCommands(context, daemon),
             keys(environment, notices),
             isReadOnly,
             isPlain || !Terminals.isUnicode(environment),
@@ -124,12 +124,12 @@ public final class DashCommand {
     }
   }
 
-  /// Shows the dashboard for a moment to nobody, for [Program.Training].
-  static void train(CommandContext session) throws IOException {
-    open(session, new NobodysTerminal(), false, true);
+  /// Shows the dashboard briefly without a terminal, for [Program.Training].
+  static void train(CommandContext context) throws IOException {
+    open(context, new NobodysTerminal(), false, true);
   }
 
-  /// A terminal that shows nothing. After two seconds somebody leaves the dashboard.
+  /// A terminal that shows nothing. After two seconds it quits the dashboard.
   private static final class NobodysTerminal implements TerminalDevice {
     private final long until = System.nanoTime() + 2_000_000_000L;
     private final InputStream keys =

@@ -31,19 +31,19 @@ import skep.shell.prompt.HistoryFile;
 import skep.tui.live.Dashboard;
 import skep.tui.model.Popup;
 
-/// The shell's line language for the dashboard: what a line prints is caught, and there is nobody
-/// to ask and no screen to have.
+/// The shell's line language for the dashboard: what a line prints is captured, and it can neither
+/// prompt nor take the screen.
 final class DashboardCommands implements Dashboard.CommandRunner {
   /// Commands that would want the screen for themselves.
   private static final List<String> FACES = List.of("daemon", "demo", "dash", "top", "repl");
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final DaemonApi daemon;
   private final CommandTable table = Commands.table();
   private final LineShell lines;
 
-  DashboardCommands(CommandContext session, DaemonApi daemon) {
-    this.session = session;
+  DashboardCommands(CommandContext context, DaemonApi daemon) {
+    this.context = context;
     this.daemon = daemon;
     this.lines = new LineShell(table, this::command, new Behind());
     lines
@@ -74,7 +74,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
             new PrintStream(out, false, UTF_8),
             new PrintStream(err, false, UTF_8),
             false,
-            session.console().environment(),
+            context.console().environment(),
             Keyboard.NOBODY);
     int exit = command.applyAsInt(console);
     console.out().flush();
@@ -84,7 +84,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   @Override
   public int lend(String line) {
-    return lines.typed(line, session.console());
+    return lines.typed(line, context.console());
   }
 
   @Override
@@ -97,13 +97,13 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   @Override
   public List<String> history() {
-    return HistoryFile.lines(session.console().environment());
+    return HistoryFile.lines(context.console().environment());
   }
 
   @Override
   public void remember(String line) {
     try {
-      HistoryFile.add(line, session.console().environment());
+      HistoryFile.add(line, context.console().environment());
     } catch (IOException e) {
       System.getLogger(DashboardCommands.class.getName())
           .log(System.Logger.Level.DEBUG, "the history could not be written", e);
@@ -120,9 +120,9 @@ final class DashboardCommands implements Dashboard.CommandRunner {
             console,
             daemon.telling(console::warn),
             new InterruptiblePacer(),
-            session.daemonStarter(),
-            session.nodeEntry(),
-            session.release());
+            context.daemonStarter(),
+            context.nodeEntry(),
+            context.release());
     return new Shell(table, own).run(words);
   }
 
@@ -135,7 +135,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   private Names names() {
     try {
       return ShellCompletion.names(
-          daemon.client(), DaemonEndpoint.known(session.console().environment()));
+          daemon.client(), DaemonEndpoint.known(context.console().environment()));
     } catch (ApiException | UnreachableException _) {
       // what the command table says is offered all the same
       return Names.NONE;

@@ -34,7 +34,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
     this.stack = stack;
   }
 
-  /// Whether somebody sits at a terminal that can show the dashboard.
+  /// Whether there is a terminal that can show the dashboard.
   static boolean fits(Console console) {
     var type = console.environment().getOrDefault("TERM", "");
     if (!console.isTerminal()
@@ -72,7 +72,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
       stack.startTraffic();
       var departure =
           DashCommand.show(
-              program.session(console, new SystemPacer()),
+              program.context(console, new SystemPacer()),
               TtyDevice.open(),
               false,
               false,

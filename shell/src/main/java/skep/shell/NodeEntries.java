@@ -104,8 +104,8 @@ public final class NodeEntries implements NodeEntry {
     var api =
         new DaemonApi(
             ApiClient.unix(demo.socket()), DaemonEndpoint.local(demo.socket()), console::warn);
-    var session = new CommandContext(console, api, new SystemPacer(), () -> {}, this, version);
-    return new Shell(Commands.table(), session).run(words);
+    var context = new CommandContext(console, api, new SystemPacer(), () -> {}, this, version);
+    return new Shell(Commands.table(), context).run(words);
   }
 
   private void summary(Demo demo, boolean isDocker) {

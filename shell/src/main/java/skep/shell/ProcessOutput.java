@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// An output of this process. A reader that goes away (`| head`) is no error; a disk that is full
-/// is one, and what was to be written is lost.
+/// An output of this process. A reader that goes away (`| head`) is not an error; a disk that is
+/// full is one, and what was to be written is lost.
 public final class ProcessOutput extends OutputStream {
   private final OutputStream out;
   private Optional<String> trouble = Optional.empty();

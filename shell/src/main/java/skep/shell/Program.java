@@ -119,7 +119,7 @@ public final class Program {
   /// @param own where it prints
   /// @param pacer how it is interrupted
   int command(List<String> words, Console own, Pacer pacer) {
-    return new Shell(Commands.table(words), session(own, pacer)).run(words);
+    return new Shell(Commands.table(words), context(own, pacer)).run(words);
   }
 
   /// The same program for another daemon, or with another console.
@@ -127,7 +127,7 @@ public final class Program {
     return new Program(other, daemon, version, demo);
   }
 
-  CommandContext session(Console own, Pacer pacer) {
+  CommandContext context(Console own, Pacer pacer) {
     var api = new DaemonApi(client(), endpoint, own::warn);
     return new CommandContext(
         own,
@@ -171,10 +171,10 @@ public final class Program {
   }
 
   /// `skep __train [nodes | shell | dash]`: does a little of everything people do, so that a JVM
-  /// that writes an archive of classes on its way out (`launch.sh` starts one) has seen them. All
-  /// that is in an archive is loaded whenever it is used, so there is one for `node ls` alone, one
-  /// for the shell, one for the dashboard and one for all other commands. Changes nothing and needs
-  /// nobody.
+  /// that writes an AOT cache on its way out (`launch.sh` starts one) has seen them. Everything in
+  /// a cache is loaded whenever it is used, so there is one for `node ls` alone, one for the shell,
+  /// one for the dashboard and one for all other commands. Changes nothing and needs no daemon or
+  /// user.
   static final class Training {
     private static final List<String> NODES = List.of("node", "ls");
     private static final List<List<String>> OTHERS =
@@ -212,7 +212,7 @@ public final class Program {
         var console = new Console(silence, silence, false, environment, Keyboard.NOBODY);
         var faces = new Program(console, DaemonEndpoint.local(socket), version);
         if (kind.equals("dash")) {
-          DashCommand.train(faces.session(console, new SystemPacer()));
+          DashCommand.train(faces.context(console, new SystemPacer()));
           return Exit.OK.code();
         }
         faces.run(NODES);

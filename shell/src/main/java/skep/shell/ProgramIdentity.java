@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Identity of the jar that a process runs, as `launch.sh` makes it of the jar that it would start.
-/// On one host it is the file's (`INODE-SIZE-TIME`), which takes no time to find out. From afar it
-/// is that of the content: `zip-LENGTH-SUM` of the list of its entries, which has their checksums.
+/// On one host it is the file's (`INODE-SIZE-TIME`), which takes no time to find out. For a remote
+/// daemon it is that of the content: `zip-LENGTH-SUM` of the list of its entries, which has their
+/// checksums.
 final class ProgramIdentity {
   private static final String CONTENT = "zip-";
   private static final int END_BYTES = 22;

@@ -80,9 +80,8 @@ final class ShellCompletion {
 
   /// Names as a daemon gives them, for a process that was started for one Tab.
   static final class DaemonNames {
-    /// From the start of the process; after that nobody should wait. `SKEP_COMPLETION_MS` is
-    /// another.
-    private static final long PATIENCE_MS = 400;
+    /// Counted from the start of the process. `SKEP_COMPLETION_MS` overrides it.
+    private static final long TIMEOUT_MS = 400;
 
     /// What the JVM takes before `main`, and printing takes at the end.
     private static final long RESERVED_MS = 70;
@@ -132,15 +131,15 @@ final class ShellCompletion {
     }
 
     private long left() {
-      long patience = PATIENCE_MS;
+      long timeout = TIMEOUT_MS;
       try {
         var own = environment.getOrDefault("SKEP_COMPLETION_MS", "");
-        patience = own.isEmpty() ? PATIENCE_MS : Long.parseLong(own);
+        timeout = own.isEmpty() ? TIMEOUT_MS : Long.parseLong(own);
       } catch (NumberFormatException _) {
         // as if it were not set
       }
       long used = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
-      return Math.max(LEAST_MS, patience - RESERVED_MS - used);
+      return Math.max(LEAST_MS, timeout - RESERVED_MS - used);
     }
   }
 

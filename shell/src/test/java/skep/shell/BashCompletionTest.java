@@ -19,7 +19,7 @@ import skep.shell.kit.Shell;
 /// too.
 class BashCompletionTest {
   private static final Path BASH = Path.of("/bin/bash");
-  private static final int PATIENCE_SECONDS = 10;
+  private static final int TIMEOUT_SECONDS = 10;
 
   @TempDir Path directory;
 
@@ -61,7 +61,7 @@ class BashCompletionTest {
     builder.command().add(script.toString());
     builder.command().addAll(List.of(words.split(" ")));
     var process = builder.redirectErrorStream(true).start();
-    assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).as("bash ended").isTrue();
+    assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("bash ended").isTrue();
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 }

@@ -77,7 +77,7 @@ class CurrentContextTest {
     return out.toString(UTF_8);
   }
 
-  private String said() {
+  private String output() {
     return err.toString(UTF_8);
   }
 
@@ -128,7 +128,7 @@ class CurrentContextTest {
     int exit = line("--context all node ls --format name");
 
     assertThat(printed()).isEqualTo("two\n");
-    assertThat(said()).contains(url("two") + " answers, not", url("one") + ": it is in no swarm");
+    assertThat(output()).contains(url("two") + " answers, not", url("one") + ": it is in no swarm");
     assertThat(exit).isZero();
   }
 
@@ -156,7 +156,7 @@ class CurrentContextTest {
     line("--context all node ls --format name");
 
     assertThat(printed()).isEqualTo("one\n");
-    assertThat(said()).contains("no host of all that answers is in a swarm");
+    assertThat(output()).contains("no host of all that answers is in a swarm");
   }
 
   @Test
@@ -171,7 +171,7 @@ class CurrentContextTest {
     int exit = line("use both\nnode ls --format name");
 
     assertThat(printed()).isEqualTo("two\n");
-    assertThat(said())
+    assertThat(output())
         .startsWith("note: " + url("two") + " answers, not\n      " + url("none") + ": ");
     assertThat(exit).isZero();
   }
@@ -181,7 +181,7 @@ class CurrentContextTest {
     int exit = line("use tow\nnode ls");
 
     assertThat(exit).isEqualTo(3);
-    assertThat(said())
+    assertThat(output())
         .startsWith(
             """
             error: no context tow
@@ -189,7 +189,7 @@ class CurrentContextTest {
             """);
     err.reset();
     assertThat(line("--context tow node ls")).isEqualTo(3);
-    assertThat(said()).startsWith("error: no context tow\nhint:  did you mean two?");
+    assertThat(output()).startsWith("error: no context tow\nhint:  did you mean two?");
   }
 
   @Test
@@ -200,17 +200,17 @@ class CurrentContextTest {
 
     assertThat(exit).isEqualTo(7);
     assertThat(printed()).isEmpty();
-    assertThat(said())
+    assertThat(output())
         .contains("error: cannot connect to the skep daemon at " + directory.resolve("two"));
   }
 
   @Test
   void use_wants_one_name() {
     assertThat(line("use")).isEqualTo(2);
-    assertThat(said())
+    assertThat(output())
         .startsWith("error: use takes one context\nhint:  there are: default, both, one, two\n");
     err.reset();
     assertThat(line("--context one")).isEqualTo(2);
-    assertThat(said()).startsWith("error: --context needs a name and a command\n");
+    assertThat(output()).startsWith("error: --context needs a name and a command\n");
   }
 }

@@ -174,9 +174,9 @@ class DaemonCommandsTest {
   }
 
   private Printed printed(String line, Map<String, String> settings) throws Exception {
-    var answer = answer(PROGRAM, line, settings);
-    assertThat(answer.status()).as("%s: %s", line, answer.text()).isEqualTo(200);
-    return new Printed((Body.Bytes) answer.body());
+    var response = answer(PROGRAM, line, settings);
+    assertThat(response.status()).as("%s: %s", line, response.text()).isEqualTo(200);
+    return new Printed((Body.Bytes) response.body());
   }
 
   private ApiResponse answer(String program, String line, Map<String, String> settings) {
@@ -226,7 +226,7 @@ class DaemonCommandsTest {
     /// As `TranscriptsTest` writes it.
     String transcript() {
       var text = new StringBuilder(out);
-      err.lines().forEach(said -> text.append("! ").append(said).append('\n'));
+      err.lines().forEach(errorLine -> text.append("! ").append(errorLine).append('\n'));
       return text.append("exit ").append(exit).append("\n\n").toString();
     }
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.Console;
 
-/// A daemon that hangs up in the middle of its answer: one line says so, whatever it had said.
+/// A daemon that hangs up in the middle of its response: one line says so, whatever it had sent.
 class DaemonGoneTest {
   private static final String HEAD = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n";
 
@@ -29,7 +29,7 @@ class DaemonGoneTest {
   private record Ended(int exit, String out, String err) {}
 
   /// Runs a command against a daemon that says this much to each call and hangs up.
-  private Ended run(String said, String... words) throws IOException {
+  private Ended run(String response, String... words) throws IOException {
     var socket = directory.resolve("s");
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
@@ -42,18 +42,18 @@ class DaemonGoneTest {
             FakeKeyboard.NOBODY);
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
-      Thread.ofPlatform().daemon(true).start(() -> serve(server, said));
+      Thread.ofPlatform().daemon(true).start(() -> serve(server, response));
       int exit =
           new Program(console, DaemonEndpoint.local(socket), () -> "1.2.3").run(List.of(words));
       return new Ended(exit, out.toString(UTF_8), err.toString(UTF_8));
     }
   }
 
-  private static void serve(ServerSocketChannel server, String said) {
+  private static void serve(ServerSocketChannel server, String response) {
     while (server.isOpen()) {
       try (var client = server.accept()) {
         client.read(ByteBuffer.allocate(8192));
-        client.write(ByteBuffer.wrap(said.getBytes(UTF_8)));
+        client.write(ByteBuffer.wrap(response.getBytes(UTF_8)));
       } catch (IOException _) {
         // closed
       }
@@ -72,8 +72,8 @@ class DaemonGoneTest {
         HEAD + "Transfer-Encoding: chunked\r\n\r\n14\r\n[{\"ID\":\"n1\"",
         HEAD + "Transfer-Encoding: chunked\r\n\r\n2\r\n[]\r\n"
       })
-  void a_question_without_its_whole_answer_is_unreachable(String said) throws IOException {
-    var ended = run(said, "node", "ls");
+  void a_read_without_its_whole_response_is_unreachable(String response) throws IOException {
+    var ended = run(response, "node", "ls");
 
     assertThat(ended.out()).isEmpty();
     assertThat(ended.err().lines().toList())
@@ -84,7 +84,7 @@ class DaemonGoneTest {
   }
 
   @Test
-  void a_change_without_an_answer_may_have_been_made() throws IOException {
+  void a_change_without_a_response_may_have_been_made() throws IOException {
     var ended = run("", "service", "rm", "web");
 
     assertThat(ended.err())
@@ -95,7 +95,7 @@ class DaemonGoneTest {
   }
 
   @Test
-  void what_is_no_http_is_said_to_be_none() throws IOException {
+  void a_response_that_is_not_http_is_reported() throws IOException {
     var ended = run("SSH-2.0-OpenSSH_9.2\r\n", "node", "ls");
 
     assertThat(ended.err().lines()).hasSize(2);
@@ -103,10 +103,10 @@ class DaemonGoneTest {
   }
 
   @Test
-  void a_followed_stream_that_breaks_is_told() throws IOException {
-    var said = HEAD + "Transfer-Encoding: chunked\r\n\r\n";
+  void a_followed_stream_that_breaks_is_reported() throws IOException {
+    var response = HEAD + "Transfer-Encoding: chunked\r\n\r\n";
 
-    var ended = run(said, "events", "--follow");
+    var ended = run(response, "events", "--follow");
 
     assertThat(ended.exit()).isNotZero();
     assertThat(ended.err().lines().count()).isBetween(1L, 2L);

@@ -191,7 +191,7 @@ final class DashRunTest {
   }
 
   @Test
-  void mistakes_in_the_keymap_are_said_and_its_defaults_hold() throws IOException {
+  void mistakes_in_the_keymap_are_reported_and_its_defaults_hold() throws IOException {
     Files.createDirectories(directory.resolve("skep"));
     Files.writeString(directory.resolve("skep/keys.yaml"), "describe: [i]\nfly: [x]\nhelp: [i]\n");
 
@@ -204,7 +204,7 @@ final class DashRunTest {
   }
 
   @Test
-  void a_filter_that_is_no_expression_is_said_and_hides_nothing() {
+  void a_filter_that_is_not_an_expression_is_reported_and_hides_nothing() {
     open();
     terminal.await("HEALTHY");
     terminal.type("2");
@@ -233,13 +233,13 @@ final class DashRunTest {
                 "C.UTF-8"),
             FakeKeyboard.NOBODY);
     var api = new DaemonApi(ApiClient.unix(socket()), console::warn);
-    var session =
+    var context =
         new CommandContext(console, api, new Standing(), () -> {}, new Nothing(), () -> "1.2.3");
     dash =
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return DashCommand.open(session, terminal, false, false);
+                return DashCommand.open(context, terminal, false, false);
               } catch (IOException e) {
                 throw new CompletionException(e);
               }

@@ -17,16 +17,16 @@ import skep.client.ApiPath;
 import skep.shell.kit.Api;
 import skep.shell.kit.Api.LineFeed;
 
-/// Answers from a script; the last answer of a route repeats. Writes down what it was asked.
+/// Answers from a script; the last response of a route repeats. Writes down what it was asked.
 public final class FakeApi implements Api {
   /// `METHOD path?query body`, query decoded.
   public final List<String> calls = new ArrayList<>();
 
-  private final Map<String, Deque<Supplier<String>>> answers = new TreeMap<>();
+  private final Map<String, Deque<Supplier<String>>> responses = new TreeMap<>();
   private boolean isLocal;
   private boolean isStalling;
   private String place = Api.super.place();
-  private BinaryOperator<String> rewriting = (_, answer) -> answer;
+  private BinaryOperator<String> rewriting = (_, response) -> response;
 
   /// @param route method and path without query: `GET /nodes`
   public FakeApi on(String route, String json) {
@@ -49,8 +49,8 @@ public final class FakeApi implements Api {
         });
   }
 
-  public FakeApi on(String route, Supplier<String> answer) {
-    answers.computeIfAbsent(route, _ -> new ArrayDeque<>()).add(answer);
+  public FakeApi on(String route, Supplier<String> response) {
+    responses.computeIfAbsent(route, _ -> new ArrayDeque<>()).add(response);
     return this;
   }
 
@@ -82,9 +82,9 @@ public final class FakeApi implements Api {
     return place;
   }
 
-  /// Changes every answer before it is given.
+  /// Changes every response before it is given.
   ///
-  /// @param change of the call, as in [#calls], and its answer
+  /// @param change of the call, as in [#calls], and its response
   FakeApi rewriting(BinaryOperator<String> change) {
     rewriting = change;
     return this;
@@ -110,7 +110,7 @@ public final class FakeApi implements Api {
     return answer("DELETE", path.toString(), "");
   }
 
-  /// The scripted answer's lines, then the end.
+  /// The scripted response's lines, then the end.
   @Override
   public LineFeed stream(ApiPath path) {
     var lines = new ArrayDeque<>(get(path.toString()).lines().toList());
@@ -155,7 +155,7 @@ public final class FakeApi implements Api {
     calls.add((method + " " + decoded + " " + body).strip());
     int query = decoded.indexOf('?');
     var route = method + " " + (query < 0 ? decoded : decoded.substring(0, query));
-    var script = answers.get(route);
+    var script = responses.get(route);
     if (script == null) {
       throw new ApiException(404, "no answer scripted for " + route, "", "");
     }

@@ -80,7 +80,7 @@ public final class FakeDaemon implements AutoCloseable {
           chunk(stream, line);
         }
       } catch (IOException _) {
-        streams.remove(stream); // whoever followed has gone
+        streams.remove(stream); // the client has gone
       }
     }
   }
@@ -126,7 +126,7 @@ public final class FakeDaemon implements AutoCloseable {
       out.flush();
       channel.close();
     } catch (IOException _) {
-      // whoever asked has gone
+      // the client has gone
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

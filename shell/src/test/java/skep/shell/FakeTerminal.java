@@ -64,7 +64,7 @@ final class FakeTerminal implements TerminalDevice {
     return drawn.toString(UTF_8);
   }
 
-  /// Begins to look again.
+  /// Starts over.
   synchronized void forget() {
     drawn.reset();
   }

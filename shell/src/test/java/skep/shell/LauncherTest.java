@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.node.Demo;
 
 /// `launch.sh` has the daemon of a real swarm run what only reads. In Java's place is a program
-/// that says so and fails, so no answer can come from a JVM.
+/// that says so and fails, so no response can come from a JVM.
 class LauncherTest {
   private static final Path LAUNCHER = Path.of("../launch.sh").toAbsolutePath();
   private static final int JAVA = 77;

@@ -272,20 +272,20 @@ final class ProblemsEverywhereTest {
         .singleElement()
         .asString()
         .endsWith(isError ? "\"error\"} 1" : "\"warning\"} 1");
-    var told = swarm.notices(Webhook.of("http://hook", NOW, Long.MAX_VALUE));
-    assertThat(told.waiting()).extracting(Notice::event).containsExactly(fault.event());
-    assertThat(told.waiting().getFirst().text()).contains(fault.cause());
+    var notified = swarm.notices(Webhook.of("http://hook", NOW, Long.MAX_VALUE));
+    assertThat(notified.waiting()).extracting(Notice::event).containsExactly(fault.event());
+    assertThat(notified.waiting().getFirst().text()).contains(fault.cause());
 
     var repaired = new FaultySwarm();
-    var healed = DashUpdate.update(dashboard, new DashEvent.Heard(repaired.view())).model();
+    var healed = DashUpdate.update(dashboard, new DashEvent.SwarmChanged(repaired.view())).model();
     assertThat(screen(healed)).contains("● HEALTHY").doesNotContain("Problems");
-    var after = repaired.notices(told);
+    var after = repaired.notices(notified);
     assertThat(after.waiting())
         .extracting(Notice::event)
         .containsExactly(fault.event(), "recovered");
     assertThat(after.waiting())
         .extracting(Notice::name)
-        .containsOnly(told.waiting().getFirst().name());
+        .containsOnly(notified.waiting().getFirst().name());
     assertThat(after.troubles()).isEmpty();
   }
 
@@ -333,7 +333,7 @@ final class ProblemsEverywhereTest {
             .updated(UpdateStatus.UPDATING, NOW)
             .constraint("node.hostname==m1")
             .task(TaskState.FAILED, EXIT_1);
-    model = DashUpdate.update(model, new DashEvent.Heard(swarm.view())).model();
+    model = DashUpdate.update(model, new DashEvent.SwarmChanged(swarm.view())).model();
     assertThat(screen(model)).containsPattern("> db").containsPattern("web .* b roll back");
 
     assertThat(pressed(model, "b").popup())
@@ -361,7 +361,7 @@ final class ProblemsEverywhereTest {
   private static DashModel dashboard(SwarmView view) {
     var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
     var model = DashModel.start(new Size(120, 30), KeyMap.DEFAULT, settings, NOW);
-    return DashUpdate.update(model, new DashEvent.Heard(view)).model();
+    return DashUpdate.update(model, new DashEvent.SwarmChanged(view)).model();
   }
 
   private static DashModel pressed(DashModel model, String key) {

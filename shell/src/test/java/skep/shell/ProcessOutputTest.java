@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ProcessOutputTest {
   @Test
-  void what_could_be_written_is_no_trouble() {
+  void what_could_be_written_is_not_trouble() {
     var file = new ByteArrayOutputStream();
     var output = new ProcessOutput(file);
 
@@ -22,7 +22,7 @@ class ProcessOutputTest {
   }
 
   @Test
-  void a_full_disk_is_told() {
+  void a_full_disk_is_reported() {
     var output =
         new ProcessOutput(
             new OutputStream() {

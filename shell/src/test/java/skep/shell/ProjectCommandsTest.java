@@ -69,7 +69,7 @@ final class ProjectCommandsTest {
   }
 
   @Test
-  void orphans_stay_until_asked_for_and_other_profiles_are_no_orphans() throws IOException {
+  void orphans_stay_until_asked_for_and_other_profiles_are_not_orphans() throws IOException {
     var start = "name: orphans\nservices:\n  a: {image: registry.test/a}\n";
     var tool = "  tool: {image: registry.test/a, profiles: [tools]}\n";
     project("up --profile tools", start + tool + "  b: {image: registry.test/a}").exits(0);

@@ -100,9 +100,9 @@ public final class Run implements Pacer, NodeEntry {
     run.isRealTime = api instanceof ClientApi;
     var console =
         new Console(run.stream(run.out), run.stream(run.err), isTerminal, environment, keyboard);
-    var session =
+    var context =
         new CommandContext(console, api, run, () -> run.started.add("daemon"), run, () -> "1.2.3");
-    run.exit = new Shell(table, session).run(ShellWords.split(line));
+    run.exit = new Shell(table, context).run(ShellWords.split(line));
     return run;
   }
 
@@ -115,7 +115,7 @@ public final class Run implements Pacer, NodeEntry {
   }
 
   /// For tests of a part of a command; the output is discarded.
-  public static CommandContext session(Map<String, String> environment) {
+  public static CommandContext context(Map<String, String> environment) {
     var run = new Run();
     var console =
         new Console(

@@ -216,10 +216,10 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
     var swarm = new SampleSwarm();
     var json = JsonText.write(Value.of(HOSTILE)).replace("\\", "\\\\").replace("\"", "");
     swarm.api.rewriting(
-        (call, answer) ->
+        (call, response) ->
             call.contains("dryRun=1")
                 ? "{\"Changes\":[],\"Causes\":[]}"
-                : OWN_TEXT.matcher(answer).replaceAll("\"$1\":\"$2" + json + "\""));
+                : OWN_TEXT.matcher(response).replaceAll("\"$1\":\"$2" + json + "\""));
     return swarm;
   }
 
@@ -267,8 +267,8 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
 
   @Override
   public int run(List<String> words, Console console) {
-    var session = new CommandContext(console, api, new Standing(), () -> {}, this, () -> "1.2.3");
-    return new Shell(Commands.table(), session).run(words);
+    var context = new CommandContext(console, api, new Standing(), () -> {}, this, () -> "1.2.3");
+    return new Shell(Commands.table(), context).run(words);
   }
 
   @Override

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An operator who has made a swarm names hosts to `bootstrap` again. Nobody listens on their
-/// ports, so nothing comes of it but what is said.
+/// ports, so nothing comes of it but the output.
 class SecondSwarmTest {
   private static final String KNOWN =
       """

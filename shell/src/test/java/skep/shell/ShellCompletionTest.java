@@ -26,20 +26,20 @@ class ShellCompletionTest {
   @Test
   void tab_offers_names_whatever_start_the_system_gives_for_the_process() throws Exception {
     var started = ProcessHandle.current().info().startInstant().orElseThrow();
-    long patience = Duration.between(started, Instant.now()).toMillis();
+    long timeoutMs = Duration.between(started, Instant.now()).toMillis();
     var socket = directory.resolve("s");
     try (var daemon = new FakeDaemon(socket)) {
       daemon.answer("/nodes", ModelJson.write(List.of(Views.node("m1", "ready"))));
       daemon.delay(Duration.ofMillis(50));
 
-      assertThat(complete(socket, patience, "node", "inspect", "")).contains("m1\t");
+      assertThat(complete(socket, timeoutMs, "node", "inspect", "")).contains("m1\t");
     }
   }
 
-  private static String complete(Path socket, long patience, String... words) {
+  private static String complete(Path socket, long timeoutMs, String... words) {
     var out = new ByteArrayOutputStream();
     var stream = new PrintStream(out, false, UTF_8);
-    var environment = Map.of("HOME", "/nowhere", "SKEP_COMPLETION_MS", String.valueOf(patience));
+    var environment = Map.of("HOME", "/nowhere", "SKEP_COMPLETION_MS", String.valueOf(timeoutMs));
     var console = new Console(stream, stream, false, environment, FakeKeyboard.NOBODY);
     var line = new ArrayList<>(List.of("__complete", "--"));
     line.addAll(List.of(words));

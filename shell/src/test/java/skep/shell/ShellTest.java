@@ -165,7 +165,7 @@ class ShellTest {
   }
 
   @Test
-  void a_flag_before_the_command_is_no_command() {
+  void a_flag_before_the_command_is_not_a_command() {
     Run.of(new FakeApi(), "--format yaml node ls")
         .exits(2)
         .complains(
@@ -185,7 +185,7 @@ class ShellTest {
   }
 
   @Test
-  void a_wait_that_is_no_time_is_refused_before_anything_is_done() {
+  void a_wait_that_is_not_a_time_is_refused_before_anything_is_done() {
     for (var line :
         List.of(
             "service create --name web --timeout never nginx",

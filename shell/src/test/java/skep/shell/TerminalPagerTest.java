@@ -73,7 +73,7 @@ class TerminalPagerTest {
   }
 
   @Test
-  void what_is_no_terminal_has_no_pager_and_cat_means_none() {
+  void there_is_no_pager_without_a_terminal_or_with_cat() {
     print(50, "cat > " + pages, false);
     print(50, "cat", true);
 

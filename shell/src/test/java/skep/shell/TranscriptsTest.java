@@ -20,8 +20,8 @@ import skep.text.ShellWords;
 
 /// What every command of the table prints for help, when it is called wrongly, where it shows
 /// something in each format, and where it changes the swarm when that is done and when it is
-/// refused: one file a command. With `-Dskep.rewrite=true` the test writes the files; the diff is
-/// to be looked at.
+/// refused: one file a command. With `-Dskep.rewrite=true` the test writes the files; review the
+/// diff.
 class TranscriptsTest {
   private static final Path FILES = Path.of("src/test/resources/transcripts");
   private static final List<String> FORMATS =
@@ -239,7 +239,9 @@ class TranscriptsTest {
             FakeKeyboard.NOBODY);
     int exit = swarm.run(ShellWords.split(line), console);
     var text = new StringBuilder("$ skep " + line + "\n").append(out.toString(UTF_8));
-    err.toString(UTF_8).lines().forEach(said -> text.append("! ").append(said).append('\n'));
+    err.toString(UTF_8)
+        .lines()
+        .forEach(errorLine -> text.append("! ").append(errorLine).append('\n'));
     return text.append("exit ").append(exit).append("\n\n").toString();
   }
 

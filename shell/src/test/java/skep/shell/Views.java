@@ -35,11 +35,11 @@ public final class Views {
   }
 
   public static SwarmView view(SwarmStatus status, ClusterObject... objects) {
-    return heard(SwarmView.UNKNOWN, status, objects);
+    return updated(SwarmView.UNKNOWN, status, objects);
   }
 
   /// The view after all objects were read again.
-  public static SwarmView heard(SwarmView before, SwarmStatus status, ClusterObject... objects) {
+  public static SwarmView updated(SwarmView before, SwarmStatus status, ClusterObject... objects) {
     var live = new DaemonConnection.Live("m1", Duration.ofMillis(8), "");
     return before.after(
         List.of(

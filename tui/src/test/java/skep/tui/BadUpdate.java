@@ -89,7 +89,7 @@ public final class BadUpdate {
     var settings = new DashModel.Settings(false, false, true, false, ZoneOffset.UTC);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW);
     model =
-        SampleSwarm.heard(
+        SampleSwarm.withNews(
             model,
             new SwarmNews.Observed(
                 SampleSwarm.status(),
@@ -107,7 +107,8 @@ public final class BadUpdate {
                 .of(NODES.get(i), NODES.get(i), List.of()));
       }
       model =
-          SampleSwarm.heard(model, new SwarmNews.Measured(new UsageReport(SampleSwarm.NOW, nodes)));
+          SampleSwarm.withNews(
+              model, new SwarmNews.Measured(new UsageReport(SampleSwarm.NOW, nodes)));
     }
     return model;
   }
@@ -134,7 +135,7 @@ public final class BadUpdate {
         SampleSwarm.after(model, new DashEvent.Ticked(SampleSwarm.NOW.plusSeconds(seconds)));
     var swarm = ticked.swarm();
     var live = new SwarmView.DaemonConnection.Live("m2", Duration.ofMillis(8), "");
-    return SampleSwarm.heard(
+    return SampleSwarm.withNews(
         ticked,
         new SwarmView.SwarmNews.Observed(
             swarm.status().orElseThrow(), swarm.ports(), swarm.routes(), swarm.problems(), live));

@@ -144,7 +144,7 @@ public final class SampleShop {
                "SizeBytes":41943040}]}]
             """);
     var live = new DaemonConnection.Live("m2", Duration.ofMillis(8), "");
-    return SampleSwarm.heard(
+    return SampleSwarm.withNews(
         model,
         new SwarmNews.Loaded(objects),
         new SwarmNews.Observed(SampleSwarm.status(), List.of(), routes, List.of(), live),

@@ -110,13 +110,13 @@ public final class SampleSwarm {
   public static DashModel dashboard(Size size, SwarmStatus status) {
     var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, NOW.minusSeconds(30));
-    model = heard(model, observed(status));
-    model = heard(model, new SwarmNews.Loaded(swarm()));
+    model = withNews(model, observed(status));
+    model = withNews(model, new SwarmNews.Loaded(swarm()));
     for (var change : past()) {
-      model = heard(model, new SwarmNews.Past(change, Optional.empty()));
+      model = withNews(model, new SwarmNews.Past(change, Optional.empty()));
     }
     for (int sample = 0; sample < 41; sample++) {
-      model = heard(model, measured(sample));
+      model = withNews(model, measured(sample));
     }
     model = after(model, new DashEvent.Ticked(NOW.minusSeconds(3)));
     var born = task(task("web", 4), "n4", TaskState.STARTING, "");
@@ -128,13 +128,14 @@ public final class SampleSwarm {
     return DashUpdate.update(model, event).model();
   }
 
-  /// The dashboard after something was heard of the swarm.
-  public static DashModel heard(DashModel model, SwarmNews... news) {
-    return after(model, new DashEvent.Heard(model.swarm().after(List.of(news), model.now())));
+  /// The dashboard after news from the swarm.
+  public static DashModel withNews(DashModel model, SwarmNews... news) {
+    return after(
+        model, new DashEvent.SwarmChanged(model.swarm().after(List.of(news), model.now())));
   }
 
   public static DashModel changed(DashModel model, ObjectChange... changes) {
-    return heard(
+    return withNews(
         model,
         Stream.of(changes).map(change -> new SwarmNews.Changed(change)).toArray(SwarmNews[]::new));
   }
@@ -420,7 +421,7 @@ public final class SampleSwarm {
     return change(service(name, ServiceMode.replicated(1), "example/" + name + ":1", 0));
   }
 
-  /// The node of that number, not heard of any more.
+  /// The node of that number, which has stopped responding.
   public static ObjectChange down(int number) {
     var node =
         node(number)
@@ -499,7 +500,7 @@ public final class SampleSwarm {
         managers);
   }
 
-  /// @param last number of log entries behind, or of seconds since it was last heard
+  /// @param last number of log entries behind, or of seconds since the last contact
   private static SwarmStatus.Manager manager(
       String name, String role, boolean answers, long index, long last) {
     return new SwarmStatus.Manager(

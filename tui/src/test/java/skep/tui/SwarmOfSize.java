@@ -40,7 +40,7 @@ public final class SwarmOfSize {
     objects.add(ModelJson.read(Cluster.class, "{\"ID\":\"c\",\"Spec\":{\"Name\":\"prod\"}}"));
     var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW);
-    return SampleSwarm.heard(
+    return SampleSwarm.withNews(
         model,
         new SwarmNews.Observed(
             SampleSwarm.status(),

@@ -89,7 +89,7 @@ public final class CertificateEndpoints {
     }
     var made =
         new WebKey(new SecureRandom())
-            .authority(
+            .createCa(
                 state.cluster().map(Cluster::id).orElse(""), InstantSource.system().instant());
     return writes.submit(
         call,

@@ -147,7 +147,7 @@ class TaskLogsTest {
         .contains("n1 /local/logs {follow=0, match=refused|timeout, stderr=0, stdout=1, tasks=t1}");
     var wrong = api.handle(request("GET", "/skep/logs?stdout=1&match=(", "")).join();
     assertThat(wrong.status()).isEqualTo(400);
-    assertThat(wrong.text()).contains("'(' is no regular expression: Unclosed group");
+    assertThat(wrong.text()).contains("'(' is not a regular expression: Unclosed group");
   }
 
   @Test

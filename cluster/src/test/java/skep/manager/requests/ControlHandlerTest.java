@@ -698,7 +698,7 @@ class ControlHandlerTest {
     assertThatThrownBy(() -> metricsAt("0.0.0.0:9323"))
         .hasMessageContaining("port 9323 is published by service 'web'");
     assertThatThrownBy(() -> metricsAt("everywhere"))
-        .hasMessageContaining("\"everywhere\" is no IP address with a port");
+        .hasMessageContaining("\"everywhere\" is not an IP address with a port");
     metricsAt("0.0.0.0:9324");
     assertThat(draft.state().cluster().orElseThrow().spec().metricsAddress())
         .contains("0.0.0.0:9324");

@@ -33,7 +33,7 @@ import skep.pem.Pem;
 /// @param chainPem the certificate, then those of its issuers
 /// @param keyPem PKCS #8; a secret
 /// @param issuer for people
-/// @param renewalId by which an authority knows the certificate (RFC 9773); empty if it has none
+/// @param renewalId by which a CA knows the certificate (RFC 9773); empty if it has none
 public record WebCertificate(
     List<String> hosts,
     String chainPem,
@@ -45,7 +45,7 @@ public record WebCertificate(
   private static final int DNS_NAME = 2;
   private static final byte[] PROBE = {'s', 'k', 'e', 'p'};
 
-  /// Reads what a user or an authority gave.
+  /// Reads what a user or a CA gave.
   ///
   /// @param chainPem may hold other things, too, such as the key
   /// @throws CaException naming what is wrong with them

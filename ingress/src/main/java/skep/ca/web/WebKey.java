@@ -56,8 +56,8 @@ public record WebKey(SecureRandom random) {
   /// Clients' clocks may be behind.
   private static final Duration BACKDATE = Duration.ofHours(1);
 
-  /// Browsers refuse certificates of local authorities that last longer than 825 days.
-  private static final Duration LIFE = Duration.ofDays(90);
+  /// Browsers refuse certificates of local CAs that last longer than 825 days.
+  private static final Duration VALIDITY = Duration.ofDays(90);
 
   private static final Duration ROOT_LIFE = Duration.ofDays(10L * 365);
 
@@ -126,8 +126,8 @@ public record WebKey(SecureRandom random) {
     return read(List.of(signed(builder, key.getPrivate())), key.getPrivate());
   }
 
-  /// A new authority for names that are not public.
-  public WebAuthority authority(String swarmId, Instant now) {
+  /// A new CA for names that are not public.
+  public WebAuthority createCa(String swarmId, Instant now) {
     var key = generate();
     var subject =
         new X500NameBuilder()
@@ -150,13 +150,13 @@ public record WebKey(SecureRandom random) {
     return WebAuthority.of(now, Pem.write(List.of(root)), Pem.write(key.getPrivate()));
   }
 
-  /// A certificate of the swarm's own authority.
-  public WebCertificate issue(WebAuthority authority, String host, Instant now) throws CaException {
-    var root = Pem.certificates(authority.certificatePem()).getFirst();
+  /// A certificate of the swarm's own CA.
+  public WebCertificate issue(WebAuthority ca, String host, Instant now) throws CaException {
+    var root = Pem.certificates(ca.certificatePem()).getFirst();
     var key = generate();
     // By its encoding: clients compare the bytes.
     var ownName = X500Name.getInstance(root.getSubjectX500Principal().getEncoded());
-    var builder = builder(ownName, subject(host), key, now, LIFE);
+    var builder = builder(ownName, subject(host), key, now, VALIDITY);
     try {
       var ids = new JcaX509ExtensionUtils();
       builder
@@ -174,7 +174,7 @@ public record WebKey(SecureRandom random) {
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot build a certificate", e);
     }
-    var leaf = signed(builder, Pem.privateKey(authority.keyPem()));
+    var leaf = signed(builder, Pem.privateKey(ca.keyPem()));
     return read(List.of(leaf), key.getPrivate());
   }
 
@@ -184,12 +184,12 @@ public record WebKey(SecureRandom random) {
   }
 
   private X509v3CertificateBuilder builder(
-      X500Name issuer, X500Name subject, KeyPair key, Instant now, Duration life) {
+      X500Name issuer, X500Name subject, KeyPair key, Instant now, Duration validity) {
     return new JcaX509v3CertificateBuilder(
         issuer,
         new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS),
         Date.from(now.minus(BACKDATE)),
-        Date.from(now.plus(life)),
+        Date.from(now.plus(validity)),
         subject,
         key.getPublic());
   }

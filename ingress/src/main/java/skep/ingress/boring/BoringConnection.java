@@ -73,7 +73,7 @@ final class BoringConnection implements TlsConnection {
     return bytes > 0 ? bytes : outcome(bytes);
   }
 
-  /// @return {@link #END}, or 0 when the connection can go on later
+  /// @return {@link #END}, or 0 when the connection can continue later
   private int outcome(int result) throws TlsException {
     int error = SSL.getError(ssl, result);
     if (error == SSL.SSL_ERROR_WANT_READ) {

@@ -1,7 +1,7 @@
 package skep.ingress.http;
 
-/// A message that breaks the rules of HTTP, or a limit. Its connection cannot go on: where the next
-/// message begins is unknown.
+/// A message that breaks the rules of HTTP, or a limit. Its connection cannot continue: where the
+/// next message begins is unknown.
 public final class BadMessage extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -89,7 +89,7 @@ public final class ClientAddresses {
     return true;
   }
 
-  /// The address that a guard looks at; empty if the strategy finds none.
+  /// The address that a guard checks; empty if the strategy finds none.
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // a component of the guards
   public static String source(Optional<IpStrategy> strategy, RequestOrigin origin) {
     if (strategy.isEmpty()) {

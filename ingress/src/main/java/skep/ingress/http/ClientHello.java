@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param protocols of ALPN, in the client's order
 /// @param isVersion13 whether the client speaks TLS 1.3
 public record ClientHello(String host, List<String> protocols, boolean isVersion13) {
-  /// The protocol by which a certificate authority checks a name on port 443 (RFC 8737).
+  /// The protocol by which a CA checks a name on port 443 (RFC 8737).
   public static final String ACME = "acme-tls/1";
 
   /// Longest message that is read; browsers send up to 2 kB.
@@ -33,7 +33,7 @@ public record ClientHello(String host, List<String> protocols, boolean isVersion
     protocols = List.copyOf(protocols);
   }
 
-  /// Whether a certificate authority asks for proof that the host is ours.
+  /// Whether a CA asks for proof that the host is ours.
   public boolean isAcme() {
     return protocols.contains(ACME);
   }
@@ -85,7 +85,7 @@ public record ClientHello(String host, List<String> protocols, boolean isVersion
       size += there;
       at += RECORD_HEADER + record;
       if (size > 0 && joined[0] != CLIENT_HELLO) {
-        throw new Malformed("the first message is no ClientHello");
+        throw new Malformed("the first message is not a ClientHello");
       }
       if (size >= 4) {
         int wanted = 4 + number(joined, 1, 3);
@@ -137,7 +137,7 @@ public record ClientHello(String host, List<String> protocols, boolean isVersion
       var name = names.part(2).text();
       if (type == HOST_NAME) {
         if (!name.matches("[A-Za-z0-9._-]{1,254}")) {
-          throw new Malformed("the name of the host is none");
+          throw new Malformed("invalid server name");
         }
         var host = name.toLowerCase(Locale.ROOT);
         return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;

@@ -167,12 +167,12 @@ final class HeaderLines {
     int from = at[PARTS * i + VALUE];
     int to = at[PARTS * i + VALUE_END];
     if (from == to || to - from > 18) {
-      throw new BadMessage(400, "a Content-Length that is no length");
+      throw new BadMessage(400, "invalid Content-Length");
     }
     long length = 0;
     for (int digit = from; digit < to; digit++) {
       if (bytes[digit] < '0' || bytes[digit] > '9') {
-        throw new BadMessage(400, "a Content-Length that is no length");
+        throw new BadMessage(400, "invalid Content-Length");
       }
       length = 10 * length + bytes[digit] - '0';
     }

@@ -8,7 +8,7 @@ public final class MessageBody {
   /// Length of a body in chunks.
   public static final long CHUNKED = -1;
 
-  /// Length of an answer that ends with its connection.
+  /// Length of a response that ends with its connection.
   public static final long UNTIL_CLOSE = -2;
 
   /// Characters of a chunk's size and its extensions.

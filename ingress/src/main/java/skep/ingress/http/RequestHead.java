@@ -131,7 +131,7 @@ public final class RequestHead {
     return length;
   }
 
-  /// Whether the client reads bodies in chunks and informational answers.
+  /// Whether the client reads bodies in chunks and informational responses.
   public boolean isVersion11() {
     return isVersion11;
   }
@@ -156,7 +156,7 @@ public final class RequestHead {
     return length == 0 && !isUpgrade() && (method.equals("GET") || method.equals("HEAD"));
   }
 
-  /// Whether the answer has no body, whatever it says.
+  /// Whether the response has no body, whatever it says.
   public boolean isHead() {
     return method.equals("HEAD");
   }
@@ -432,7 +432,7 @@ public final class RequestHead {
       boolean isUsual = (c >= 'a' && c <= 'z') || (c >= '0' && c <= ':') || c == '.' || c == '-';
       isLowerCase &= isUsual;
       if (!isUsual && !Character.isLetter(c) && "_~[]%".indexOf(c) < 0) {
-        throw new BadMessage(400, "a Host that is no host name");
+        throw new BadMessage(400, "invalid Host header");
       }
     }
     var lower = isLowerCase ? name : name.toLowerCase(Locale.ROOT);

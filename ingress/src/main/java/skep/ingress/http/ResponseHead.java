@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/// The head of a task's answer. It is parsed strictly, after repairs by {@link SloppyHead} if it
+/// The head of a task's response. It is parsed strictly, after repairs by {@link SloppyHead} if it
 /// needs them, and the client gets a new head made from the parsed fields. Reusable for the next
-/// answer.
+/// response.
 public final class ResponseHead {
   /// Bytes of a task's head, first line included.
   public static final int BYTES_MAX = 48 * 1024;
@@ -95,7 +95,7 @@ public final class ResponseHead {
     return isKeptAlive;
   }
 
-  /// Whether the answer lasts until the client has enough. Such clients connect again by
+  /// Whether the response lasts until the client has enough. Such clients connect again by
   /// themselves.
   public boolean isEventStream() {
     return isEventStream;
@@ -103,7 +103,7 @@ public final class ResponseHead {
 
   /// Writes the head for the client.
   ///
-  /// @param isClosing whether the connection ends with this answer
+  /// @param isClosing whether the connection ends with this response
   /// @param added header lines of the route; an empty value removes one
   /// @param cookie value of `Set-Cookie`; empty: none
   public void write(
@@ -135,7 +135,7 @@ public final class ResponseHead {
     if (!cookie.isEmpty()) {
       to.add("Set-Cookie", cookie);
     }
-    // An answer to HEAD, and 304, say how long the body would be.
+    // A response to HEAD and a 304 state how long the body would be.
     if (lengthLine >= 0 && length != MessageBody.CHUNKED && status >= 200 && status != 204) {
       lines.copy(lengthLine, to);
     }
@@ -156,7 +156,7 @@ public final class ResponseHead {
     }
     boolean isReasonNext = i - from == 12 || (i - from > 12 && bytes[from + 12] == ' ');
     if (code < 100 || !isReasonNext || bytes[i] != '\r' || bytes[i + 1] != '\n') {
-      throw new BadMessage(502, "an answer that does not begin as HTTP/1.1 does");
+      throw new BadMessage(502, "invalid status line");
     }
     status = code;
     statusText.clear().bytes(bytes, from + 9, i);
@@ -177,16 +177,16 @@ public final class ResponseHead {
     for (int i = 0; i < lines.count(); i++) {
       switch (lines.known(i)) {
         case CONTENT_LENGTH -> {
-          long said = lines.length(i);
-          if (given >= 0 && said != given) {
-            throw new BadMessage(502, "an answer with two lengths");
+          long declared = lines.length(i);
+          if (given >= 0 && declared != given) {
+            throw new BadMessage(502, "a response with two lengths");
           }
-          given = said;
+          given = declared;
           lengthLine = i;
         }
         case TRANSFER_ENCODING -> {
           if (isChunked || !lines.isChunked(i)) {
-            throw new BadMessage(502, "an answer with a Transfer-Encoding other than chunked");
+            throw new BadMessage(502, "a response with a Transfer-Encoding other than chunked");
           }
           isChunked = true;
         }

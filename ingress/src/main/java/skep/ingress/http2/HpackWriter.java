@@ -44,7 +44,7 @@ final class HpackWriter implements LineReader {
     return this;
   }
 
-  /// The first field of an answer.
+  /// The first field of a response.
   HpackWriter status(int status) {
     encoded[length++] = STATUS;
     encoded[length++] = 3;

@@ -22,7 +22,7 @@ import skep.ingress.http.MessageBody;
 /// `ingress.http` then reads as strictly as that of any other client or task.
 final class Http2Head {
   /// Names and values of one head, and 32 bytes for each. A request that is longer than {@link
-  /// skep.ingress.http.RequestHead} allows, but not than this, gets an answer that says so.
+  /// skep.ingress.http.RequestHead} allows, but not than this, gets a response that says so.
   static final int BYTES_MAX = 48 * 1024;
 
   /// Faults in one head that end the connection. The decoder makes an exception for each, and one
@@ -48,7 +48,8 @@ final class Http2Head {
 
   /// A malformed head is returned, and throws when it is written.
   ///
-  /// @throws Http2Violation when the connection cannot go on: both sides' tables differ from now on
+  /// @throws Http2Violation when the connection cannot continue: both sides' tables differ from now
+  ///   on
   static Http2Head decode(HpackDecoder decoder, byte[] bytes, int from, int to)
       throws Http2Violation {
     try {
@@ -83,7 +84,7 @@ final class Http2Head {
   /// @return length of the body, or {@link MessageBody#CHUNKED}
   long request(boolean isComplete, HeadWriter to) throws MalformedHead {
     if (!(decoded instanceof MetaData.Request request)) {
-      throw new MalformedHead("no request");
+      throw new MalformedHead("not a request");
     }
     var uri = request.getHttpURI();
     var asked = uri.getAuthority();
@@ -128,18 +129,18 @@ final class Http2Head {
     return text;
   }
 
-  /// The status of an answer.
+  /// The status of a response.
   int status() throws MalformedHead {
     int status = decoded instanceof MetaData.Response response ? response.getStatus() : 0;
     if (status < 100 || status > 999) {
-      throw new MalformedHead("no answer");
+      throw new MalformedHead("not a response");
     }
     return status;
   }
 
-  /// Writes it as an answer.
+  /// Writes it as a response.
   ///
-  /// @param isToHead whether the request was a HEAD, whose answer tells the length of no body
+  /// @param isToHead whether the request was a HEAD, whose response has a length but no body
   /// @return length of the body, or {@link MessageBody#CHUNKED}
   long response(boolean isComplete, boolean isToHead, HeadWriter to) throws MalformedHead {
     int code = status();
@@ -193,7 +194,7 @@ final class Http2Head {
         case HOST -> {} // written before
         case CONTENT_LENGTH -> {
           if (length >= 0 || !LENGTH.matcher(value).matches()) {
-            throw new MalformedHead("two lengths, or one that is no number");
+            throw new MalformedHead("duplicate or invalid content-length");
           }
           length = Long.parseLong(value);
           to.line(name, value);
@@ -207,7 +208,7 @@ final class Http2Head {
     return length < 0 ? unknown : length;
   }
 
-  /// A head that breaks the rules of HTTP; the connection goes on.
+  /// A head that breaks the rules of HTTP; the connection stays usable.
   static final class MalformedHead extends Exception {
     private static final long serialVersionUID = 1;
 

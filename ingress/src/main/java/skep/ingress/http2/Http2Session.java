@@ -20,7 +20,7 @@ public final class Http2Session {
   /// Streams that a client may have at a time.
   public static final int STREAMS_MAX = 100;
 
-  /// Payload of a frame. Nobody may refuse this size, and nobody is allowed a larger one.
+  /// Payload of a frame. Every peer must accept this size, and no larger one is offered.
   static final int FRAME_MAX = 16 * 1024;
 
   /// Data of all streams that may be on its way to here.
@@ -279,7 +279,7 @@ public final class Http2Session {
     }
   }
 
-  /// Takes no new streams. Those that are open go on.
+  /// Takes no new streams. Open ones continue.
   public void leave() {
     if (!isLeaving) {
       isLeaving = true;
@@ -395,7 +395,7 @@ public final class Http2Session {
       return stream;
     }
 
-    /// The stream ends, the connection goes on.
+    /// The stream ends, but the connection stays usable.
     private void malformed(int id, @Nullable Http2Stream stream) throws Http2Violation {
       excess("malformed messages");
       refuse(id, stream, Http2Error.PROTOCOL_ERROR);
@@ -410,7 +410,7 @@ public final class Http2Session {
         lastSeen = id;
         lastOfClient = isLeaving ? lastOfClient : id;
       }
-      // Heads that nobody wants, too: each changes the table of both sides.
+      // Unwanted heads are decoded too, because each changes the HPACK table.
       var head = Http2Head.decode(decoder, bytes, from, to);
       if (isNew) {
         begin(id, head, isLast);
@@ -423,7 +423,7 @@ public final class Http2Session {
         late(id, stream);
       } else {
         try {
-          stream.goOn(head, isLast);
+          stream.onHeaders(head, isLast);
           changed(stream);
         } catch (MalformedHead malformed) {
           malformed(id, stream);
@@ -454,7 +454,7 @@ public final class Http2Session {
     public void reset(int id, long error) throws Http2Violation {
       var stream = opened(id);
       if (stream != null && isClient && stream.isReceived()) {
-        stream.sendNoMore(); // the answer is complete without the rest of the request
+        stream.sendNoMore(); // the response is complete without the rest of the request
       } else if (stream != null) {
         stream.broken();
         changed(stream);

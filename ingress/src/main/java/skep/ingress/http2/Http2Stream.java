@@ -12,8 +12,8 @@ import skep.ingress.http.ResponseHead;
 import skep.ingress.http2.Http2Head.MalformedHead;
 import skep.model.Fields;
 
-/// One request and its answer on a connection of HTTP/2. Its owner reads and writes HTTP/1.1, as on
-/// a connection that ends with the answer.
+/// One request and its response on a connection of HTTP/2. Its owner reads and writes HTTP/1.1, as
+/// on a connection that ends with the response.
 public final class Http2Stream {
   /// Results of {@link #read} besides numbers of bytes.
   public static final int END = 0;
@@ -74,14 +74,14 @@ public final class Http2Stream {
     return id;
   }
 
-  /// Who is told of changes; null: nobody yet.
+  /// Notified of changes; null until one is set.
   public @Nullable Runnable listener() {
     return listener;
   }
 
-  /// @param told when there is more to read, room to write, or nothing more to expect
-  public void listen(Runnable told) {
-    listener = told;
+  /// @param callback when there is more to read, room to write, or nothing more to expect
+  public void listen(Runnable callback) {
+    listener = callback;
   }
 
   /// Whether the other side, or a broken rule, has ended the stream before its time.
@@ -103,15 +103,15 @@ public final class Http2Stream {
     begin(head.request(isLast, text), text, isLast);
   }
 
-  /// The head of an answer, or lines that follow a body.
-  void goOn(Http2Head head, boolean isLast) throws MalformedHead {
+  /// The head of a response, or the trailers.
+  void onHeaders(Http2Head head, boolean isLast) throws MalformedHead {
     if (!isHeadComplete) {
       var text = session.heads().text();
       long bodyLength = head.response(isLast, isToHead, text);
       if (head.status() >= 200) {
         begin(bodyLength, text, isLast);
       } else if (isLast) {
-        throw new MalformedHead("an informational answer that ends the stream");
+        throw new MalformedHead("an informational response that ends the stream");
       } else {
         addHead(text);
       }
@@ -263,7 +263,8 @@ public final class Http2Stream {
     }
   }
 
-  /// How many bytes of a body {@link #write} takes now. Without room the listener is told later.
+  /// How many bytes of a body {@link #write} takes now. Without room the listener is notified
+  /// later.
   public int room() {
     int room = session.room(this);
     if (room == 0) {
@@ -274,7 +275,8 @@ public final class Http2Stream {
 
   /// Sends a part of a message that is written as HTTP/1.1. A head has to be whole.
   ///
-  /// @return number of bytes that were taken; if not all, the listener is told when there is room
+  /// @return number of bytes that were taken; if not all, the listener is notified when there is
+  ///   room
   public int write(byte[] bytes, int from, int to) throws BadMessage {
     int at = from;
     while (at < to && !isSent && !isBroken) {
@@ -302,23 +304,23 @@ public final class Http2Stream {
       return size;
     }
     int size = heads.response(bytes, from, to, isToHead);
-    answer(heads.response(), Fields.map(null), "");
+    respond(heads.response(), Fields.map(null), "");
     return size;
   }
 
-  /// Sends the head of an answer that was read already; {@link #write} takes its body.
+  /// Sends the head of a response that was read already; {@link #write} takes its body.
   ///
   /// @param added and `cookie` as for {@link ResponseHead#write}
   /// @return bytes of the head
-  public int answer(ResponseHead answer, SortedMap<String, String> added, String cookie) {
+  public int respond(ResponseHead response, SortedMap<String, String> added, String cookie) {
     if (isBroken) {
       return 0;
     }
-    if (!answer.isInformational()) {
-      beginBody(answer.length());
+    if (!response.isInformational()) {
+      beginBody(response.length());
     }
-    var encoded = session.hpack().begin().status(answer.status());
-    answer.passOn(encoded, added, cookie);
+    var encoded = session.hpack().begin().status(response.status());
+    response.passOn(encoded, added, cookie);
     session.send(this, encoded, isSent);
     return encoded.length();
   }

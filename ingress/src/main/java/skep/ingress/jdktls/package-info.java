@@ -1,7 +1,7 @@
 /// TLS by the JDK, for platforms without a native library.
 ///
 /// What belongs here: an `SSLEngine` behind the port `ingress.tls`. The daemon's JVM runs without
-/// the compiler that knows the processor's AES instructions, so large answers cost much CPU.
+/// the compiler that knows the processor's AES instructions, so large responses cost much CPU.
 @NullMarked
 package skep.ingress.jdktls;
 

@@ -8,7 +8,7 @@ final class Attempts {
   /// No deadline.
   static final long NEVER = Long.MAX_VALUE;
 
-  /// If a timeout is handled this late, the whole host was probably busy, and a task's answer may
+  /// If a timeout is handled this late, the whole host was probably busy, and a task's response may
   /// have been delayed too.
   private static final long LATE_NANOS = 100_000_000;
 

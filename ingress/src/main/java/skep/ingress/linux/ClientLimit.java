@@ -14,7 +14,7 @@ final class ClientLimit {
 
   private final int max;
   private final ConcurrentHashMap<String, Integer> open = new ConcurrentHashMap<>();
-  private final AtomicLong toldNanos = new AtomicLong(System.nanoTime() - SILENT_NANOS);
+  private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - SILENT_NANOS);
 
   ClientLimit(int max) {
     this.max = max;
@@ -27,8 +27,8 @@ final class ClientLimit {
     }
     closed(address);
     long now = System.nanoTime();
-    long told = toldNanos.get();
-    if (now - told >= SILENT_NANOS && toldNanos.compareAndSet(told, now)) {
+    long logged = loggedNanos.get();
+    if (now - logged >= SILENT_NANOS && loggedNanos.compareAndSet(logged, now)) {
       LOG.log(
           Level.WARNING,
           () ->

@@ -9,7 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
 /// Receives and sends datagrams together with the local address that they were sent to, in one
-/// `struct msghdr` per loop. A node has many addresses, and most clients ignore an answer from
+/// `struct msghdr` per loop. A node has many addresses, and most clients ignore a response from
 /// another one. Loop thread only.
 final class Datagrams {
   /// Size of a `struct msghdr`.
@@ -29,7 +29,7 @@ final class Datagrams {
   /// A client and the local address that it sends to. Equal for equal ones.
   ///
   /// @param address the bytes of a `struct sockaddr`
-  /// @param control the bytes of a control message that sends the answer from the same local
+  /// @param control the bytes of a control message that sends the response from the same local
   ///   address
   record Client(ByteBuffer address, ByteBuffer control) {}
 

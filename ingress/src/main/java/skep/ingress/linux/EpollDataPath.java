@@ -32,7 +32,7 @@ final class EpollDataPath implements DataPath {
   private final Sockets sockets;
   private final OpenPorts<EpollListener> ports;
   private final HttpListeners http;
-  private long refusalsTold;
+  private long refusalsLogged;
   private boolean isClosed;
 
   EpollDataPath(DataPathSettings settings, long memoryBytes, ListeningSockets listening) {
@@ -100,7 +100,7 @@ final class EpollDataPath implements DataPath {
   /// files was reached.
   private AppliedTable withRefusals(AppliedTable applied, IngressTable table) {
     long refusals = budget.refusals();
-    if (refusals == refusalsTold || table.isEmpty()) {
+    if (refusals == refusalsLogged || table.isEmpty()) {
       return applied;
     }
     var problems = new ArrayList<>(applied.problems());
@@ -110,8 +110,8 @@ final class EpollDataPath implements DataPath {
                 ? PublishedPort.tcp(table.httpPorts().plain())
                 : table.routes().getFirst().published(),
             PortProblem.Kind.TOO_MANY_FILES,
-            "%d connections were refused: %s".formatted(refusals - refusalsTold, budget)));
-    refusalsTold = refusals;
+            "%d connections were refused: %s".formatted(refusals - refusalsLogged, budget)));
+    refusalsLogged = refusals;
     return new AppliedTable(applied.version(), problems);
   }
 

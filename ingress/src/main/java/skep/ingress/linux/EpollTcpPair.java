@@ -25,7 +25,7 @@ final class EpollTcpPair implements Attempt.Dialing {
   private Optional<ProxyEnd> client = Optional.empty();
   private Optional<Taken> taken = Optional.empty();
   private byte[] request = Repeatable.none();
-  private boolean isAnythingSaid;
+  private boolean hasTraffic;
   private boolean isHandedOn;
   private boolean isClosed;
 
@@ -117,9 +117,9 @@ final class EpollTcpPair implements Attempt.Dialing {
   }
 
   /// Called when `bytes` were read from one side into the loop's buffer and will be forwarded.
-  void heard(ProxyEnd from, int bytes) {
-    boolean isRequest = !isAnythingSaid && client.isPresent() && from == client.get();
-    isAnythingSaid = true;
+  void onRead(ProxyEnd from, int bytes) {
+    boolean isRequest = !hasTraffic && client.isPresent() && from == client.get();
+    hasTraffic = true;
     request = isRequest ? repeatable(bytes) : Repeatable.none();
   }
 
@@ -190,7 +190,7 @@ final class EpollTcpPair implements Attempt.Dialing {
   }
 
   private boolean isRepeatable() {
-    return isAnythingSaid
+    return hasTraffic
         ? request.length > 0
         : !isHandedOn && client.isPresent() && !client.get().isEnded();
   }

@@ -158,7 +158,7 @@ final class Exchange {
   /// The task's connection can be read or written.
   void taskReady(HttpTask from) {
     if (isBodyRefused || from.flush()) {
-      client.goOn();
+      client.resume();
     } else {
       notSent(from);
     }
@@ -166,7 +166,7 @@ final class Exchange {
 
   /// The task's connection is broken, but what it sent before is still there to be read.
   void readRest() {
-    client.goOn();
+    client.resume();
   }
 
   /// The task has closed, or reset, its connection before the end of its response.
@@ -179,7 +179,7 @@ final class Exchange {
     if ((isRepeatable || !isSent) && repeatsLeft-- > 0) {
       connector.reconnect();
     } else {
-      fail(502, "the task closed the connection without an answer");
+      fail(502, "the task closed the connection without a response");
       client.resumeLater();
     }
   }
@@ -366,7 +366,7 @@ final class Exchange {
             ? responseBody.take(from, begin, end)
             : responseBody.take(end - begin);
     if (client.stream instanceof Http2ByteStream stream) {
-      countOut(by, stream.answer(response, spec.responseHeaders(), cookie));
+      countOut(by, stream.respond(response, spec.responseHeaders(), cookie));
     } else {
       response.write(writer, client.isLast(), spec.responseHeaders(), cookie);
     }

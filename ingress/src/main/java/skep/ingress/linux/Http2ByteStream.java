@@ -26,10 +26,10 @@ final class Http2ByteStream implements ClientStream {
     end.ready(stream.isBroken() ? events | Libc.EPOLLHUP : events);
   }
 
-  /// See {@link Http2Stream#answer}.
-  int answer(ResponseHead head, SortedMap<String, String> added, String cookie) {
+  /// See {@link Http2Stream#respond}.
+  int respond(ResponseHead head, SortedMap<String, String> added, String cookie) {
     connection.soon();
-    return stream.answer(head, added, cookie);
+    return stream.respond(head, added, cookie);
   }
 
   @Override

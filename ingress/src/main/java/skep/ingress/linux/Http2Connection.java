@@ -14,7 +14,7 @@ abstract class Http2Connection extends HttpEnd {
   /// once would reset the connection and take the reason from it.
   private static final long LAST_BYTES_NANOS = 2_000_000_000L;
 
-  /// How often all streams may go on before other connections get their turn.
+  /// How often all streams may run before other connections get their turn.
   private static final int TURNS = 16;
 
   final Http2Session session;
@@ -25,7 +25,7 @@ abstract class Http2Connection extends HttpEnd {
   private boolean isOver;
   private boolean isOutputEnded;
 
-  /// Goes on with a connection whose first bytes were read already.
+  /// Takes over a connection whose first bytes were read already.
   Http2Connection(HttpEnd before) {
     super(before);
     this.session = Http2Session.server(http.heads());
@@ -52,19 +52,19 @@ abstract class Http2Connection extends HttpEnd {
   void soon() {
     if (!isServing && !isWaitingAgain && !isClosed()) {
       isWaitingAgain = true;
-      loop.again(this::resume);
+      loop.again(this::nextTurn);
     }
   }
 
-  private void resume() {
+  private void nextTurn() {
     isWaitingAgain = false;
     if (!isClosed()) {
-      goOn();
+      resume();
     }
   }
 
   @Override
-  void goOn() {
+  void resume() {
     if (!flush()) {
       end(true);
       return;
@@ -123,9 +123,9 @@ abstract class Http2Connection extends HttpEnd {
     return true;
   }
 
-  /// Lets streams go on, and sends what they have written.
+  /// Resumes the streams, and sends what they have written.
   ///
-  /// @return whether one of them may go on again
+  /// @return whether one of them can make more progress
   private boolean serve() {
     isServing = true;
     for (var next = session.next(); next.isPresent(); next = session.next()) {
@@ -188,7 +188,7 @@ abstract class Http2Connection extends HttpEnd {
   }
 
   @Override
-  void look(long now) {
+  void checkTimeouts(long now) {
     if (isOver || session.isIdle()) {
       session.trim();
       recount();

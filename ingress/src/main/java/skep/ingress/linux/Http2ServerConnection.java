@@ -15,10 +15,10 @@ final class Http2ServerConnection extends Http2Connection {
     this.peer = peer;
   }
 
-  /// Goes on with a connection whose first bytes are those of HTTP/2.
+  /// Takes over a connection whose first bytes are those of HTTP/2.
   static void takeOver(ServerConnection before, RequestOrigin peer) {
     var client = new Http2ServerConnection(before, peer);
-    client.goOn();
+    client.resume();
     if (!client.isClosed() && !client.isWatched() && !client.watch()) {
       client.end(true);
     }

@@ -74,13 +74,13 @@ abstract class HttpEnd implements ReadyHandler {
   }
 
   /// Called from time to time for clients.
-  void look(long now) {}
+  void checkTimeouts(long now) {}
 
   /// The node stops: a client is told to connect again.
   void leave() {}
 
   /// More may have been received, or there is room to send more.
-  abstract void goOn();
+  abstract void resume();
 
   /// Nothing can be sent any more, because the connection was reset or closed by both sides.
   ///
@@ -141,7 +141,7 @@ abstract class HttpEnd implements ReadyHandler {
     if ((events & (Libc.EPOLLERR | Libc.EPOLLHUP)) != 0) {
       broken(isEnded);
     } else {
-      goOn();
+      resume();
     }
     recount();
   }
@@ -158,7 +158,7 @@ abstract class HttpEnd implements ReadyHandler {
     return !isEnded && (isReadable || stream.hasMore());
   }
 
-  /// Looks at the socket with the next {@link #receive}, though epoll has not reported anything.
+  /// Reads the socket with the next {@link #receive}, though epoll has not reported anything.
   final void expectMore() {
     isReadable = true;
   }
@@ -258,7 +258,7 @@ abstract class HttpEnd implements ReadyHandler {
   /// Sends a message after the loop has read from all ready sockets. A send runs much of the kernel
   /// and wakes the receiver, so the next message would be parsed with cold processor caches.
   ///
-  /// @param message is not copied; {@link #goOn} sends it, and sees a failure
+  /// @param message is not copied; {@link #resume} sends it, and sees a failure
   final void sendAtEndOfTurn(byte[] message) {
     out = message;
     outFrom = 0;

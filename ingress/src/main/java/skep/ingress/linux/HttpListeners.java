@@ -21,12 +21,12 @@ import skep.ingress.tls.HostCertificates;
 /// The ports on which a data path answers HTTP routes. They are open while there are routes, unless
 /// a service publishes them itself. For one thread at a time.
 final class HttpListeners {
-  private static final long LAST_ANSWERS_NANOS = 2_000_000_000;
+  private static final long LAST_RESPONSES_NANOS = 2_000_000_000;
 
   /// For clients of all ports that have just connected, or send their next request at this moment.
   private static final long LAST_REQUESTS_NANOS = 500_000_000;
 
-  private static final long LOOK_NANOS = 10_000_000;
+  private static final long POLL_NANOS = 10_000_000;
 
   private final Loops loops;
   private final Sockets sockets;
@@ -80,12 +80,12 @@ final class HttpListeners {
     loops.settle();
   }
 
-  /// Accepts no more connections, and waits a moment for the last requests and their answers.
+  /// Accepts no more connections, and waits a moment for the last requests and their responses.
   void close() {
     stopAccepting();
     long begun = System.nanoTime();
     while (isNeeded(System.nanoTime() - begun) && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
     routes.close();
   }
@@ -93,7 +93,7 @@ final class HttpListeners {
   private boolean isNeeded(long nanos) {
     boolean hasClients = loops.all().stream().anyMatch(loop -> loop.load() > 0);
     return (hasClients && nanos < LAST_REQUESTS_NANOS)
-        || (routes.isAwaited() && nanos < LAST_ANSWERS_NANOS);
+        || (routes.isAwaited() && nanos < LAST_RESPONSES_NANOS);
   }
 
   private Optional<PortProblem> serve(

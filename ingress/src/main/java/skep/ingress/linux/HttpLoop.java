@@ -25,7 +25,7 @@ final class HttpLoop {
   /// The same for a request that cannot be sent twice.
   private static final long FRESH_NANOS = 1_000_000_000;
 
-  private static final long LOOK_NANOS = 500_000_000;
+  private static final long CHECK_INTERVAL_NANOS = 500_000_000;
 
   private final EpollLoop loop;
   private final ServedRoutes routes;
@@ -35,7 +35,7 @@ final class HttpLoop {
   private final ArrayList<HttpEnd> clients = new ArrayList<>();
   private final IdentityHashMap<Target, ArrayDeque<HttpTask>> idle = new IdentityHashMap<>();
   private final IdentityHashMap<Target, List<Http2Task>> shared = new IdentityHashMap<>();
-  private boolean isLooking;
+  private boolean isCheckScheduled;
   private boolean isLeaving;
   private @Nullable HeadEncoder heads;
   private byte[] exchanged = HttpEnd.NOTHING;
@@ -98,7 +98,7 @@ final class HttpLoop {
     client.place = clients.size();
     clients.add(client);
     loop.addLoad(1);
-    lookLater();
+    scheduleCheck();
   }
 
   void remove(HttpEnd client) {
@@ -114,7 +114,7 @@ final class HttpLoop {
   void rest(HttpTask task) {
     task.idleSinceNanos = loop.nowNanos();
     idle.computeIfAbsent(task.target(), _ -> new ArrayDeque<>()).addFirst(task);
-    lookLater();
+    scheduleCheck();
   }
 
   /// An idle connection to `target`.
@@ -169,7 +169,7 @@ final class HttpLoop {
     }
   }
 
-  /// Tells clients to connect again, with their next answer.
+  /// Tells clients to connect again, with their next response.
   void leave() {
     isLeaving = true;
     for (var client : clients.toArray(HttpEnd[]::new)) {
@@ -181,19 +181,19 @@ final class HttpLoop {
     return isLeaving;
   }
 
-  private void lookLater() {
-    if (!isLooking) {
-      isLooking = true;
-      loop.schedule(LOOK_NANOS, this::look);
+  private void scheduleCheck() {
+    if (!isCheckScheduled) {
+      isCheckScheduled = true;
+      loop.schedule(CHECK_INTERVAL_NANOS, this::checkTimeouts);
     }
   }
 
   /// Ends what has waited too long.
-  private void look() {
-    isLooking = false;
+  private void checkTimeouts() {
+    isCheckScheduled = false;
     long now = loop.nowNanos();
     for (var client : clients.toArray(HttpEnd[]::new)) {
-      client.look(now);
+      client.checkTimeouts(now);
     }
     idle.values()
         .removeIf(
@@ -204,7 +204,7 @@ final class HttpLoop {
               return waiting.isEmpty();
             });
     if (!clients.isEmpty() || !idle.isEmpty()) {
-      lookLater();
+      scheduleCheck();
     }
   }
 

@@ -26,20 +26,20 @@ final class HttpTask extends HttpEnd {
     return target;
   }
 
-  /// Serves `next` from now on; null: nobody.
+  /// Serves `next` from now on; null for no exchange.
   void serve(@Nullable Exchange next) {
     exchange = next;
   }
 
-  /// Whether the task has closed the idle connection, which epoll may not have said yet. A task
-  /// says nothing without being asked, so data is the end, too.
+  /// Whether the task has closed the idle connection, which epoll may not have reported yet. A task
+  /// sends nothing without a request, so data is the end, too.
   boolean hasEnded() {
     expectMore();
     return receive(1) != 0 || isEnded();
   }
 
   @Override
-  void goOn() {
+  void resume() {
     if (exchange != null) {
       exchange.taskReady(this);
     } else if (hasEnded()) {
@@ -51,7 +51,7 @@ final class HttpTask extends HttpEnd {
   @Override
   void broken(boolean isReadToEnd) {
     if (exchange == null) {
-      goOn();
+      resume();
     } else if (isReadToEnd) {
       exchange.taskBroke();
     } else {

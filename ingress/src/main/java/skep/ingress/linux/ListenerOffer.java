@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import skep.ingress.linux.Syscalls.Errno;
 
-/// A Unix socket that sends copies of a process's listening sockets to whoever connects: one packet
-/// for each, then the end. Releases hand their ports to each other by it, so this must not change.
+/// A Unix socket that sends copies of a process's listening sockets to each client: one packet for
+/// each, then the end. Releases hand their ports to each other by it, so this must not change.
 public final class ListenerOffer implements AutoCloseable {
   private final int fd;
   private boolean isClosed;

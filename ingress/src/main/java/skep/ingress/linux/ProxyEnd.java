@@ -236,7 +236,7 @@ final class ProxyEnd implements ReadyHandler {
       // The socket is empty, and epoll reports new data; only an end was reported already.
       isReadable = isEndNear;
     }
-    pair.heard(this, bytes);
+    pair.onRead(this, bytes);
     long sent = other().isWritable ? sys.send(other().fd, buffer, bytes) : Errno.EAGAIN;
     if (sent < 0 && sent != Errno.EAGAIN) {
       pair.broke(other());

@@ -96,7 +96,7 @@ final class ServerConnection extends HttpEnd {
     http.add(this);
     // Usually the client sends first. Epoll reports whatever arrived in between.
     expectMore();
-    goOn();
+    resume();
   }
 
   /// Counts the connection for its address; false if that has too many. A trusted proxy brings
@@ -111,12 +111,12 @@ final class ServerConnection extends HttpEnd {
   }
 
   @Override
-  void look(long now) {
+  void checkTimeouts(long now) {
     if (deadlineNanos != 0 && now - deadlineNanos > 0) {
       if (state == State.HEAD && unused() > 0) {
         isLast = true;
         respond(OwnResponse.refusal(408, "the request did not arrive in time"));
-        goOn();
+        resume();
       } else {
         end(state == State.EXCHANGE);
       }
@@ -170,7 +170,7 @@ final class ServerConnection extends HttpEnd {
   }
 
   @Override
-  void goOn() {
+  void resume() {
     if (!isClosed()) {
       advance();
       recount();
@@ -212,7 +212,7 @@ final class ServerConnection extends HttpEnd {
       }
       isLast = true;
       respond(OwnResponse.refusal(bad.status(), String.valueOf(bad.getMessage())));
-      goOn();
+      resume();
     }
   }
 
@@ -223,7 +223,7 @@ final class ServerConnection extends HttpEnd {
       loop.again(
           () -> {
             isResumeQueued = false;
-            goOn();
+            resume();
           });
     }
   }

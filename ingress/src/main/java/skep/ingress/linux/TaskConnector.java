@@ -119,13 +119,13 @@ final class TaskConnector implements Attempt.Dialing {
       var shared = http.share(target, fd, ticket);
       exchange.sendRequest(shared.begin());
       shared.ready(events);
-      client.goOn();
+      client.resume();
       return;
     }
     var connection = new HttpTask(http, target, fd, ticket);
     exchange.sendRequest(connection);
     if ((events & ~Libc.EPOLLOUT) == 0) {
-      client.goOn();
+      client.resume();
     } else if (!connection.isClosed()) {
       connection.ready(events);
     }

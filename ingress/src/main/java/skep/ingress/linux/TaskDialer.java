@@ -37,7 +37,7 @@ final class TaskDialer {
     this.client = new SocketAddress(loop.sys().allocate(SocketAddress.MAX_BYTES));
   }
 
-  /// Connects for a client; `dialing` gets the result later if the answer is WAITING.
+  /// Connects for a client; `dialing` gets the result later if the response is WAITING.
   Begun dial(Target target, ServedPort port, int clientFd, Attempt.Dialing dialing) {
     int fd = socket(target);
     if (fd < 0) {

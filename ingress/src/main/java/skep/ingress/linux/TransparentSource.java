@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// Connections from this node with a client's address as their source (IP_TRANSPARENT), so that a
-/// task sees its client. Works for tasks on this node, whose answers return through it;
+/// task sees its client. Works for tasks on this node, whose responses return through it;
 /// `ingress.nft` sets the firewall mark that routes them to the proxy.
 final class TransparentSource {
   private TransparentSource() {}

@@ -22,7 +22,7 @@ final class PortableTcpPair {
   private final Supplier<Optional<PortableTcpListener.Dialled>> dial;
   private PortableTcpListener.Dialled task;
   private byte[] request = Repeatable.none();
-  private boolean isAnythingSaid;
+  private boolean hasTraffic;
   private boolean isHandedOn;
   private boolean isRequestOver;
   private boolean isBroken;
@@ -50,10 +50,10 @@ final class PortableTcpPair {
       task.close();
       return;
     }
-    var answers = Thread.ofVirtual().start(this::carryAnswers);
+    var responses = Thread.ofVirtual().start(this::carryResponses);
     carryRequests();
     try {
-      answers.join();
+      responses.join();
       client.close();
     } catch (IOException | InterruptedException e) {
       breakOff();
@@ -86,15 +86,15 @@ final class PortableTcpPair {
 
   /// Sends a request that may be sent twice, and keeps it; false if sending failed.
   private synchronized boolean tellAndKeep(byte[] piece) {
-    boolean isRepeatable = !isAnythingSaid && Repeatable.beginsWith(piece);
-    isAnythingSaid = true;
+    boolean isRepeatable = !hasTraffic && Repeatable.beginsWith(piece);
+    hasTraffic = true;
     request = isRepeatable ? piece : Repeatable.none();
     if (isRepeatable) {
       try {
         task.socket().getOutputStream().write(piece);
         port.carriedIn(task.target(), piece.length);
       } catch (IOException e) {
-        // The thread that waits for the answer notices, and tries another task.
+        // The thread that waits for the response notices, and tries another task.
         return true;
       }
     }
@@ -112,10 +112,10 @@ final class PortableTcpPair {
     }
   }
 
-  private void carryAnswers() {
+  private void carryResponses() {
     try {
       var out = client.getOutputStream();
-      while (!carryAnswer(out)) {
+      while (!carryResponse(out)) {
         if (!askElsewhere()) {
           client.shutdownOutput();
           return;
@@ -127,8 +127,8 @@ final class PortableTcpPair {
     }
   }
 
-  /// Forwards a task's answer to its end. False if the task closed without answering.
-  private boolean carryAnswer(OutputStream out) throws IOException {
+  /// Forwards a task's response to its end. False if the task closed without answering.
+  private boolean carryResponse(OutputStream out) throws IOException {
     var from = task();
     var buffer = new byte[BUFFER_BYTES];
     boolean isAnswered = false;
@@ -176,12 +176,12 @@ final class PortableTcpPair {
   }
 
   private synchronized boolean isRepeatable() {
-    return isAnythingSaid ? request.length > 0 : !isHandedOn && !isRequestOver;
+    return hasTraffic ? request.length > 0 : !isHandedOn && !isRequestOver;
   }
 
   private synchronized void keepNoRequest() {
     request = Repeatable.none();
-    isAnythingSaid = true;
+    hasTraffic = true;
   }
 
   /// Sends the PROXY header to the task.

@@ -16,8 +16,8 @@ import skep.ingress.Target;
 import skep.ingress.portable.PortableDataPath.PortableListener;
 
 /// A published UDP port. A client keeps its task as long as either sends something now and then,
-/// the task is in the table, and its socket reports no error. The system chooses the address of an
-/// answer, which on a node with several may differ from the one that the client used.
+/// the task is in the table, and its socket reports no error. The system chooses the address of a
+/// response, which on a node with several may differ from the one that the client used.
 final class PortableUdpListener implements PortableListener {
   private static final int MAX_DATAGRAM_BYTES = 64 * 1024;
 

@@ -15,7 +15,7 @@ import skep.model.RouteSpec.Match;
 ///
 /// @param version of the newest table
 /// @param nodes by node id, for nodes with a session
-/// @param outcomes of the routes that had requests lately
+/// @param outcomes of the routes that had recent requests
 public record IngressFacts(
     long version, SortedMap<String, NodeFacts> nodes, SortedMap<Match, RouteOutcomes> outcomes) {
 
@@ -71,9 +71,9 @@ public record IngressFacts(
   /// `active`.
   ///
   /// @param active requests that are not answered yet
-  /// @param answers number of answers by the first digit of their status, from 1 to 5
+  /// @param answers number of responses by the first digit of their status, from 1 to 5
   /// @param unanswered requests that no task answered
-  /// @param times number of answers that began within each of {@link #LIMITS_MILLIS}, and later
+  /// @param times number of responses that began within each of {@link #LIMITS_MILLIS}, and later
   /// @param totalMicros sum of these times; absent from nodes with an older version
   @Json
   public record RouteCounters(

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 /// sends, and sends what [#owes]. Encrypted data is in direct buffers, data in the clear in native
 /// memory. One thread at a time.
 ///
-/// After [#read] and [#end] the owner sends what the connection owes. That is how the handshake
-/// goes on, too.
+/// After [#read] and [#end] the owner sends what the connection owes. This also advances the
+/// handshake.
 public interface TlsConnection extends AutoCloseable {
   /// More than the largest record with what may have to be sent before it.
   int RECORD_BYTES = 20 * 1024;

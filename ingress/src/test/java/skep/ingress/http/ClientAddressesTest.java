@@ -43,7 +43,7 @@ class ClientAddressesTest {
           10.0.0.1 | F: 1.1.1.1, | unknown
           10.0.0.1 | F: 0.0.0.0/0 | unknown
           """)
-  void the_client_is_the_rightmost_entry_that_is_no_proxy(
+  void the_client_is_the_rightmost_entry_that_is_not_a_proxy(
       String peer, String headers, String client) throws BadMessage {
     assertThat(origin(peer, headers).address()).isEqualTo(client);
   }

@@ -37,7 +37,7 @@ class ClientHelloTest {
   }
 
   @Test
-  void knows_the_question_of_an_authority() throws Exception {
+  void recognizes_an_acme_challenge() throws Exception {
     var bytes = hello("app.example.com", "acme-tls/1");
 
     assertThat(ClientHello.read(bytes, bytes.length))
@@ -80,7 +80,7 @@ class ClientHelloTest {
           \\x16\\x02\\x00       | unknown version of TLS
           \\x16\\x03\\x01\\x00\\x00 | a TLS record of 0 bytes
           \\x16\\x03\\x01\\xff\\xff | a TLS record of 65535 bytes
-          \\x16\\x03\\x01\\x00\\x04\\x02\\x00\\x00\\x00 | the first message is no ClientHello
+          \\x16\\x03\\x01\\x00\\x04\\x02\\x00\\x00\\x00 | the first message is not a ClientHello
           \\x16\\x03\\x01\\x00\\x04\\x01\\x00\\x00\\x00 | a ClientHello that ends too early
           \\x16\\x03\\x01\\x00\\x04\\x01\\xff\\xff\\xff | a ClientHello of 16777219 bytes
           """)

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 
-/// What is taken for a request and for an answer, and what is refused because two programs could
+/// What is taken for a request and for a response, and what is refused because two programs could
 /// read it differently. In the tables `|` ends a line.
 class HttpMessagesTest {
   private static final RouteSpec ROUTE = RouteLabels.route("a.test", "80/http");
@@ -161,7 +161,7 @@ class HttpMessagesTest {
     "HTTP/1.1 200 O<0>K||,                                             false, 502",
     "HTTP/1.1 20 OK||,                                                 false, 502"
   })
-  void answers(String text, boolean isToHead, String expected) {
+  void responses(String text, boolean isToHead, String expected) {
     var whole = bytes(text);
     var head = new ResponseHead();
     String read;

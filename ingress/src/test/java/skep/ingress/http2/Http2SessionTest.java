@@ -105,7 +105,7 @@ class Http2SessionTest {
           GET  > HTTP/1.1 200 OK|Transfer-Encoding: chunked||2|ok|0|Grpc-Status: 0|B: c|| > HTTP/1.1 200 |Transfer-Encoding: chunked|Connection: close||2|ok|0|grpc-status: 0|b: c||
           GET  > HTTP/1.1 103 Early Hints|Link: x||HTTP/1.1 200 OK|Content-Length: 1||y > HTTP/1.1 103 |link: x||HTTP/1.1 200 |content-length: 1|Connection: close||y
           """)
-  void an_answer_arrives_as_it_was_sent(String method, String sent, String expected)
+  void a_response_arrives_as_it_was_sent(String method, String sent, String expected)
       throws Exception {
     var asked = ask(method + " / HTTP/1.1|Host: a||");
     write(requests.getFirst(), sent);
@@ -115,7 +115,7 @@ class Http2SessionTest {
   }
 
   @Test
-  void an_answer_that_lasts_until_its_end_has_one() throws Exception {
+  void a_response_that_lasts_until_its_end_has_one() throws Exception {
     var asked = ask("GET / HTTP/1.1|Host: a||");
     write(requests.getFirst(), "HTTP/1.1 200 OK||ok");
     requests.getFirst().end();
@@ -128,7 +128,7 @@ class Http2SessionTest {
   }
 
   @Test
-  void half_an_answer_is_not_taken_for_a_whole_one() throws Exception {
+  void half_a_response_is_not_taken_for_a_whole_one() throws Exception {
     var asked = ask("GET / HTTP/1.1|Host: a||");
     write(requests.getFirst(), "HTTP/1.1 200 OK|Content-Length: 5||ok");
     requests.getFirst().close();
@@ -410,8 +410,8 @@ class Http2SessionTest {
     assertThat(held).isBetween(100_000, 600_000);
   }
 
-  /// Whatever arrives: an answer, a refusal or the end of the connection, but no other exception
-  /// and no endless loop.
+  /// For any input: a response, a refusal or the end of the connection, but no other exception and
+  /// no endless loop.
   @Test
   void damaged_connections_never_surprise() throws Exception {
     var good = Http2Session.client(new HeadEncoder());

@@ -66,7 +66,7 @@ final class AttemptsTest {
   }
 
   @Test
-  void a_bug_outside_of_a_connection_is_told_to_the_owner() throws InterruptedException {
+  void a_bug_outside_of_a_connection_is_reported_to_the_owner() throws InterruptedException {
     var bug = new IllegalStateException("a bug");
     var turned = new CountDownLatch(1);
     var running =
@@ -85,7 +85,7 @@ final class AttemptsTest {
   }
 
   @Test
-  void a_task_that_is_looked_for_in_time_and_not_there_has_failed() {
+  void a_task_that_is_checked_in_time_and_not_there_has_failed() {
     dial();
 
     loop.attempts().expire(loop.attempts().deadlineNanos() + MILLI);

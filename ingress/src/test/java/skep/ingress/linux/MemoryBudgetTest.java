@@ -25,7 +25,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void the_oldest_progress_goes_first_and_a_trickle_is_no_progress() {
+  void the_oldest_progress_goes_first_and_a_trickle_is_not_progress() {
     var moving = open("moving", Kind.BLOCKED, 30);
     var trickling = open("trickling", Kind.BLOCKED, 30);
     open("stalled", Kind.BLOCKED, 30);

@@ -37,8 +37,8 @@ abstract class TlsContract {
   private static final String HOST = "app.example.com";
   private static final MemorySegment PLAIN = Arena.global().allocate(4_000);
   private static final WebKey KEYS = new WebKey(new SecureRandom());
-  private static final WebAuthority AUTHORITY =
-      KEYS.authority("swarm1", Instant.parse("2026-01-01T00:00:00Z"));
+  private static final WebAuthority CA =
+      KEYS.createCa("swarm1", Instant.parse("2026-01-01T00:00:00Z"));
 
   abstract TlsLibrary library();
 
@@ -172,7 +172,7 @@ abstract class TlsContract {
   }
 
   private TlsLibrary.TlsCertificate certificate() throws Exception {
-    var issued = KEYS.issue(AUTHORITY, HOST, Instant.now());
+    var issued = KEYS.issue(CA, HOST, Instant.now());
     return library().load(issued.chainPem(), issued.keyPem());
   }
 
@@ -256,7 +256,7 @@ abstract class TlsContract {
     }
   }
 
-  /// The JDK's client, which trusts the authority.
+  /// The JDK's client, which trusts the CA.
   private static final class Client {
     private final SSLEngine engine;
     private final ByteBuffer toServer;
@@ -275,7 +275,7 @@ abstract class TlsContract {
           "root",
           CertificateFactory.getInstance("X.509")
               .generateCertificate(
-                  new ByteArrayInputStream(AUTHORITY.certificatePem().getBytes(US_ASCII))));
+                  new ByteArrayInputStream(CA.certificatePem().getBytes(US_ASCII))));
       var trust = TrustManagerFactory.getInstance("PKIX");
       trust.init(trusted);
       var context = SSLContext.getInstance("TLS");

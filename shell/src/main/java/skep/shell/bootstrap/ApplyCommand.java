@@ -31,12 +31,12 @@ import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
 import skep.text.JsonText;
 
-/// `skep bootstrap apply`: looks, shows, asks once, does, and looks again from outside.
+/// `skep bootstrap apply`: inspects, shows the plan, asks once, applies and verifies from outside.
 final class ApplyCommand {
   private static final Duration WELL_LIMIT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(250);
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final Bootstrap bootstrap;
   private final SavedSwarm saved;
 
@@ -48,38 +48,38 @@ final class ApplyCommand {
 
   private boolean hasStarted;
 
-  ApplyCommand(CommandContext session, Bootstrap bootstrap) {
-    this(session, bootstrap, "", () -> {});
+  ApplyCommand(CommandContext context, Bootstrap bootstrap) {
+    this(context, bootstrap, "", () -> {});
   }
 
-  ApplyCommand(CommandContext session, Bootstrap bootstrap, String leaving, Runnable first) {
+  ApplyCommand(CommandContext context, Bootstrap bootstrap, String leaving, Runnable first) {
     this.leaving = leaving;
     this.first = first;
-    this.session = session;
+    this.context = context;
     this.bootstrap = bootstrap;
-    this.saved = new SavedSwarm(session, bootstrap);
+    this.saved = new SavedSwarm(context, bootstrap);
   }
 
-  static Exit run(CommandContext session, Arguments arguments) {
-    return run(session, arguments, KnownSwarms.of(session).wanted(session, arguments));
+  static Exit run(CommandContext context, Arguments arguments) {
+    return run(context, arguments, KnownSwarms.of(context).wanted(context, arguments));
   }
 
-  static Exit run(CommandContext session, Arguments arguments, Inventory inventory) {
-    try (var bootstrap = Bootstrap.of(session, arguments, inventory)) {
-      return new ApplyCommand(session, bootstrap).run(arguments.isOn("--dry-run"));
+  static Exit run(CommandContext context, Arguments arguments, Inventory inventory) {
+    try (var bootstrap = Bootstrap.of(context, arguments, inventory)) {
+      return new ApplyCommand(context, bootstrap).run(arguments.isOn("--dry-run"));
     }
   }
 
   Exit run(boolean isDry) {
-    var start = session.pacer().now();
-    bootstrap.look();
+    var start = context.pacer().now();
+    bootstrap.inspect();
     bootstrap.show();
     if (bootstrap.isBlocked()) {
       throw blocked();
     }
     var plan = plan();
     if (isDry) {
-      PlanText.print(session.console(), bootstrap, plan);
+      PlanText.print(context.console(), bootstrap, plan);
       return Exit.OK;
     }
     boolean isNewKey = !HostProbe.newKeys(bootstrap.sights()).isEmpty();
@@ -118,7 +118,7 @@ final class ApplyCommand {
     }
     var names = away.stream().map(HostReport::name).collect(Collectors.joining(" "));
     boolean isFounding = plan.steps().stream().anyMatch(step -> step.work() instanceof Work.Found);
-    if (isFounding && KnownSwarms.of(session).isKnown(bootstrap.inventory().cluster())) {
+    if (isFounding && KnownSwarms.of(context).isKnown(bootstrap.inventory().cluster())) {
       throw new UserError(
           Exit.CONFLICT,
           "no host that answers is in the swarm %s, but %s may be; nothing was changed"
@@ -135,7 +135,7 @@ final class ApplyCommand {
     }
     var safe = plan.withoutRolls(Set.copyOf(managers));
     if (safe.steps().size() < plan.steps().size()) {
-      session.warn(
+      context.warn(
           "note: no manager is restarted into another version while %s is away: the quorum needs each of them"
               .formatted(names));
     }
@@ -153,7 +153,7 @@ final class ApplyCommand {
               .isPresent();
       if (isManager) {
         try {
-          if (!new SwarmOverSsh().health(bootstrap.looking().host(sight.name())).isWritable()) {
+          if (!new SwarmOverSsh().health(bootstrap.probe().host(sight.name())).isWritable()) {
             throw new UserError(
                 Exit.NO_LEADER,
                 "the managers have no quorum without " + away + "; nothing was changed",
@@ -171,14 +171,14 @@ final class ApplyCommand {
   private Exit ended() {
     var away = bootstrap.away().stream().filter(host -> !host.name().equals(leaving)).toList();
     for (var sight : away) {
-      session.warn(
+      context.warn(
           "error: %s was left out: %s"
               .formatted(sight.name(), sight.trouble().map(HostReport.Trouble::text).orElse("")));
     }
     if (away.isEmpty()) {
       return Exit.OK;
     }
-    session.warn(
+    context.warn(
         "hint:  the other hosts are done; when it is back: skep bootstrap apply; if it never"
             + " comes back: skep bootstrap replace "
             + away.getFirst().name()
@@ -190,7 +190,7 @@ final class ApplyCommand {
   /// To people.
   private void say(String text) {
     if (!bootstrap.isJson()) {
-      session.line(text);
+      context.line(text);
     }
   }
 
@@ -198,8 +198,8 @@ final class ApplyCommand {
   private void tell(
       SwarmAdmin.Health health, int changes, java.time.Instant start, Duration uploading) {
     if (bootstrap.isJson()) {
-      var took = Duration.between(start, session.pacer().now());
-      session.line(
+      var took = Duration.between(start, context.pacer().now());
+      context.line(
           JsonText.write(
               bootstrap
                   .json()
@@ -212,7 +212,7 @@ final class ApplyCommand {
 
   private UserError blocked() {
     if (bootstrap.isJson()) {
-      session.line(JsonText.write(bootstrap.json()));
+      context.line(JsonText.write(bootstrap.json()));
     }
     return hasStarted
         ? new UserError(
@@ -223,10 +223,10 @@ final class ApplyCommand {
   }
 
   private Exit carryOut(BootstrapPlan plan, java.time.Instant start) {
-    var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
+    var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
     try (var _ = saved.lock()) {
       var directory = saved.beginRun(bootstrap.inventory(), start);
-      if (!KnownSwarms.of(session).isKnown(bootstrap.inventory().cluster())) {
+      if (!KnownSwarms.of(context).isKnown(bootstrap.inventory().cluster())) {
         saved.save(bootstrap.inventory());
       }
       var journal =
@@ -247,7 +247,7 @@ final class ApplyCommand {
                   result.changeCount(),
                   since(start),
                   RunLines.seconds(
-                      Duration.between(start, session.pacer().now()).minus(lines.uploading())),
+                      Duration.between(start, context.pacer().now()).minus(lines.uploading())),
                   directory));
       if (plan.steps().stream().anyMatch(step -> step.work() instanceof Work.Found)) {
         say("Next: skep service create --name web --replicas 3 -p 80:80 nginx");
@@ -263,7 +263,7 @@ final class ApplyCommand {
 
   /// Makes or downloads the plan's runtimes. The plan changes if jlink fails.
   private BootstrapPlan withRuntimes(BootstrapPlan plan) {
-    var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
+    var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
     try {
       return bootstrap.files().prepare(plan, lines::say) ? plan : withRuntimes(replanned());
     } catch (HostException e) {
@@ -272,7 +272,7 @@ final class ApplyCommand {
   }
 
   private BootstrapPlan replanned() {
-    bootstrap.look();
+    bootstrap.inspect();
     if (bootstrap.isBlocked()) {
       bootstrap.showFaults();
       throw blocked();
@@ -300,7 +300,7 @@ final class ApplyCommand {
         .formatted(
             System.getProperty("user.name", "?"),
             ProcessHandle.current().pid(),
-            SavedSwarm.STAMP.format(session.pacer().now()));
+            SavedSwarm.STAMP.format(context.pacer().now()));
   }
 
   private RunContext context(Journal journal, RunLines lines) {
@@ -315,7 +315,7 @@ final class ApplyCommand {
                       sight.name(),
                       Addressing.of(sight.entry(), facts, network) + ":" + network.swarmPort()));
     }
-    var hosts = new TreeMap<>(bootstrap.looking().hosts());
+    var hosts = new TreeMap<>(bootstrap.probe().hosts());
     bootstrap.away().forEach(away -> hosts.remove(away.name()));
     return new RunContext(
         hosts,
@@ -328,7 +328,7 @@ final class ApplyCommand {
   }
 
   private Exit failed(Bootstrapper.Result result, Path directory) {
-    session.console().out().flush();
+    context.console().out().flush();
     var states = new LinkedHashMap<String, String>();
     for (var host : bootstrap.inventory().hosts()) {
       states.put(host.name(), "done");
@@ -336,13 +336,13 @@ final class ApplyCommand {
     bootstrap.away().forEach(host -> states.put(host.name(), "left out: it is away"));
     result.left().forEach(step -> states.put(step.host(), "not finished"));
     result.failures().forEach((host, e) -> states.put(host, "FAILED: " + e.text()));
-    states.forEach((host, state) -> session.warn(host + "  " + state));
+    states.forEach((host, state) -> context.warn(host + "  " + state));
     result
         .failures()
         .forEach(
             (host, e) -> {
               if (!e.hint().isEmpty()) {
-                session.warn("hint for " + host + ":  " + e.hint());
+                context.warn("hint for " + host + ":  " + e.hint());
               }
             });
     throw new UserError(
@@ -358,7 +358,7 @@ final class ApplyCommand {
   private SwarmAdmin.Health verified() {
     var unwell = new TreeMap<String, String>();
     try {
-      return new Wait(session.pacer(), WELL_LIMIT, POLL)
+      return new Wait(context.pacer(), WELL_LIMIT, POLL)
           .found(
               () -> healthy(unwell),
               () -> {
@@ -382,7 +382,7 @@ final class ApplyCommand {
     for (var sight : bootstrap.sights()) {
       if (!sight.isAway()) {
         try {
-          var health = new SwarmOverSsh().health(bootstrap.looking().host(sight.name()));
+          var health = new SwarmOverSsh().health(bootstrap.probe().host(sight.name()));
           healths.add(health);
           if (!health.isWholeBut(bootstrap.away().size())) {
             unwell.put(sight.name(), health.text());
@@ -398,6 +398,6 @@ final class ApplyCommand {
   }
 
   private String since(java.time.Instant start) {
-    return RunLines.seconds(Duration.between(start, session.pacer().now()));
+    return RunLines.seconds(Duration.between(start, context.pacer().now()));
   }
 }

@@ -35,14 +35,14 @@ import skep.text.Value;
 /// One call of a bootstrap command: the hosts it is about, what was found there, and the operator
 /// who is shown it and asked.
 final class Bootstrap implements AutoCloseable {
-  private final CommandContext session;
+  private final CommandContext context;
   private final Arguments arguments;
   private final Inventory inventory;
 
   /// Names of the hosts that may be changed.
   private final Set<String> chosen;
 
-  private final HostProbe looking;
+  private final HostProbe probe;
   private final ReleaseFiles files;
   private final ProgramJar jar;
   private List<HostReport> sights = List.of();
@@ -52,53 +52,53 @@ final class Bootstrap implements AutoCloseable {
   private boolean hasAgreed;
 
   private Bootstrap(
-      CommandContext session,
+      CommandContext context,
       Arguments arguments,
       Inventory inventory,
       Set<String> chosen,
-      HostProbe looking,
+      HostProbe probe,
       ProgramJar jar) {
-    this.session = session;
+    this.context = context;
     this.arguments = arguments;
     this.inventory = inventory;
     this.chosen = chosen;
-    this.looking = looking;
+    this.probe = probe;
     this.jar = jar;
-    this.files = releaseFiles(session, arguments, jar);
+    this.files = releaseFiles(context, arguments, jar);
   }
 
-  static Bootstrap of(CommandContext session, Arguments arguments, Inventory inventory) {
+  static Bootstrap of(CommandContext context, Arguments arguments, Inventory inventory) {
     var all = inventory.hosts().stream().map(HostEntry::name).collect(Collectors.toSet());
-    return of(session, arguments, inventory, all);
+    return of(context, arguments, inventory, all);
   }
 
-  /// @param chosen names of the hosts that may be changed; the others are only looked at
+  /// @param chosen names of the hosts that may be changed; the others are only inspected
   static Bootstrap of(
-      CommandContext session, Arguments arguments, Inventory inventory, Set<String> chosen) {
-    var secrets = new AskedSecrets(session.console(), HostsOptions.password(session, arguments));
-    var places = places(session);
+      CommandContext context, Arguments arguments, Inventory inventory, Set<String> chosen) {
+    var secrets = new AskedSecrets(context.console(), HostsOptions.password(context, arguments));
+    var places = places(context);
     var config =
         SshConfig.ofSystem(
             places.home(),
-            configured(session, arguments, inventory),
-            session.console().environment().getOrDefault("PATH", ""));
-    var looking =
+            configured(context, arguments, inventory),
+            context.console().environment().getOrDefault("PATH", ""));
+    var probe =
         new HostProbe(
             inventory,
-            new SshConnector(config, secrets, session.console().environment()),
+            new SshConnector(config, secrets, context.console().environment()),
             secrets,
             new SwarmOverSsh());
     return new Bootstrap(
-        session, arguments, inventory, chosen, looking, ProgramJar.of(arguments.text("--jar")));
+        context, arguments, inventory, chosen, probe, ProgramJar.of(arguments.text("--jar")));
   }
 
   /// A missing file is refused here: without it every host would look dead.
   private static Optional<Path> configured(
-      CommandContext session, Arguments arguments, Inventory inventory) {
-    var variable = session.console().environment().getOrDefault("SKEP_SSH_CONFIG", "");
+      CommandContext context, Arguments arguments, Inventory inventory) {
+    var variable = context.console().environment().getOrDefault("SKEP_SSH_CONFIG", "");
     var named =
         arguments.has("--ssh-config") || variable.isEmpty()
-            ? SshConfigFile.of(session, arguments, inventory)
+            ? SshConfigFile.of(context, arguments, inventory)
             : variable;
     var file = Optional.of(named).filter(path -> !path.isEmpty()).map(Path::of);
     if (file.isPresent() && !named.equals("none") && !Files.isReadable(file.get())) {
@@ -109,16 +109,16 @@ final class Bootstrap implements AutoCloseable {
     return file;
   }
 
-  private static UserDirectories places(CommandContext session) {
-    return UserDirectories.of(session.console().environment());
+  private static UserDirectories places(CommandContext context) {
+    return UserDirectories.of(context.console().environment());
   }
 
   private static ReleaseFiles releaseFiles(
-      CommandContext session, Arguments arguments, ProgramJar jar) {
+      CommandContext context, Arguments arguments, ProgramJar jar) {
     try {
-      var cache = places(session).cache().resolve("runtimes");
+      var cache = places(context).cache().resolve("runtimes");
       var files =
-          new ReleaseFiles(session.version(), jar.path(), cache, session.console().environment());
+          new ReleaseFiles(context.version(), jar.path(), cache, context.console().environment());
       for (var file : arguments.texts("--runtime")) {
         files.addRuntime(Path.of(file));
       }
@@ -144,8 +144,8 @@ final class Bootstrap implements AutoCloseable {
     return inventory;
   }
 
-  HostProbe looking() {
-    return looking;
+  HostProbe probe() {
+    return probe;
   }
 
   List<HostReport> sights() {
@@ -156,14 +156,14 @@ final class Bootstrap implements AutoCloseable {
     return files;
   }
 
-  /// Looks at all hosts, and asks first if a login takes a password and the key is new.
-  void look() {
-    var start = session.pacer().now();
+  /// Inspects all hosts, and asks first if a login takes a password and the key is new.
+  void inspect() {
+    var start = context.pacer().now();
     try {
-      sights = looking.look();
+      sights = probe.inspect();
       confirmKeys();
-      sights = looking.addressed(sights);
-      tries = looking.ports(sights);
+      sights = probe.addressed(sights);
+      tries = probe.ports(sights);
     } catch (HostException e) {
       throw failed(e);
     }
@@ -176,15 +176,15 @@ final class Bootstrap implements AutoCloseable {
     while (sights.stream().anyMatch(Bootstrap::isUnconfirmed)
         && asked.add(unconfirmed())
         && isAgreed(unconfirmed())) {
-      looking.trustNew();
-      sights = looking.completed(sights);
-      looking.storeKeys();
+      probe.trustNew();
+      sights = probe.completed(sights);
+      probe.storeKeys();
     }
   }
 
   /// Like {@link #see}, for commands that go on to act as root: new keys must be confirmed first.
   void seeConfirmed() throws HostException {
-    sights = looking.look();
+    sights = probe.inspect();
     var keys = String.join("  ", HostProbe.newKeys(sights));
     if (!keys.isEmpty()) {
       if (!isAgreed("New host keys: " + keys + "\nAre they theirs? [y/N] ")) {
@@ -193,33 +193,33 @@ final class Bootstrap implements AutoCloseable {
             "new host keys were not confirmed: " + keys + "; nothing was changed",
             "check them, then use --yes");
       }
-      looking.trustNew();
-      sights = looking.completed(sights);
+      probe.trustNew();
+      sights = probe.completed(sights);
     }
     confirmKeys();
   }
 
-  /// Looks at all hosts without trying their ports.
+  /// Inspects all hosts without trying their ports.
   void see() {
     try {
-      sights = looking.look();
+      sights = probe.inspect();
     } catch (HostException e) {
       throw failed(e);
     }
   }
 
-  /// Looks again where not everything was seen, now that the operator has said yes.
+  /// Completes the partial inspections, now that the operator has confirmed.
   void complete() {
-    var start = session.pacer().now();
+    var start = context.pacer().now();
     try {
       if (!HostProbe.newKeys(sights).isEmpty()) {
-        looking.trustNew();
+        probe.trustNew();
       }
       long members = members();
-      sights = looking.completed(sights);
+      sights = probe.completed(sights);
       if (members() != members) { // Their addresses were not known before.
-        sights = looking.addressed(sights);
-        tries = looking.ports(sights);
+        sights = probe.addressed(sights);
+        tries = probe.ports(sights);
       }
     } catch (HostException e) {
       throw failed(e);
@@ -248,7 +248,7 @@ final class Bootstrap implements AutoCloseable {
                 isEvenAllowed || arguments.isOn("--allow-even"),
                 chosen));
     faults.addAll(firewalls.notes());
-    took = Duration.between(start, session.pacer().now());
+    took = Duration.between(start, context.pacer().now());
   }
 
   private static boolean isUnconfirmed(HostReport sight) {
@@ -279,16 +279,16 @@ final class Bootstrap implements AutoCloseable {
     return hasAgreed;
   }
 
-  /// Whether the operator says yes; without a terminal nobody does, unless it was said beforehand.
+  /// Whether the operator confirms. Without a terminal, only a flag can confirm.
   private boolean isAgreed(String question) {
     if (arguments.isOn("--yes")) {
       return true;
     }
-    var keyboard = session.console().keyboard();
+    var keyboard = context.console().keyboard();
     if (!keyboard.isAttended()) {
       return false;
     }
-    session.console().out().flush();
+    context.console().out().flush();
     var answer = keyboard.line(question).strip();
     return answer.equals("y") || answer.equals("yes");
   }
@@ -299,7 +299,7 @@ final class Bootstrap implements AutoCloseable {
 
   /// The file given or remembered as ssh's configuration; empty: none.
   String sshConfig() {
-    return SshConfigFile.of(session, arguments, inventory);
+    return SshConfigFile.of(context, arguments, inventory);
   }
 
   boolean isJson() {
@@ -311,34 +311,34 @@ final class Bootstrap implements AutoCloseable {
     return PreflightText.json(sights, tries, faults);
   }
 
-  /// Shows what was found to people; programs are told once, at the end.
+  /// Shows the findings to people; programs get them once, at the end.
   void show() {
     if (isJson()) {
       return;
     }
-    session.line(
+    context.line(
         "Preflight  %d host%s  %s   (read-only, nothing changed yet)"
             .formatted(sights.size(), sights.size() == 1 ? "" : "s", RunLines.seconds(took)));
-    session
+    context
         .console()
         .out()
         .print(
             PreflightText.table(
-                sights, firewalls().relevant(tries), OutputFlags.width(session.console())));
-    session.console().out().print(PreflightText.faults(faults));
+                sights, firewalls().relevant(tries), OutputFlags.width(context.console())));
+    context.console().out().print(PreflightText.faults(faults));
     var keys = HostProbe.newKeys(sights);
-    if (!keys.isEmpty() && !looking.isNewTrusted()) {
-      session.line("New host keys: " + String.join("  ", keys) + "   (stored when you say yes)");
+    if (!keys.isEmpty() && !probe.isNewTrusted()) {
+      context.line("New host keys: " + String.join("  ", keys) + "   (stored when you say yes)");
     }
-    session.console().out().flush();
+    context.console().out().flush();
   }
 
   void showFaults() {
     if (isJson()) {
       return;
     }
-    session.console().out().print(PreflightText.faults(faults));
-    session.console().out().flush();
+    context.console().out().print(PreflightText.faults(faults));
+    context.console().out().flush();
   }
 
   /// Whether all hosts of the inventory may be changed.
@@ -367,7 +367,7 @@ final class Bootstrap implements AutoCloseable {
 
   @Override
   public void close() {
-    looking.close();
+    probe.close();
     jar.close();
   }
 }

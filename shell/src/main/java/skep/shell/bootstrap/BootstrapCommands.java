@@ -85,11 +85,11 @@ public final class BootstrapCommands {
                 HostsOptions.POOL_MASK)
             .examples("skep bootstrap init root@m1 root@m2 root@m3 >hosts.yaml")
             .runs(
-                (session, arguments) -> {
-                  session
+                (context, arguments) -> {
+                  context
                       .console()
                       .out()
-                      .print(InventoryText.of(HostsOptions.inventory(session, arguments)));
+                      .print(InventoryText.of(HostsOptions.inventory(context, arguments)));
                   return Exit.OK;
                 }),
         Command.of("bootstrap plan", "Print what apply would do")
@@ -148,8 +148,8 @@ public final class BootstrapCommands {
         Command.of("bootstrap schema", "Print the JSON Schema of inventory files, for editors")
             .examples("skep bootstrap schema >inventory.schema.json")
             .runs(
-                (session, _) -> {
-                  session.console().out().print(FactsScript.resource("inventory.schema.json"));
+                (context, _) -> {
+                  context.console().out().print(FactsScript.resource("inventory.schema.json"));
                   return Exit.OK;
                 }),
         Command.of(
@@ -186,51 +186,51 @@ public final class BootstrapCommands {
     return options;
   }
 
-  private static Exit runCheck(CommandContext session, Arguments arguments) {
+  private static Exit runCheck(CommandContext context, Arguments arguments) {
     try (var bootstrap =
-        Bootstrap.of(session, arguments, HostsOptions.inventory(session, arguments))) {
-      bootstrap.look();
+        Bootstrap.of(context, arguments, HostsOptions.inventory(context, arguments))) {
+      bootstrap.inspect();
       bootstrap.show();
       if (bootstrap.isJson()) {
-        session.line(JsonText.write(bootstrap.json()));
+        context.line(JsonText.write(bootstrap.json()));
       }
       return bootstrap.hasProblems() ? Exit.CONFLICT : Exit.OK;
     }
   }
 
-  private static Exit runPlan(CommandContext session, Arguments arguments) {
-    var inventory = KnownSwarms.of(session).wanted(session, arguments);
-    try (var bootstrap = Bootstrap.of(session, arguments, inventory)) {
-      bootstrap.look();
+  private static Exit runPlan(CommandContext context, Arguments arguments) {
+    var inventory = KnownSwarms.of(context).wanted(context, arguments);
+    try (var bootstrap = Bootstrap.of(context, arguments, inventory)) {
+      bootstrap.inspect();
       bootstrap.show();
       if (bootstrap.isBlocked()) {
         if (bootstrap.isJson()) {
-          session.line(JsonText.write(bootstrap.json()));
+          context.line(JsonText.write(bootstrap.json()));
         }
         return Exit.CONFLICT;
       }
       var plan = bootstrap.plan();
-      PlanText.print(session.console(), bootstrap, plan);
+      PlanText.print(context.console(), bootstrap, plan);
       return !plan.isEmpty() && arguments.isOn("--exit-code") ? Exit.CHANGES_PENDING : Exit.OK;
     }
   }
 
-  /// The run that was begun last on this machine. Everything is looked at again, so going on with
-  /// it is doing the same again: what is done is left alone.
+  /// The run that was begun last on this machine. Resuming repeats it: everything is inspected
+  /// again, and finished steps are skipped.
   static final class LastRun {
     private LastRun() {}
 
-    static Exit resume(CommandContext session, Arguments arguments) {
+    static Exit resume(CommandContext context, Arguments arguments) {
       if (arguments.has("--file")) {
-        return ApplyCommand.run(session, arguments);
+        return ApplyCommand.run(context, arguments);
       }
-      var inventory = HostsOptions.withFlags(inventory(session, arguments), arguments);
-      return ApplyCommand.run(session, arguments, inventory);
+      var inventory = HostsOptions.withFlags(inventory(context, arguments), arguments);
+      return ApplyCommand.run(context, arguments, inventory);
     }
 
-    private static Inventory inventory(CommandContext session, Arguments arguments) {
-      var runs = UserDirectories.of(session.console().environment()).state().resolve("runs");
-      var swarms = KnownSwarms.of(session);
+    private static Inventory inventory(CommandContext context, Arguments arguments) {
+      var runs = UserDirectories.of(context.console().environment()).state().resolve("runs");
+      var swarms = KnownSwarms.of(context);
       var cluster = arguments.text("--cluster");
       // Not the default context: a new swarm has none until its first run has succeeded.
       if (cluster.isEmpty() && swarms.isContextOverridden()) {
@@ -243,7 +243,7 @@ public final class BootstrapCommands {
               Exit.NOT_FOUND, "no run to go on with in " + runs, "see skep bootstrap apply --help");
         }
         var file = last.get().resolve("inventory.yaml");
-        session.warn("resuming " + last.get().getFileName());
+        context.warn("resuming " + last.get().getFileName());
         return InventoryReader.read(file.toString(), Files.readString(file), _ -> "");
       } catch (IOException | InventoryException e) {
         throw new UserError(
@@ -274,8 +274,8 @@ public final class BootstrapCommands {
   static final class AdoptCommand {
     private AdoptCommand() {}
 
-    static Exit run(CommandContext session, Arguments arguments) {
-      var all = KnownSwarms.of(session).wanted(session, arguments);
+    static Exit run(CommandContext context, Arguments arguments) {
+      var all = KnownSwarms.of(context).wanted(context, arguments);
       var inventory =
           new Inventory(
               all.cluster(),
@@ -285,8 +285,8 @@ public final class BootstrapCommands {
               new Inventory.Docker(false, all.docker().minMajor()),
               all.network(),
               all.hosts());
-      try (var bootstrap = Bootstrap.of(session, arguments, inventory)) {
-        var apply = new ApplyCommand(session, bootstrap);
+      try (var bootstrap = Bootstrap.of(context, arguments, inventory)) {
+        var apply = new ApplyCommand(context, bootstrap);
         var exit = apply.run(arguments.isOn("--dry-run"));
         var before = engines(bootstrap);
         bootstrap.see();
@@ -306,7 +306,7 @@ public final class BootstrapCommands {
           return exit;
         }
         int containers = before.values().stream().mapToInt(one -> one.foreign().size()).sum();
-        session.line(
+        context.line(
             "%d containers that were there are untouched, no Docker Engine was restarted"
                 .formatted(containers));
         return exit;
@@ -328,8 +328,8 @@ public final class BootstrapCommands {
   static final class MemberCommands {
     private MemberCommands() {}
 
-    static Exit add(CommandContext session, Arguments arguments) {
-      var known = KnownSwarms.of(session).target(arguments);
+    static Exit add(CommandContext context, Arguments arguments) {
+      var known = KnownSwarms.of(context).target(arguments);
       var wanted = with(known, arguments.positionals(), role(arguments), labels(arguments));
       var chosen =
           with(known.withHosts(List.of()), arguments.positionals(), Role.WORKER, new TreeMap<>())
@@ -339,8 +339,8 @@ public final class BootstrapCommands {
               .map(HostEntry::name)
               .collect(Collectors.toSet());
       var inventory = HostsOptions.withFlags(wanted, arguments);
-      try (var bootstrap = Bootstrap.of(session, arguments, inventory, chosen)) {
-        return new ApplyCommand(session, bootstrap).run(arguments.isOn("--dry-run"));
+      try (var bootstrap = Bootstrap.of(context, arguments, inventory, chosen)) {
+        return new ApplyCommand(context, bootstrap).run(arguments.isOn("--dry-run"));
       }
     }
 
@@ -369,8 +369,8 @@ public final class BootstrapCommands {
       return labels;
     }
 
-    static Exit replace(CommandContext session, Arguments arguments) {
-      var known = KnownSwarms.of(session).target(arguments);
+    static Exit replace(CommandContext context, Arguments arguments) {
+      var known = KnownSwarms.of(context).target(arguments);
       var name = arguments.positional(0);
       var old =
           known.hosts().stream()
@@ -392,8 +392,8 @@ public final class BootstrapCommands {
               .flatMap(host -> wanted.find(host).stream())
               .findFirst()
               .orElseThrow();
-      try (var bootstrap = Bootstrap.of(session, arguments, wanted, Set.of(newcomer.name()))) {
-        return new Replacement(session, bootstrap, old, newcomer, arguments.isOn("--move-volumes"))
+      try (var bootstrap = Bootstrap.of(context, arguments, wanted, Set.of(newcomer.name()))) {
+        return new Replacement(context, bootstrap, old, newcomer, arguments.isOn("--move-volumes"))
             .run(arguments.isOn("--dry-run"));
       }
     }

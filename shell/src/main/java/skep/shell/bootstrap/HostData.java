@@ -25,31 +25,31 @@ final class HostData {
   ///
   /// @param effects the lines to print
   static void warn(
-      CommandContext session,
+      CommandContext context,
       RemoteHost manager,
       String nodeId,
       String host,
       Function<NodeData, List<String>> effects) {
     var api = ApiOverSsh.client("its socket", manager);
     var lines = lines(path -> api.get(path.toString()).body(), nodeId, host, effects);
-    session.console().out().flush();
-    new VolumeClient(session).warn(lines);
+    context.console().out().flush();
+    new VolumeClient(context).warn(lines);
   }
 
   /// Moves volumes through a manager's own socket.
   ///
   /// @param target id of the new home; empty: the leader chooses
   static Evacuation evacuation(
-      CommandContext session, RemoteHost manager, String nodeId, String target) {
-    var api = new DaemonApi(ApiOverSsh.client("its socket", manager), session::warn);
+      CommandContext context, RemoteHost manager, String nodeId, String target) {
+    var api = new DaemonApi(ApiOverSsh.client("its socket", manager), context::warn);
     var remote =
         new CommandContext(
-            session.console(),
+            context.console(),
             api,
-            session.pacer(),
-            session.daemonStarter(),
-            session.nodeEntry(),
-            session.release());
+            context.pacer(),
+            context.daemonStarter(),
+            context.nodeEntry(),
+            context.release());
     return new Evacuation(remote, nodeId, target, List.of());
   }
 

@@ -27,8 +27,8 @@ import skep.bootstrap.ssh.SshHost;
 import skep.bootstrap.ssh.SshTarget;
 import skep.shell.context.AskedSecrets;
 
-/// Logs in to the hosts of an inventory and looks at them. A host whose key is new is looked at by
-/// its login's user, without any secret, until {@link #trustNew}.
+/// Logs in to the hosts of an inventory and inspects them. A host whose key is new is inspected as
+/// the login user, without any secret, until {@link #trustNew}.
 final class HostProbe implements AutoCloseable {
   private final Inventory inventory;
   private final SshConnector connector;
@@ -55,12 +55,14 @@ final class HostProbe implements AutoCloseable {
   }
 
   /// All hosts, in the inventory's order.
-  List<HostReport> look() throws HostException {
+  List<HostReport> inspect() throws HostException {
     return HostProber.each(
-        inventory.hosts().stream().<Callable<HostReport>>map(entry -> () -> look(entry)).toList());
+        inventory.hosts().stream()
+            .<Callable<HostReport>>map(entry -> () -> inspect(entry))
+            .toList());
   }
 
-  private HostReport look(HostEntry entry) {
+  private HostReport inspect(HostEntry entry) {
     try {
       var host = connected(entry);
       var sight =
@@ -71,7 +73,7 @@ final class HostProbe implements AutoCloseable {
               host.newKeys(),
               Optional.empty(),
               Optional.empty());
-      return look(sight, host);
+      return inspect(sight, host);
     } catch (HostException e) {
       return HostReport.unseen(entry, e);
     }
@@ -91,7 +93,7 @@ final class HostProbe implements AutoCloseable {
     return host;
   }
 
-  private HostReport look(HostReport sight, SshHost host) {
+  private HostReport inspect(HostReport sight, SshHost host) {
     try {
       var facts = probing.facts(host, false);
       boolean isTrusted = host.newKeys().isEmpty() || isNewTrusted;
@@ -158,7 +160,7 @@ final class HostProbe implements AutoCloseable {
     return probing.ports(inventory, sights, hosts());
   }
 
-  /// The operator has said yes to the new keys: they are stored, and secrets may be sent.
+  /// The operator has accepted the new keys: they are stored, and secrets may be sent.
   void trustNew() throws HostException {
     isNewTrusted = true;
     connector.trustNew();
@@ -183,12 +185,12 @@ final class HostProbe implements AutoCloseable {
     return isNewTrusted;
   }
 
-  /// Looks again at those of which not everything could be seen before.
+  /// Inspects again the hosts whose reports are incomplete.
   List<HostReport> completed(List<HostReport> sights) throws HostException {
     return HostProber.each(
         sights.stream()
             .<Callable<HostReport>>map(
-                sight -> () -> isComplete(sight) ? sight : look(sight.entry()))
+                sight -> () -> isComplete(sight) ? sight : inspect(sight.entry()))
             .toList());
   }
 

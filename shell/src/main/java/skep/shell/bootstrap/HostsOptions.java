@@ -73,9 +73,9 @@ final class HostsOptions {
   /// From host words, from a file, or from the file that an earlier run has saved.
   ///
   /// @throws UserError with every fault of it
-  static Inventory inventory(CommandContext session, Arguments arguments) {
+  static Inventory inventory(CommandContext context, Arguments arguments) {
     try {
-      return withFlags(read(session, arguments), arguments);
+      return withFlags(read(context, arguments), arguments);
     } catch (InventoryException e) {
       throw refused(e);
     }
@@ -119,13 +119,13 @@ final class HostsOptions {
         faults.size() == 1 ? "fix it" : "fix all " + faults.size());
   }
 
-  private static Inventory read(CommandContext session, Arguments arguments)
+  private static Inventory read(CommandContext context, Arguments arguments)
       throws InventoryException {
     var words = arguments.positionals();
     var cluster =
         arguments.has("--cluster")
             ? arguments.text("--cluster")
-            : words.isEmpty() ? KnownSwarms.of(session).nameInUse().orElse("skep") : "skep";
+            : words.isEmpty() ? KnownSwarms.of(context).nameInUse().orElse("skep") : "skep";
     if (arguments.has("--file") && !words.isEmpty()) {
       throw UserError.usage("hosts are given both by words and by --file", "use one of them");
     }
@@ -133,9 +133,9 @@ final class HostsOptions {
       return HostWords.inventory(cluster, words);
     }
     if (!arguments.has("--cluster") && !arguments.has("--file")) {
-      KnownSwarms.of(session).requireInUse(cluster);
+      KnownSwarms.of(context).requireInUse(cluster);
     }
-    var environment = session.console().environment();
+    var environment = context.console().environment();
     var saved = saved(UserDirectories.of(environment), cluster);
     var file = arguments.has("--file") ? Path.of(arguments.text("--file")) : saved;
     try {
@@ -172,9 +172,9 @@ final class HostsOptions {
   }
 
   /// The first line of standard input, if it is to be a password.
-  static Optional<char[]> password(CommandContext session, Arguments arguments) {
+  static Optional<char[]> password(CommandContext context, Arguments arguments) {
     return arguments.isOn("--password-stdin")
-        ? Optional.of(session.console().keyboard().piped().toCharArray())
+        ? Optional.of(context.console().keyboard().piped().toCharArray())
         : Optional.empty();
   }
 }

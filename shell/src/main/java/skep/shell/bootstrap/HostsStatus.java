@@ -17,18 +17,18 @@ import skep.text.Value;
 
 /// `skep bootstrap status`: what is on each host, and what the last run did there.
 final class HostsStatus {
-  private final CommandContext session;
+  private final CommandContext context;
   private final Bootstrap bootstrap;
 
-  private HostsStatus(CommandContext session, Bootstrap bootstrap) {
-    this.session = session;
+  private HostsStatus(CommandContext context, Bootstrap bootstrap) {
+    this.context = context;
     this.bootstrap = bootstrap;
   }
 
-  static Exit run(CommandContext session, Arguments arguments) {
+  static Exit run(CommandContext context, Arguments arguments) {
     try (var bootstrap =
-        Bootstrap.of(session, arguments, HostsOptions.inventory(session, arguments))) {
-      return new HostsStatus(session, bootstrap).run();
+        Bootstrap.of(context, arguments, HostsOptions.inventory(context, arguments))) {
+      return new HostsStatus(context, bootstrap).run();
     }
   }
 
@@ -38,13 +38,13 @@ final class HostsStatus {
     if (bootstrap.isJson()) {
       var hosts = Value.list(bootstrap.sights(), this::json);
       var document = Value.noFields().with("Hosts", hosts);
-      session.line(
+      context.line(
           JsonText.write(health.map(well -> document.with("Swarm", json(well))).orElse(document)));
     } else {
       var lines = new TextTable("HOST  SSH  DAEMON  VERSION  SWARM  INSTALLED  LAST STEP");
       bootstrap.sights().forEach(sight -> lines.row(line(sight)));
-      session.console().out().print(lines);
-      health.ifPresent(well -> session.line(well.text()));
+      context.console().out().print(lines);
+      health.ifPresent(well -> context.line(well.text()));
     }
     long silent = bootstrap.sights().stream().filter(sight -> sight.facts().isEmpty()).count();
     bootstrap
@@ -55,8 +55,8 @@ final class HostsStatus {
                     .trouble()
                     .ifPresent(
                         trouble -> {
-                          session.warn(" X " + sight.name() + " " + trouble.text());
-                          session.warn("     " + trouble.fix());
+                          context.warn(" X " + sight.name() + " " + trouble.text());
+                          context.warn("     " + trouble.fix());
                         }));
     if (silent == bootstrap.sights().size()) {
       return Exit.UNREACHABLE;
@@ -119,7 +119,7 @@ final class HostsStatus {
 
   private String lastStep(HostReport sight) {
     try {
-      var entries = UndoRunner.journal(bootstrap.looking().host(sight.name()));
+      var entries = UndoRunner.journal(bootstrap.probe().host(sight.name()));
       return entries.isEmpty() ? "-" : text(entries.getLast());
     } catch (HostException _) {
       return "?";
@@ -137,7 +137,7 @@ final class HostsStatus {
     for (var sight : bootstrap.sights()) {
       if (sight.facts().flatMap(facts -> facts.skep().membership()).isPresent()) {
         try {
-          var health = door.health(bootstrap.looking().host(sight.name()));
+          var health = door.health(bootstrap.probe().host(sight.name()));
           if (health.nodes() > 1) {
             return Optional.of(health);
           }

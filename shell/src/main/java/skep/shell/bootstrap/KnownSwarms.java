@@ -34,13 +34,13 @@ final class KnownSwarms {
   /// By name.
   private final TreeMap<String, Inventory> inventories = new TreeMap<>();
 
-  private KnownSwarms(CommandContext session) throws IOException {
-    var environment = session.console().environment();
+  private KnownSwarms(CommandContext context) throws IOException {
+    var environment = context.console().environment();
     this.places = UserDirectories.of(environment);
     this.contexts = new Contexts(places);
     // The place of a remote daemon is the name of its context, also after --context and `use`.
     this.inUse =
-        Optional.of(session.api().place())
+        Optional.of(context.api().place())
             .filter(contexts.names()::contains)
             .or(() -> Optional.of(environment.getOrDefault("SKEP_CONTEXT", "")))
             .filter(name -> !name.isEmpty())
@@ -51,9 +51,9 @@ final class KnownSwarms {
   }
 
   /// @throws UserError when the directory of contexts cannot be read
-  static KnownSwarms of(CommandContext session) {
+  static KnownSwarms of(CommandContext context) {
     try {
-      return new KnownSwarms(session);
+      return new KnownSwarms(context);
     } catch (IOException e) {
       throw new UserError(
           Exit.FAILED, "cannot read contexts: " + FileTrouble.reason(e), "see ~/.config/skep");
@@ -98,7 +98,7 @@ final class KnownSwarms {
       return inUse.isEmpty()
           ? List.of()
           : contexts.read(inUse.get()).stream()
-              .flatMap(context -> context.managers().stream())
+              .flatMap(saved -> saved.managers().stream())
               .filter(way -> way.url().startsWith("ssh://"))
               .map(Contexts.Way::host)
               .toList();
@@ -163,9 +163,9 @@ final class KnownSwarms {
   /// The inventory that `apply` is to bring about. Hosts that belong to a known swarm stand for all
   /// of it; new hosts are added to it if the operator says so.
   ///
-  /// @throws UserError when a second swarm would be founded that nobody has asked for
-  Inventory wanted(CommandContext session, Arguments arguments) {
-    var asked = HostsOptions.inventory(session, arguments);
+  /// @throws UserError when a second swarm would be founded unintentionally
+  Inventory wanted(CommandContext context, Arguments arguments) {
+    var asked = HostsOptions.inventory(context, arguments);
     boolean isFile = arguments.has("--file");
     if (arguments.positionals().isEmpty() && !isFile) {
       return asked;
@@ -185,7 +185,7 @@ final class KnownSwarms {
       }
     }
     var known = candidates.getFirst();
-    return isFile ? refuseFile(known) : joined(session, arguments, known, asked);
+    return isFile ? refuseFile(known) : joined(context, arguments, known, asked);
   }
 
   /// The swarm in use comes first.
@@ -217,7 +217,7 @@ final class KnownSwarms {
   }
 
   private static Inventory joined(
-      CommandContext session, Arguments arguments, Inventory known, Inventory asked) {
+      CommandContext context, Arguments arguments, Inventory known, Inventory asked) {
     var newcomers =
         asked.hosts().stream()
             .filter(host -> known.find(host).isEmpty())
@@ -234,7 +234,7 @@ final class KnownSwarms {
                 newcomers.size() == 1 ? "is" : "are",
                 known.cluster(),
                 known.hosts().stream().map(HostEntry::name).collect(Collectors.joining(" ")));
-    var keyboard = session.console().keyboard();
+    var keyboard = context.console().keyboard();
     if (!arguments.isOn("--yes") && keyboard.isAttended()) {
       var answer = keyboard.line(text + ". Add to it? [y/N] ").strip();
       if (answer.equals("y") || answer.equals("yes")) {
@@ -271,10 +271,10 @@ final class KnownSwarms {
   /// A context that was made by hand is not written over either.
   private void requireFree(Inventory asked) {
     try {
-      var context = contexts.read(asked.cluster());
+      var saved = contexts.read(asked.cluster());
       boolean isOther =
-          context.isPresent()
-              && context.get().managers().stream()
+          saved.isPresent()
+              && saved.get().managers().stream()
                   .noneMatch(
                       way ->
                           asked.hosts().stream()

@@ -20,7 +20,7 @@ import skep.text.Value;
 final class PlanText {
   private PlanText() {}
 
-  /// One line: what is done where, and what it comes to.
+  /// One line: what is done where, and the result.
   static String summary(BootstrapPlan plan, Inventory inventory) {
     var parts = new StringJoiner(" · ", "Plan: ", "");
     add(parts, plan, "docker.install", "install Docker on ");

@@ -30,7 +30,7 @@ public final class ProgramJar implements AutoCloseable {
   }
 
   /// @param given a path; empty: the program that runs
-  /// @throws UserError when it is no jar
+  /// @throws UserError when it is not a jar
   public static ProgramJar of(String given) {
     var name = given.isEmpty() ? System.getProperty("java.class.path", "") : given;
     if (given.isEmpty() && name.contains(File.pathSeparator)) {

@@ -27,27 +27,27 @@ import skep.view.Quorum;
 /// `skep bootstrap rm`: drains a host, removes its node, uninstalls skep and forgets the host. The
 /// inventory changes last, so the same command completes an interrupted run.
 final class RemoveCommand {
-  private final CommandContext session;
+  private final CommandContext context;
   private final Arguments arguments;
   private final Bootstrap bootstrap;
   private final HostReport host;
   private final List<HostReport> others;
   private final SwarmOverSsh swarm = new SwarmOverSsh();
 
-  private RemoveCommand(CommandContext session, Arguments arguments, Bootstrap bootstrap) {
-    this.session = session;
+  private RemoveCommand(CommandContext context, Arguments arguments, Bootstrap bootstrap) {
+    this.context = context;
     this.arguments = arguments;
     this.bootstrap = bootstrap;
     this.host = find(bootstrap, arguments.positional(0));
     this.others = bootstrap.sights().stream().filter(other -> !other.equals(host)).toList();
   }
 
-  static Exit run(CommandContext session, Arguments arguments) {
-    var inventory = HostsOptions.withFlags(KnownSwarms.of(session).target(arguments), arguments);
-    try (var bootstrap = Bootstrap.of(session, arguments, inventory);
-        var _ = new SavedSwarm(session, bootstrap).lock()) {
+  static Exit run(CommandContext context, Arguments arguments) {
+    var inventory = HostsOptions.withFlags(KnownSwarms.of(context).target(arguments), arguments);
+    try (var bootstrap = Bootstrap.of(context, arguments, inventory);
+        var _ = new SavedSwarm(context, bootstrap).lock()) {
       bootstrap.seeConfirmed();
-      return new RemoveCommand(session, arguments, bootstrap).run();
+      return new RemoveCommand(context, arguments, bootstrap).run();
     } catch (HostException e) {
       throw Bootstrap.failed(e);
     } catch (IOException e) {
@@ -118,7 +118,7 @@ final class RemoveCommand {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
     }
-    var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
+    var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
     if (node.isPresent()) {
       removeNode(manager, node.get(), lines);
     }
@@ -126,7 +126,7 @@ final class RemoveCommand {
         obstacle.isEmpty()
             && new UndoRunner(swarm, lines).undo(host.name(), connection(host), List.of());
     var remaining = remaining();
-    new SavedSwarm(session, bootstrap).shrinkTo(remaining);
+    new SavedSwarm(context, bootstrap).shrinkTo(remaining);
     say("removed " + host.name() + "; delete it from your own inventory file too, if you have one");
     printNotes(remaining);
     printJson(node, true, isUninstalled);
@@ -134,7 +134,7 @@ final class RemoveCommand {
   }
 
   private RemoteHost connection(HostReport report) {
-    return bootstrap.looking().host(report.name());
+    return bootstrap.probe().host(report.name());
   }
 
   /// A manager that stays and can change the swarm.
@@ -224,7 +224,7 @@ final class RemoveCommand {
           moves ->
               moves.plan().forEach(move -> say("  but first moves " + Evacuation.describe(move))));
       HostData.warn(
-          session,
+          context,
           manager,
           node.get().id(),
           host.name(),
@@ -234,7 +234,7 @@ final class RemoveCommand {
 
   private Optional<Evacuation> evacuation(RemoteHost manager, NodeRow node) {
     return arguments.isOn("--move-volumes")
-        ? Optional.of(HostData.evacuation(session, manager, node.id(), ""))
+        ? Optional.of(HostData.evacuation(context, manager, node.id(), ""))
         : Optional.empty();
   }
 
@@ -289,14 +289,14 @@ final class RemoveCommand {
 
   private void say(String text) {
     if (!bootstrap.isJson()) {
-      session.line(text);
-      session.console().out().flush();
+      context.line(text);
+      context.console().out().flush();
     }
   }
 
   private void printJson(Optional<NodeRow> node, boolean isRemoved, boolean isUninstalled) {
     if (bootstrap.isJson()) {
-      session.line(
+      context.line(
           JsonText.write(
               Value.noFields()
                   .with("Host", host.name())

@@ -22,7 +22,7 @@ import skep.view.NodeData;
 /// would raise the majority that the living ones have to make up. What is done already is left
 /// alone, so a run that was cut short is finished by the same line.
 final class Replacement {
-  private final CommandContext session;
+  private final CommandContext context;
   private final Bootstrap bootstrap;
   private final HostEntry old;
   private final HostEntry newcomer;
@@ -31,13 +31,13 @@ final class Replacement {
 
   /// @param newcomer the same host as `old` when that was reinstalled
   Replacement(
-      CommandContext session,
+      CommandContext context,
       Bootstrap bootstrap,
       HostEntry old,
       HostEntry newcomer,
       boolean movesVolumes) {
     this.movesVolumes = movesVolumes;
-    this.session = session;
+    this.context = context;
     this.bootstrap = bootstrap;
     this.old = old;
     this.newcomer = newcomer;
@@ -70,7 +70,7 @@ final class Replacement {
                 .formatted(old.name(), newcomer.name()));
     warnOfData();
     var apply =
-        new ApplyCommand(session, bootstrap, old.name(), isMember ? () -> {} : this::forget);
+        new ApplyCommand(context, bootstrap, old.name(), isMember ? () -> {} : this::forget);
     var exit = apply.run(isDry);
     if (isDry) {
       return exit;
@@ -83,9 +83,9 @@ final class Replacement {
             .filter(host -> isInPlace || !host.name().equals(old.name()))
             .toList();
     try {
-      new SavedSwarm(session, bootstrap).shrinkTo(bootstrap.inventory().withHosts(remaining));
+      new SavedSwarm(context, bootstrap).shrinkTo(bootstrap.inventory().withHosts(remaining));
     } catch (IOException e) {
-      session.warn("warning: inventory and context were not saved: " + e.getMessage());
+      context.warn("warning: inventory and context were not saved: " + e.getMessage());
     }
     say(newcomer.name() + " is in the place of " + (isInPlace ? "its old self" : old.name()));
     return exit;
@@ -98,10 +98,10 @@ final class Replacement {
       var nodeId = member.isPresent() ? member : deadNode().map(NodeRow::id);
       var manager =
           managers().isEmpty() && member.isPresent()
-              ? bootstrap.looking().host(old.name())
+              ? bootstrap.probe().host(old.name())
               : manager();
       nodeId.ifPresent(
-          id -> HostData.warn(session, manager, id, old.name(), data -> effects(manager, data)));
+          id -> HostData.warn(context, manager, id, old.name(), data -> effects(manager, data)));
     } catch (HostException | UserError _) {
       // The removal meets the same obstacle, and reports it before it changes anything.
     }
@@ -111,7 +111,7 @@ final class Replacement {
     if (!movesVolumes) {
       return data.removalEffects();
     }
-    var rest = HostData.evacuation(session, manager, data.nodeId(), "").remaining(data);
+    var rest = HostData.evacuation(context, manager, data.nodeId(), "").remaining(data);
     data.volumes().stream()
         .filter(volume -> !rest.volumes().contains(volume))
         .forEach(volume -> say("volume %s moves to %s".formatted(volume.name(), newcomer.name())));
@@ -121,7 +121,7 @@ final class Replacement {
   /// To people.
   private void say(String text) {
     if (!bootstrap.isJson()) {
-      session.line(text);
+      context.line(text);
     }
   }
 
@@ -144,7 +144,7 @@ final class Replacement {
     return bootstrap.sights().stream()
         .filter(sight -> !sight.name().equals(old.name()))
         .filter(sight -> membership(sight).filter(SwarmMembership::isManager).isPresent())
-        .map(sight -> (RemoteHost) bootstrap.looking().host(sight.name()))
+        .map(sight -> (RemoteHost) bootstrap.probe().host(sight.name()))
         .toList();
   }
 
@@ -175,7 +175,7 @@ final class Replacement {
       if (node.isPresent()) {
         requireAgreement();
         swarm.remove(manager(), node.get());
-        session.warn(old.name() + " was removed from the swarm");
+        context.warn(old.name() + " was removed from the swarm");
       }
     } catch (HostException e) {
       throw Bootstrap.failed(e);
@@ -233,11 +233,11 @@ final class Replacement {
     requireAgreement();
     bootstrap.see(); // the new host may be a manager now
     try {
-      var host = bootstrap.looking().host(old.name());
-      var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
+      var host = bootstrap.probe().host(old.name());
+      var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
       if (movesVolumes) {
-        var target = swarm.membership(bootstrap.looking().host(newcomer.name())).node();
-        HostData.evacuation(session, manager(), swarm.membership(host).node(), target).run();
+        var target = swarm.membership(bootstrap.probe().host(newcomer.name())).node();
+        HostData.evacuation(context, manager(), swarm.membership(host).node(), target).run();
       }
       if (isMember) {
         lines.say("draining " + old.name());

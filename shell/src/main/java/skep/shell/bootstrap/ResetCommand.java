@@ -22,26 +22,26 @@ import skep.view.NodeData;
 
 /// `skep bootstrap reset`: takes back what bootstrap has done on hosts, and only that.
 final class ResetCommand {
-  private final CommandContext session;
+  private final CommandContext context;
   private final Arguments arguments;
   private final Bootstrap bootstrap;
 
-  private ResetCommand(CommandContext session, Arguments arguments, Bootstrap bootstrap) {
-    this.session = session;
+  private ResetCommand(CommandContext context, Arguments arguments, Bootstrap bootstrap) {
+    this.context = context;
     this.arguments = arguments;
     this.bootstrap = bootstrap;
   }
 
-  static Exit run(CommandContext session, Arguments arguments) {
-    var inventory = HostsOptions.inventory(session, arguments);
+  static Exit run(CommandContext context, Arguments arguments) {
+    var inventory = HostsOptions.inventory(context, arguments);
     for (var name : arguments.texts("--host")) {
       if (inventory.hosts().stream().noneMatch(host -> host.name().equals(name))) {
         throw new UserError(
             Exit.NOT_FOUND, "no host " + name + " in the inventory", "see skep bootstrap status");
       }
     }
-    try (var bootstrap = Bootstrap.of(session, arguments, inventory)) {
-      return new ResetCommand(session, arguments, bootstrap).run();
+    try (var bootstrap = Bootstrap.of(context, arguments, inventory)) {
+      return new ResetCommand(context, arguments, bootstrap).run();
     }
   }
 
@@ -49,32 +49,32 @@ final class ResetCommand {
     bootstrap.see();
     var chosen = chosen();
     confirm(chosen);
-    var lines = new RunLines(session.console(), session.pacer(), bootstrap.isJson());
+    var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
     var undoing = new UndoRunner(new SwarmOverSsh(), lines);
     var failures = new TreeMap<String, HostException>();
     for (var host : chosen) {
       try {
         var trouble = sight(host).trouble();
-        if (trouble.isPresent() && !bootstrap.looking().hosts().containsKey(host.name())) {
+        if (trouble.isPresent() && !bootstrap.probe().hosts().containsKey(host.name())) {
           throw new HostException(
               trouble.get().reason(), trouble.get().text(), trouble.get().fix());
         }
         if (!undoing.undo(
-            host.name(), bootstrap.looking().host(host.name()), staying(host, chosen))) {
-          session.line(host.name() + "  nothing of skep's is there");
+            host.name(), bootstrap.probe().host(host.name()), staying(host, chosen))) {
+          context.line(host.name() + "  nothing of skep's is there");
         }
       } catch (HostException e) {
         failures.put(host.name(), e);
-        session.warn(host.name() + "  FAILED: " + e.text());
+        context.warn(host.name() + "  FAILED: " + e.text());
       }
     }
     if (failures.isEmpty() && chosen.size() == bootstrap.inventory().hosts().size()) {
       forgetContext();
     }
     if (failures.isEmpty()) {
-      session.line("reset " + names(chosen));
+      context.line("reset " + names(chosen));
       if (chosen.size() < bootstrap.inventory().hosts().size()) {
-        session.warn(
+        context.warn(
             "note: the next `bootstrap apply` installs skep there again; to forget a host:"
                 + " skep bootstrap rm "
                 + chosen.getFirst().name());
@@ -122,7 +122,7 @@ final class ResetCommand {
               .filter(membership -> membership.isMember() && membership.isManager())
               .isPresent();
       if (isMember && !host.equals(leaving) && !chosen.subList(0, turn).contains(host)) {
-        staying.add(bootstrap.looking().host(host.name()));
+        staying.add(bootstrap.probe().host(host.name()));
       }
     }
     return staying;
@@ -130,15 +130,15 @@ final class ResetCommand {
 
   private void confirm(List<HostEntry> chosen) {
     var cluster = bootstrap.inventory().cluster();
-    session.line(
+    context.line(
         "Resets %s: leaves the swarm, stops its containers, removes skep and its state"
             .formatted(names(chosen)));
     warnOfData(chosen);
     if (arguments.text("--confirm").equals(cluster)) {
       return;
     }
-    var keyboard = session.console().keyboard();
-    session.console().out().flush();
+    var keyboard = context.console().keyboard();
+    context.console().out().flush();
     if (arguments.has("--confirm") || !keyboard.isAttended()) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
@@ -162,13 +162,13 @@ final class ResetCommand {
       var membership = membership(host);
       if (manager.isPresent() && membership.isPresent()) {
         HostData.warn(
-            session,
-            bootstrap.looking().host(manager.get().name()),
+            context,
+            bootstrap.probe().host(manager.get().name()),
             membership.get().node(),
             host.name(),
             isWholeSwarm ? HostData::keptVolumes : NodeData::removalEffects);
       } else if (membership.isPresent()) {
-        session.warn(
+        context.warn(
             "warning: no manager can list the volumes on %s; they stay on the host"
                 .formatted(host.name()));
       }
@@ -191,14 +191,14 @@ final class ResetCommand {
     var inventory = bootstrap.inventory();
     var addresses = inventory.hosts().stream().map(HostEntry::address).toList();
     try {
-      var contexts = new Contexts(UserDirectories.of(session.console().environment()));
+      var contexts = new Contexts(UserDirectories.of(context.console().environment()));
       if (contexts.read(inventory.cluster()).stream()
-          .flatMap(context -> context.managers().stream())
+          .flatMap(saved -> saved.managers().stream())
           .allMatch(way -> addresses.contains(way.host()))) {
         contexts.remove(inventory.cluster());
       }
     } catch (IOException e) {
-      session.warn("warning: the context is still there: " + e.getMessage());
+      context.warn("warning: the context is still there: " + e.getMessage());
     }
   }
 }

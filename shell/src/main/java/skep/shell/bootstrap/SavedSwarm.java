@@ -26,15 +26,15 @@ final class SavedSwarm {
   static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final Bootstrap bootstrap;
   private final UserDirectories places;
   private final Contexts contexts;
 
-  SavedSwarm(CommandContext session, Bootstrap bootstrap) {
-    this.session = session;
+  SavedSwarm(CommandContext context, Bootstrap bootstrap) {
+    this.context = context;
     this.bootstrap = bootstrap;
-    this.places = UserDirectories.of(session.console().environment());
+    this.places = UserDirectories.of(context.console().environment());
     this.contexts = new Contexts(places);
   }
 
@@ -65,7 +65,7 @@ final class SavedSwarm {
 
   /// Forgets all other hosts, so that neither `apply` nor `resume` installs them again.
   void shrinkTo(Inventory inventory) throws IOException {
-    beginRun(inventory, session.pacer().now());
+    beginRun(inventory, context.pacer().now());
     contexts.write(context(inventory));
     write(inventory);
   }
@@ -76,12 +76,12 @@ final class SavedSwarm {
     save(inventory);
     try {
       if (contexts.read(inventory.cluster()).stream()
-          .flatMap(context -> context.managers().stream())
+          .flatMap(saved -> saved.managers().stream())
           .noneMatch(way -> way.config().equals(bootstrap.sshConfig()))) {
         saveContext(inventory);
       }
     } catch (IOException e) {
-      session.warn("warning: cannot read the context: " + FileTrouble.reason(e));
+      context.warn("warning: cannot read the context: " + FileTrouble.reason(e));
     }
   }
 
@@ -96,7 +96,7 @@ final class SavedSwarm {
     try {
       write(inventory);
     } catch (IOException e) {
-      session.warn("warning: cannot write " + file + ": " + FileTrouble.reason(e));
+      context.warn("warning: cannot write " + file + ": " + FileTrouble.reason(e));
     }
   }
 
@@ -109,22 +109,22 @@ final class SavedSwarm {
   /// A new one is used from now on; one that was there is not put before the one in use.
   private void saveContext(Inventory inventory) {
     try {
-      var context = context(inventory);
+      var saved = context(inventory);
       var before = contexts.inUse();
-      boolean isNew = contexts.read(context.name()).isEmpty();
-      contexts.write(context);
-      if (before.isEmpty() || (isNew && !before.get().equals(context.name()))) {
-        contexts.use(context.name());
+      boolean isNew = contexts.read(saved.name()).isEmpty();
+      contexts.write(saved);
+      if (before.isEmpty() || (isNew && !before.get().equals(saved.name()))) {
+        contexts.use(saved.name());
         say(
             "context %s is in use%s"
                 .formatted(
-                    context.name(),
+                    saved.name(),
                     before
                         .map(name -> ", not " + name + " any more: skep context use " + name)
                         .orElse("")));
       }
     } catch (IOException e) {
-      session.warn("warning: the context was not saved: " + e.getMessage());
+      context.warn("warning: the context was not saved: " + e.getMessage());
     }
   }
 
@@ -148,15 +148,15 @@ final class SavedSwarm {
 
   /// A context refuses unknown keys, so it pins a confirmed key that `known_hosts` cannot keep.
   private String pin(HostEntry host, Optional<Contexts.Context> before) {
-    var looking = bootstrap.looking();
+    var probe = bootstrap.probe();
     if (!host.hostKey().isEmpty()) {
       return host.hostKey();
     }
-    if (looking.hosts().containsKey(host.name())) {
-      return looking.host(host.name()).unstorableKey().orElse("");
+    if (probe.hosts().containsKey(host.name())) {
+      return probe.host(host.name()).unstorableKey().orElse("");
     }
     return before.stream()
-        .flatMap(context -> context.managers().stream())
+        .flatMap(saved -> saved.managers().stream())
         .filter(way -> way.host().equals(host.address()))
         .map(Contexts.Way::hostKey)
         .findFirst()
@@ -165,11 +165,11 @@ final class SavedSwarm {
 
   /// With what ssh's configuration says, unless the host was away.
   private String url(HostEntry host, HostEntry.Login login) {
-    var looking = bootstrap.looking();
-    var target = Optional.ofNullable(looking.hosts().get(host.name()));
-    var user = target.isPresent() ? looking.host(host.name()).target().user() : login.user();
-    int port = target.isPresent() ? looking.host(host.name()).target().port() : login.port();
-    var word = target.isPresent() ? looking.host(host.name()).target().word() : host.address();
+    var probe = bootstrap.probe();
+    var target = Optional.ofNullable(probe.hosts().get(host.name()));
+    var user = target.isPresent() ? probe.host(host.name()).target().user() : login.user();
+    int port = target.isPresent() ? probe.host(host.name()).target().port() : login.port();
+    var word = target.isPresent() ? probe.host(host.name()).target().word() : host.address();
     return "ssh://"
         + (user.isEmpty() ? "" : user + "@")
         + (word.contains(":") ? "[" + word + "]" : word)
@@ -178,7 +178,7 @@ final class SavedSwarm {
 
   private void say(String text) {
     if (!bootstrap.isJson()) {
-      session.line(text);
+      context.line(text);
     }
   }
 }

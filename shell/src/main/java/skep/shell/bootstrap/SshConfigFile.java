@@ -19,20 +19,20 @@ final class SshConfigFile {
   private SshConfigFile() {}
 
   /// The path from the command line, else the remembered one; empty: none.
-  static String of(CommandContext session, Arguments arguments, Inventory inventory) {
+  static String of(CommandContext context, Arguments arguments, Inventory inventory) {
     if (arguments.has("--ssh-config")) {
       return ContextCommands.sshConfig(arguments);
     }
-    var swarms = KnownSwarms.of(session);
-    var places = UserDirectories.of(session.console().environment());
+    var swarms = KnownSwarms.of(context);
+    var places = UserDirectories.of(context.console().environment());
     boolean isNamed = arguments.has("--cluster") || arguments.has("--file");
     boolean isSaved = swarms.sharesHostWithSaved(inventory);
     var cluster =
         isNamed || isSaved ? inventory.cluster() : swarms.nameInUse().orElse(inventory.cluster());
     try {
-      var context = new Contexts(places).read(cluster);
-      if (context.isPresent()) {
-        return context.get().managers().stream().map(Contexts.Way::config).findFirst().orElse("");
+      var saved = new Contexts(places).read(cluster);
+      if (saved.isPresent()) {
+        return saved.get().managers().stream().map(Contexts.Way::config).findFirst().orElse("");
       }
       var file = file(places, cluster);
       return isSaved && Files.exists(file) ? Files.readString(file) : "";

@@ -170,12 +170,12 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   @Override
-  public void announceRestart(RemoteHost host, Duration patience) throws HostException {
+  public void announceRestart(RemoteHost host, Duration gracePeriod) throws HostException {
     var node = get(host, ApiPath.of("info")).at("Swarm.NodeID").text();
     post(
         host,
         ApiPath.of("skep", "nodes", node, "await")
-            .with("seconds", Long.toString(patience.toSeconds())),
+            .with("seconds", Long.toString(gracePeriod.toSeconds())),
         "");
   }
 
@@ -226,7 +226,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   /// Removes a node that is down. A manager gives up its vote first, which the leader refuses when
-  /// the others could not go on.
+  /// the others could not continue.
   void remove(RemoteHost manager, NodeRow node) throws HostException {
     if (node.isManager()) {
       update(manager, node.id(), "Role", Value.of("worker"));

@@ -50,8 +50,8 @@ public final class ContextCommands {
             .lacks("--description --docker --from")
             .examples("skep context create prod --host ssh://root@m1 --host ssh://root@m2")
             .runs(
-                (session, arguments) ->
-                    with(session, contexts -> runCreate(session, arguments, contexts))),
+                (context, arguments) ->
+                    with(context, contexts -> runCreate(context, arguments, contexts))),
         Command.of("context ls", "List contexts")
             .flags(
                 value(
@@ -61,21 +61,21 @@ public final class ContextCommands {
                 flag("--quiet", "-q", "Only show context names"))
             .examples("skep context ls")
             .runs(
-                (session, arguments) ->
-                    with(session, contexts -> runList(session, arguments, contexts))),
+                (context, arguments) ->
+                    with(context, contexts -> runList(context, arguments, contexts))),
         Command.of("context rm", "Remove contexts; their swarms stay")
             .takes(Positionals.some("CONTEXT [CONTEXT...]"))
             .lacks("--force!")
             .examples("skep context rm prod")
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     with(
-                        session,
+                        context,
                         contexts -> {
                           for (var name : arguments.positionals()) {
                             known(contexts, name);
                             contexts.remove(name);
-                            session.line(name);
+                            context.line(name);
                           }
                           return Exit.OK;
                         })),
@@ -83,15 +83,15 @@ public final class ContextCommands {
             .takes(Positionals.any("[CONTEXT]"))
             .examples("skep context show")
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     with(
-                        session,
+                        context,
                         contexts -> {
                           var name =
                               arguments.positionals().isEmpty()
                                   ? contexts.inUse().orElse(DaemonEndpoint.DEFAULT)
                                   : arguments.positional(0);
-                          session.line(
+                          context.line(
                               name.equals(DaemonEndpoint.DEFAULT)
                                   ? name
                                   : JsonText.write(Contexts.json(known(contexts, name))));
@@ -101,16 +101,16 @@ public final class ContextCommands {
             .takes(Positionals.one("CONTEXT"))
             .examples("skep context use prod", "skep context use default")
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     with(
-                        session,
+                        context,
                         contexts -> {
                           var name = arguments.positional(0);
                           if (!name.equals(DaemonEndpoint.DEFAULT)) {
                             known(contexts, name);
                           }
                           contexts.use(name);
-                          session.line(name);
+                          context.line(name);
                           return Exit.OK;
                         })));
   }
@@ -119,7 +119,7 @@ public final class ContextCommands {
   public static Command dial() {
     return Command.of("dial-stdio", "Connect standard input and output to this machine's daemon")
         .examples("ssh ops@m1 sudo skep dial-stdio")
-        .runs((session, _) -> runDial(session));
+        .runs((context, _) -> runDial(context));
   }
 
   /// Absolute path of the given ssh configuration, so that it works in any directory.
@@ -132,16 +132,16 @@ public final class ContextCommands {
     Exit run(Contexts contexts) throws IOException;
   }
 
-  private static Exit with(CommandContext session, Action action) {
+  private static Exit with(CommandContext context, Action action) {
     try {
-      return action.run(new Contexts(UserDirectories.of(session.console().environment())));
+      return action.run(new Contexts(UserDirectories.of(context.console().environment())));
     } catch (IOException e) {
       throw new UserError(
           Exit.FAILED, "cannot read or write contexts: " + e.getMessage(), "see ~/.config/skep");
     }
   }
 
-  private static Exit runCreate(CommandContext session, Arguments arguments, Contexts contexts)
+  private static Exit runCreate(CommandContext context, Arguments arguments, Contexts contexts)
       throws IOException {
     var name = arguments.positional(0);
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]*") || name.equals(DaemonEndpoint.DEFAULT)) {
@@ -163,25 +163,25 @@ public final class ContextCommands {
     if (ways.isEmpty()) {
       throw UserError.usage("no --host is given", "use --host ssh://user@host for each manager");
     }
-    var context = new Contexts.Context(name, ways, arguments.isOn("--keep-connection"));
-    if (context.isKept() && !ways.getFirst().url().startsWith("ssh://")) {
+    var saved = new Contexts.Context(name, ways, arguments.isOn("--keep-connection"));
+    if (saved.isKept() && !ways.getFirst().url().startsWith("ssh://")) {
       throw UserError.usage(
           "there is no SSH connection to " + ways.getFirst().url(), "leave --keep-connection out");
     }
-    contexts.write(context);
-    if (context.isKept()) {
+    contexts.write(saved);
+    if (saved.isKept()) {
       try {
-        new KeptConnection(context, session.console().environment()).open();
+        new KeptConnection(saved, context.console().environment()).open();
       } catch (UserError | IOException e) {
         contexts.remove(name);
         throw e;
       }
     }
-    session.line(name);
+    context.line(name);
     return Exit.OK;
   }
 
-  private static Exit runList(CommandContext session, Arguments arguments, Contexts contexts)
+  private static Exit runList(CommandContext context, Arguments arguments, Contexts contexts)
       throws IOException {
     var used = contexts.inUse().orElse(DaemonEndpoint.DEFAULT);
     var managers = new LinkedHashMap<String, String>();
@@ -189,7 +189,7 @@ public final class ContextCommands {
     for (var name : contexts.names()) {
       var urls =
           contexts.read(name).stream()
-              .flatMap(context -> context.managers().stream())
+              .flatMap(saved -> saved.managers().stream())
               .map(Contexts.Way::url)
               .toList();
       managers.put(name, String.join(",", urls));
@@ -198,7 +198,7 @@ public final class ContextCommands {
         Listing.of(managers.entrySet())
             .column("Name", each -> each.getKey() + (each.getKey().equals(used) ? " *" : ""))
             .column("Managers", each -> each.getValue());
-    session
+    context
         .console()
         .out()
         .print(
@@ -209,18 +209,18 @@ public final class ContextCommands {
   }
 
   private static Contexts.Context known(Contexts contexts, String name) throws IOException {
-    var context = contexts.read(name);
-    if (context.isEmpty()) {
+    var saved = contexts.read(name);
+    if (saved.isEmpty()) {
       var known = new ArrayList<>(contexts.names());
       known.addFirst(DaemonEndpoint.DEFAULT);
       throw DaemonEndpoint.unknown(name, known);
     }
-    return context.get();
+    return saved.get();
   }
 
-  private static Exit runDial(CommandContext session) {
+  private static Exit runDial(CommandContext context) {
     var socket =
-        DaemonEndpoint.of(List.of(), session.console().environment())
+        DaemonEndpoint.of(List.of(), context.console().environment())
             .socket()
             .orElseThrow(
                 () ->
@@ -235,7 +235,7 @@ public final class ContextCommands {
                   copy(in, Channels.newOutputStream(channel));
                   channel.shutdownOutput();
                 } catch (IOException _) {
-                  // the daemon has hung up: its answer is what counts
+                  // the daemon has hung up: its response is what counts
                 }
               });
       copy(Channels.newInputStream(channel), new FileOutputStream(FileDescriptor.out));

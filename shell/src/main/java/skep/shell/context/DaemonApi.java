@@ -19,10 +19,10 @@ import skep.client.TransferStream;
 import skep.shell.kit.Api;
 import skep.shell.kit.Api.LineFeed;
 
-/// The API of a daemon. Each change carries an id of its own. The first answer that is not the
+/// The API of a daemon. Each change carries an id of its own. The first response that is not the
 /// newest there is comes with a word of warning.
 public final class DaemonApi implements Api {
-  /// A daemon takes up to 20 s to join a swarm before it says that it goes on in the background,
+  /// A daemon takes up to 20 s to join a swarm before it says that it continues in the background,
   /// and may have to stop its manager before that. A registry gets 30 s.
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
 
@@ -34,7 +34,7 @@ public final class DaemonApi implements Api {
   private boolean hasWarned;
 
   /// @param endpoint where `client` leads to
-  /// @param warnings told what a person should know beside the answer
+  /// @param warnings receives the warnings that accompany a response
   public DaemonApi(ApiClient client, DaemonEndpoint endpoint, Consumer<String> warnings) {
     this(
         client,
@@ -85,16 +85,16 @@ public final class DaemonApi implements Api {
 
   @Override
   public String get(ApiPath path) {
-    var answer = client.get(path.toString());
+    var response = client.get(path.toString());
     if (!hasWarned) {
-      Freshness.of(answer)
+      Freshness.of(response)
           .ifPresent(
               stale -> {
                 hasWarned = true;
                 warnings.accept("warning: " + stale.text());
               });
     }
-    return answer.body();
+    return response.body();
   }
 
   @Override
@@ -104,8 +104,8 @@ public final class DaemonApi implements Api {
         text.startsWith("/swarm/")
             || text.startsWith("/skep/re")
             || text.startsWith("/skep/images/");
-    var patient = isLong ? client.withTimeout(MEMBERSHIP_TIMEOUT) : client;
-    return patient.post(text, json, UUID.randomUUID().toString()).body();
+    var timed = isLong ? client.withTimeout(MEMBERSHIP_TIMEOUT) : client;
+    return timed.post(text, json, UUID.randomUUID().toString()).body();
   }
 
   @Override

@@ -112,7 +112,7 @@ public record DaemonEndpoint(String context, List<Contexts.Way> ways, List<Strin
     return new DaemonEndpoint(context, ways, List.of());
   }
 
-  /// What it is called where nobody has named it.
+  /// Its name when the user has given none.
   public String title() {
     var url = ways.getFirst().url();
     if (!context.isEmpty()) {

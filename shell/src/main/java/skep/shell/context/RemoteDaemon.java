@@ -25,11 +25,11 @@ import skep.text.JsonText;
 
 /// The daemon of the first manager of an endpoint that can be logged in to over SSH, whose daemon
 /// answers and belongs to a swarm. Connects when it is first asked something, and again when that
-/// link has broken or that host has left its swarm. Hosts whose keys are not known are refused:
-/// there is nobody to be shown a fingerprint to in the middle of a command.
+/// link has broken or that host has left its swarm. Hosts whose keys are not known are refused: a
+/// fingerprint cannot be confirmed in the middle of a command.
 public final class RemoteDaemon implements DaemonDialer {
-  /// Somebody may have to type a passphrase.
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  /// The user may have to type a passphrase.
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration INFO_TIMEOUT = Duration.ofSeconds(5);
 
@@ -55,7 +55,7 @@ public final class RemoteDaemon implements DaemonDialer {
             name,
             "see `skep bootstrap status`, or name another swarm: --context",
             new RemoteDaemon(endpoint, console))
-        .withConnectTimeout(PATIENCE);
+        .withConnectTimeout(CONNECT_TIMEOUT);
   }
 
   /// A manager that has answered.
@@ -252,7 +252,7 @@ public final class RemoteDaemon implements DaemonDialer {
                   throw new IOException(e.text(), e);
                 }
               })
-          .withConnectTimeout(PATIENCE);
+          .withConnectTimeout(CONNECT_TIMEOUT);
     }
 
     static DaemonDialer.Connection connection(RemoteHost.Stream stream) {

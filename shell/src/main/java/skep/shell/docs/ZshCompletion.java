@@ -77,7 +77,7 @@ public final class ZshCompletion {
         .toString();
   }
 
-  /// A function that completes one of `words` and then goes on with the function of that word.
+  /// A function that completes one of `words` and then continues with the function of that word.
   private static void group(
       StringBuilder out, String function, List<String> words, List<Option> options) {
     out.append('\n').append(function).append("() {\n");

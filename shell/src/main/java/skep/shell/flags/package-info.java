@@ -1,4 +1,4 @@
-/// Values of flags that are no part of a service spec: times, and lists of `KEY=value`.
+/// Values of flags that are not part of a service spec: times, and lists of `KEY=value`.
 ///
 /// What belongs here: pure text to value, Docker's syntax and error texts, thrown as
 /// `IllegalArgumentException`. What does not: parts of service specs, which compose files have too

@@ -108,7 +108,7 @@ public final class Listing<T> {
     return lines(Template.compile(plain(format)).renderRows(rows()));
   }
 
-  /// The same where no terminal looks at it.
+  /// The same where the output is not a terminal.
   public String render(String format) {
     return render(format, 0, false);
   }

@@ -59,12 +59,12 @@ public final class CertificateCommands {
             .examples("skep certificate inspect shop.example.com")
             .reads()
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     OutputFlags.inspect(
-                        session,
+                        context,
                         arguments,
                         Certificate.class,
-                        name -> session.get(CERTIFICATES, name),
+                        name -> context.get(CERTIFICATES, name),
                         Value::text)),
         Command.of("certificate ls", "List certificates")
             .flags(OutputFlags.LIST)
@@ -77,17 +77,17 @@ public final class CertificateCommands {
             .runs(CertificateCommands::runRm));
   }
 
-  private static Exit runAdd(CommandContext session, Arguments arguments) {
+  private static Exit runAdd(CommandContext context, Arguments arguments) {
     var chain = file(arguments.positional(1));
     var key = arguments.positionals().size() == 2 ? chain : file(arguments.positional(2));
-    add(session, arguments.positional(0), CertificateSource.GIVEN, chain, key);
-    session.line(arguments.positional(0));
+    add(context, arguments.positional(0), CertificateSource.GIVEN, chain, key);
+    context.line(arguments.positional(0));
     return Exit.OK;
   }
 
   private static void add(
-      CommandContext session, String name, CertificateSource source, String chain, String key) {
-    session.post(
+      CommandContext context, String name, CertificateSource source, String chain, String key) {
+    context.post(
         ApiPath.of(CERTIFICATES, "create"),
         Value.noFields()
             .with("Name", name)
@@ -106,14 +106,14 @@ public final class CertificateCommands {
     }
   }
 
-  private static Exit runCa(CommandContext session, Arguments arguments) {
-    var authority = session.post(ApiPath.of("skep", "web-authority"), Value.noFields());
-    session.line(authority.get("CertificatePem").text().strip());
+  private static Exit runCa(CommandContext context, Arguments arguments) {
+    var ca = context.post(ApiPath.of("skep", "web-authority"), Value.noFields());
+    context.line(ca.get("CertificatePem").text().strip());
     return Exit.OK;
   }
 
   /// Reads the store of Traefik's certificate resolvers: of each name, PEM in base64.
-  private static Exit runImport(CommandContext session, Arguments arguments) {
+  private static Exit runImport(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     var found = new ArrayList<Value>();
     try {
@@ -123,7 +123,7 @@ public final class CertificateCommands {
           store.get("Certificates").isPresent() ? List.of(store) : store.fields().values();
       resolvers.forEach(resolver -> found.addAll(resolver.get("Certificates").items()));
     } catch (IllegalArgumentException e) {
-      throw new UserError(Exit.FAILED, name + " is no JSON: " + e.getMessage(), "");
+      throw new UserError(Exit.FAILED, name + " is not valid JSON: " + e.getMessage(), "");
     }
     if (found.isEmpty()) {
       throw new UserError(
@@ -137,15 +137,15 @@ public final class CertificateCommands {
       var host = field(entry, "Domain.Main");
       try {
         add(
-            session,
+            context,
             host,
             CertificateSource.ACME,
             decoded(entry, "Certificate"),
             decoded(entry, "Key"));
-        session.line(host);
+        context.line(host);
       } catch (ApiException | IllegalArgumentException e) {
         failures++;
-        session.warn(host + " is left out: " + ApiException.reason(e));
+        context.warn(host + " is left out: " + ApiException.reason(e));
       }
     }
     if (failures == 0) {
@@ -163,11 +163,11 @@ public final class CertificateCommands {
     return entry.at(entry.at(path).isPresent() ? path : path.toLowerCase(Locale.ROOT)).text();
   }
 
-  private static Exit runLs(CommandContext session, Arguments arguments) {
+  private static Exit runLs(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of(CERTIFICATES), arguments, FILTERS);
-    var certificates = new ArrayList<>(session.list(Certificate.class, path));
+    var certificates = new ArrayList<>(context.list(Certificate.class, path));
     certificates.sort(Comparator.comparing(Certificate::name, NaturalOrder.ORDER));
-    var now = session.pacer().now();
+    var now = context.pacer().now();
     var listing =
         Listing.of(certificates)
             .column("Name", certificate -> certificate.name())
@@ -176,7 +176,7 @@ public final class CertificateCommands {
             .column("Expires", certificate -> expires(certificate, now))
             .column("Status", certificate -> certificate.status(now))
             .wide("ID", certificate -> certificate.id());
-    OutputFlags.list(session, arguments, listing);
+    OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }
 
@@ -191,13 +191,13 @@ public final class CertificateCommands {
         .orElse("");
   }
 
-  private static Exit runRm(CommandContext session, Arguments arguments) {
+  private static Exit runRm(CommandContext context, Arguments arguments) {
     return ForEachName.run(
-        session.console(),
+        context.console(),
         arguments.positionals(),
         name -> {
-          session.api().delete(ApiPath.of(CERTIFICATES, name));
-          session.line(name);
+          context.api().delete(ApiPath.of(CERTIFICATES, name));
+          context.line(name);
         });
   }
 }

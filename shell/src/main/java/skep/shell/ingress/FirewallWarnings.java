@@ -35,13 +35,13 @@ public final class FirewallWarnings {
   /// Waits for nodes that are opening the ports of these services, then warns on stderr.
   ///
   /// @param services their names or ids
-  public static void print(CommandContext session, Collection<String> services) {
+  public static void print(CommandContext context, Collection<String> services) {
     try {
-      var warnings = of(settled(session, services));
+      var warnings = of(settled(context, services));
       for (var warning : warnings) {
-        session.warn(SafeText.line("warning: " + warning.text()));
+        context.warn(SafeText.line("warning: " + warning.text()));
         if (!warning.fix().isEmpty()) {
-          session.warn(SafeText.line("hint:  " + warning.fix()));
+          context.warn(SafeText.line("hint:  " + warning.fix()));
         }
       }
     } catch (ApiException | UnreachableException _) {
@@ -51,20 +51,20 @@ public final class FirewallWarnings {
     }
   }
 
-  private static List<BlockedPort> settled(CommandContext session, Collection<String> services)
+  private static List<BlockedPort> settled(CommandContext context, Collection<String> services)
       throws InterruptedException {
-    var start = session.pacer().now();
+    var start = context.pacer().now();
     while (true) {
       var ports =
-          session.list(BlockedPort.class, PATH).stream()
+          context.list(BlockedPort.class, PATH).stream()
               .filter(
                   port -> services.contains(port.service()) || services.contains(port.serviceId()))
               .toList();
-      var waited = Duration.between(start, session.pacer().now());
+      var waited = Duration.between(start, context.pacer().now());
       if (ports.stream().allMatch(port -> waited.compareTo(timeout(port)) >= 0)) {
         return ports;
       }
-      session.pacer().pause(POLL);
+      context.pacer().pause(POLL);
     }
   }
 

@@ -47,12 +47,12 @@ public final class IngressCommands {
             .examples("skep ingress inspect --pretty 80", "skep ingress inspect 53/udp")
             .reads()
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     OutputFlags.inspect(
-                        session,
+                        context,
                         arguments,
                         IngressPort.class,
-                        name -> document(session, name),
+                        name -> document(context, name),
                         PrettyIngress::of)),
         Command.of(
                 "ingress ls", "List published ports: who is behind them, how many nodes serve them")
@@ -60,8 +60,8 @@ public final class IngressCommands {
             .examples("skep ingress ls", "skep ingress ls --format '{{.Port}} {{.Tasks}}'")
             .reads()
             .runs(
-                (session, arguments) -> {
-                  OutputFlags.list(session, arguments, listing(ports(session)));
+                (context, arguments) -> {
+                  OutputFlags.list(context, arguments, listing(ports(context)));
                   return Exit.OK;
                 }),
         Command.of("ingress test", "Ask every node for a published port and show who answers")
@@ -73,8 +73,8 @@ public final class IngressCommands {
             .runs(IngressCommands::runTest));
   }
 
-  private static List<IngressPort> ports(CommandContext session) {
-    return session.list(IngressPort.class, ApiPath.of("skep", "ingress"));
+  private static List<IngressPort> ports(CommandContext context) {
+    return context.list(IngressPort.class, ApiPath.of("skep", "ingress"));
   }
 
   private static Listing<IngressPort> listing(List<IngressPort> ports) {
@@ -119,14 +119,14 @@ public final class IngressCommands {
     return notes;
   }
 
-  private static Value document(CommandContext session, String name) {
-    return JsonText.read(ModelJson.write(find(session, name)));
+  private static Value document(CommandContext context, String name) {
+    return JsonText.read(ModelJson.write(find(context, name)));
   }
 
   /// By `80` or `80/udp`.
-  private static IngressPort find(CommandContext session, String name) {
+  private static IngressPort find(CommandContext context, String name) {
     var wanted = name.contains("/") ? name : name + "/tcp";
-    var all = ports(session);
+    var all = ports(context);
     return all.stream()
         .filter(port -> name(port).equals(wanted))
         .findFirst()
@@ -137,8 +137,8 @@ public final class IngressCommands {
                     Exit.NOT_FOUND, "no such published port: " + name, "see `skep ingress ls`"));
   }
 
-  private static Exit runTest(CommandContext session, Arguments arguments) {
-    var port = find(session, arguments.positional(0));
+  private static Exit runTest(CommandContext context, Arguments arguments) {
+    var port = find(context, arguments.positional(0));
     if (!port.protocol().equals("tcp")) {
       throw UserError.usage(
           "only tcp ports can be tested", "see `skep ingress inspect --pretty " + name(port) + "`");
@@ -156,7 +156,7 @@ public final class IngressCommands {
             .column("Node", answer -> answer.node())
             .column("Address", answer -> answer.address())
             .column("Answer", answer -> answer.text());
-    session.console().out().print(listing.render(arguments.text("--format")));
+    context.console().out().print(listing.render(arguments.text("--format")));
     long answered = answers.stream().filter(PortQuestion.Answer::isAnswered).count();
     if (answered == answers.size()) {
       return Exit.OK;
@@ -292,12 +292,12 @@ public final class IngressCommands {
       return new String(in.readNBytes(ANSWER_BYTES_MAX), UTF_8);
     }
 
-    private static Answer answer(IngressPort.OnNode node, String address, String said) {
-      if (said.isEmpty()) {
+    private static Answer answer(IngressPort.OnNode node, String address, String response) {
+      if (response.isEmpty()) {
         return new Answer(node.node(), address, false, "connection closed: no task took it");
       }
-      var lines = said.lines().toList();
-      if (!said.startsWith("HTTP/")) {
+      var lines = response.lines().toList();
+      if (!response.startsWith("HTTP/")) {
         return new Answer(node.node(), address, true, cut(lines.getFirst()));
       }
       int blank = lines.indexOf("");
@@ -345,8 +345,8 @@ public final class IngressCommands {
   public static final class IngressNotes {
     private IngressNotes() {}
 
-    /// Says it on stderr. That there is no leader to ask is no reason not to show the tasks.
-    public static void warn(CommandContext session, Value service) {
+    /// Reports on stderr. The tasks are shown even without a leader.
+    public static void warn(CommandContext context, Value service) {
       boolean isInIngress =
           service.at("Endpoint.Ports").items().stream()
               .anyMatch(port -> port.get("PublishMode").text().equals("ingress"));
@@ -355,11 +355,11 @@ public final class IngressCommands {
       }
       try {
         var id = service.get("ID").text();
-        var json = session.api().get(ApiPath.of("skep", "ingress"));
+        var json = context.api().get(ApiPath.of("skep", "ingress"));
         ModelJson.readList(IngressPort.class, json).stream()
             .filter(port -> port.serviceId().equals(id))
             .flatMap(port -> lines(port).stream())
-            .forEach(session::warn);
+            .forEach(context::warn);
       } catch (ApiException _) {
         // the tasks matter more
       }

@@ -51,12 +51,12 @@ public final class MiddlewareCommands {
             .examples("skep middleware inspect lan-only")
             .reads()
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     OutputFlags.inspect(
-                        session,
+                        context,
                         arguments,
                         MiddlewareInfo.class,
-                        name -> document(session, name),
+                        name -> document(context, name),
                         Value::text)),
         Command.of("middleware ls", "List imported middlewares")
             .flags(OutputFlags.FORMAT, OutputFlags.QUIET)
@@ -69,13 +69,13 @@ public final class MiddlewareCommands {
             .runs(MiddlewareCommands::runRm));
   }
 
-  private static Exit runImport(CommandContext session, Arguments arguments) {
+  private static Exit runImport(CommandContext context, Arguments arguments) {
     var found = new TreeMap<String, SortedMap<String, String>>();
     var origins = new TreeMap<String, Path>();
     for (var path :
         arguments.positionals().stream().flatMap(name -> files(Path.of(name))).toList()) {
-      var file = read(session, path);
-      file.warnings().forEach(session::warn);
+      var file = read(context, path);
+      file.warnings().forEach(context::warn);
       file.middlewares()
           .forEach(
               (name, options) -> {
@@ -96,10 +96,10 @@ public final class MiddlewareCommands {
     }
     var all = new ArrayList<MiddlewareInfo>();
     found.forEach((name, options) -> all.add(new MiddlewareInfo(name, "", options, "", List.of())));
-    session.post(PATH, JsonText.read(ModelJson.write(new Imported(all))));
-    var stored = list(session).stream().filter(each -> found.containsKey(each.name())).toList();
-    stored.forEach(each -> session.line(each.name()));
-    stored.stream().flatMap(each -> each.notes().stream()).distinct().forEach(session::warn);
+    context.post(PATH, JsonText.read(ModelJson.write(new Imported(all))));
+    var stored = list(context).stream().filter(each -> found.containsKey(each.name())).toList();
+    stored.forEach(each -> context.line(each.name()));
+    stored.stream().flatMap(each -> each.notes().stream()).distinct().forEach(context::warn);
     return Exit.OK;
   }
 
@@ -123,12 +123,12 @@ public final class MiddlewareCommands {
     }
   }
 
-  private static TraefikFile read(CommandContext session, Path path) {
+  private static TraefikFile read(CommandContext context, Path path) {
     try {
       return TraefikFile.read(
           path.toString(),
           text(path),
-          session.console().environment(),
+          context.console().environment(),
           users -> usersFile(path, users));
     } catch (IllegalArgumentException e) {
       throw new UserError(Exit.FAILED, String.valueOf(e.getMessage()), "nothing was imported");
@@ -160,12 +160,12 @@ public final class MiddlewareCommands {
         Exit.FAILED, "cannot read %s: %s".formatted(path, FileTrouble.reason(e)), "");
   }
 
-  private static List<MiddlewareInfo> list(CommandContext session) {
-    return session.list(MiddlewareInfo.class, PATH);
+  private static List<MiddlewareInfo> list(CommandContext context) {
+    return context.list(MiddlewareInfo.class, PATH);
   }
 
-  private static Value document(CommandContext session, String name) {
-    return list(session).stream()
+  private static Value document(CommandContext context, String name) {
+    return list(context).stream()
         .filter(each -> each.name().equalsIgnoreCase(name.replaceFirst("@file$", "")))
         .findFirst()
         .map(each -> JsonText.read(ModelJson.write(each)))
@@ -175,24 +175,24 @@ public final class MiddlewareCommands {
                     Exit.NOT_FOUND, "no such middleware: " + name, "see `skep middleware ls`"));
   }
 
-  private static Exit runLs(CommandContext session, Arguments arguments) {
+  private static Exit runLs(CommandContext context, Arguments arguments) {
     var listing =
-        Listing.of(list(session))
+        Listing.of(list(context))
             .column("Name", each -> each.name())
             .column("Type", each -> each.type())
             .column("State", each -> each.closed().isEmpty() ? "usable" : "closes routes")
             .column("Note", each -> String.join("; ", each.notes()));
-    OutputFlags.list(session, arguments, listing);
+    OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }
 
-  private static Exit runRm(CommandContext session, Arguments arguments) {
+  private static Exit runRm(CommandContext context, Arguments arguments) {
     return ForEachName.run(
-        session.console(),
+        context.console(),
         arguments.positionals(),
         name -> {
-          session.api().delete(ApiPath.of("skep", "middlewares", name));
-          session.line(name);
+          context.api().delete(ApiPath.of("skep", "middlewares", name));
+          context.line(name);
         });
   }
 }

@@ -31,12 +31,12 @@ public final class RouteCommands {
             .examples("skep route inspect --pretty app.example.com")
             .reads()
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     OutputFlags.inspect(
-                        session,
+                        context,
                         arguments,
                         RouteInfo.class,
-                        name -> document(session, name),
+                        name -> document(context, name),
                         PrettyRoute::of)),
         RouteLogs.command(),
         Command.of("route ls", "List HTTP routes: which service answers a host name, and how fast")
@@ -44,14 +44,14 @@ public final class RouteCommands {
             .examples("skep route ls", "skep route ls --format '{{.Route}} {{.Service}}'")
             .reads()
             .runs(
-                (session, arguments) -> {
-                  OutputFlags.list(session, arguments, listing(routes(session)));
+                (context, arguments) -> {
+                  OutputFlags.list(context, arguments, listing(routes(context)));
                   return Exit.OK;
                 }));
   }
 
-  private static List<RouteInfo> routes(CommandContext session) {
-    return session.list(RouteInfo.class, ApiPath.of("skep", "routes"));
+  private static List<RouteInfo> routes(CommandContext context) {
+    return context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
   }
 
   private static Listing<RouteInfo> listing(List<RouteInfo> routes) {
@@ -88,8 +88,8 @@ public final class RouteCommands {
     return millis == 0 ? "" : "<" + millis + "ms";
   }
 
-  private static Value document(CommandContext session, String name) {
-    return routes(session).stream()
+  private static Value document(CommandContext context, String name) {
+    return routes(context).stream()
         .filter(route -> route.route().equalsIgnoreCase(name))
         .findFirst()
         .map(route -> JsonText.read(ModelJson.write(route)))
@@ -119,13 +119,13 @@ public final class RouteCommands {
       lines.add("Nodes:");
       var nodes = new TextTable("NODE  2XX  3XX  4XX  5XX  UNANSWERED  ACTIVE  IN  OUT");
       for (var node : route.get("Nodes").items()) {
-        var answers = node.get("Answers").items();
+        var responses = node.get("Answers").items();
         nodes.row(
             node.get("Node").text(),
-            count(answers, 1),
-            count(answers, 2),
-            count(answers, 3),
-            count(answers, 4),
+            count(responses, 1),
+            count(responses, 2),
+            count(responses, 3),
+            count(responses, 4),
             String.valueOf(node.get("Unanswered").number()),
             String.valueOf(node.get("Active").number()),
             String.valueOf(node.get("BytesIn").number()),
@@ -136,8 +136,8 @@ public final class RouteCommands {
       return lines.toString();
     }
 
-    private static String count(List<Value> answers, int kind) {
-      return answers.size() <= kind ? "0" : String.valueOf(answers.get(kind).number());
+    private static String count(List<Value> responses, int kind) {
+      return responses.size() <= kind ? "0" : String.valueOf(responses.get(kind).number());
     }
 
     private static void indented(Lines lines, TextTable rows, Value items) {

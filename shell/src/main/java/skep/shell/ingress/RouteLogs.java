@@ -14,7 +14,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.MergedLog;
 
 /// `skep route logs`: the last requests for routes on all nodes, in the order of time.
-record RouteLogs(CommandContext session, Arguments arguments) implements MergedLog.Lines {
+record RouteLogs(CommandContext context, Arguments arguments) implements MergedLog.Lines {
   static Command command() {
     return Command.of("route logs", "Show the last HTTP requests that nodes answered")
         .takes(Positionals.optional("[ROUTE]"))
@@ -26,9 +26,9 @@ record RouteLogs(CommandContext session, Arguments arguments) implements MergedL
         .examples("skep route logs --tail 20", "skep route logs -f app.example.com")
         .reads()
         .runs(
-            (session, arguments) -> {
+            (context, arguments) -> {
               MergedLog.checkFormat(arguments);
-              return MergedLog.print(session, arguments, new RouteLogs(session, arguments));
+              return MergedLog.print(context, arguments, new RouteLogs(context, arguments));
             });
   }
 
@@ -61,8 +61,8 @@ record RouteLogs(CommandContext session, Arguments arguments) implements MergedL
                       line.task());
               var text =
                   String.join(" ", columns.stream().map(c -> c.isEmpty() ? "-" : c).toList());
-              session.line(request.isCut() ? text + " (cut off)" : text);
+              context.line(request.isCut() ? text + " (cut off)" : text);
             });
-    session.console().out().flush();
+    context.console().out().flush();
   }
 }

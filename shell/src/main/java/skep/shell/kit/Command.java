@@ -109,7 +109,7 @@ public record Command(
     /// @throws UserError what the user can fix
     /// @throws skep.client.ApiException what the daemon refuses
     /// @throws skep.client.UnreachableException when no daemon answers
-    Exit run(CommandContext session, Arguments arguments);
+    Exit run(CommandContext context, Arguments arguments);
   }
 
   /// Docker's flags that are known and refused.
@@ -166,7 +166,8 @@ public record Command(
   /// The words of a command that are not flags.
   ///
   /// @param usage as help shows them: `NODE [NODE...]`
-  /// @param stopsFlags whether words after the first belong to somebody else, dashes or not
+  /// @param stopsFlags whether words after the first belong to another program, even those with
+  ///   dashes
   public record Positionals(String usage, int min, int max, boolean stopsFlags) {
     public static final Positionals NONE = new Positionals("", 0, 0, false);
 

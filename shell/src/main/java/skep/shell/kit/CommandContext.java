@@ -53,10 +53,10 @@ public record CommandContext(
     return ModelJson.readList(type, api.get(path));
   }
 
-  /// @return the answer; nothing when it is empty
+  /// @return the response; nothing when it is empty
   public Value post(ApiPath path, Value body) {
-    var answer = api.post(path, JsonText.write(body));
-    return answer.isBlank() ? Value.nothing() : JsonText.read(answer);
+    var response = api.post(path, JsonText.write(body));
+    return response.isBlank() ? Value.nothing() : JsonText.read(response);
   }
 
   /// The version of this program.

@@ -22,7 +22,7 @@ public final class Confirmation {
   ///
   /// @param what it happens to: a swarm, a node
   /// @throws UserError with exit code 9 when it was not; nothing was changed then
-  public static void severe(CommandContext session, Arguments arguments, String what, String name) {
+  public static void severe(CommandContext context, Arguments arguments, String what, String name) {
     if (arguments.has("--confirm")) {
       if (!arguments.text("--confirm").equals(name)) {
         throw refused(
@@ -33,14 +33,14 @@ public final class Confirmation {
     if (arguments.isOn("--yes") || arguments.isOn(DryRunFlag.NAME)) {
       return;
     }
-    var keyboard = session.console().keyboard();
+    var keyboard = context.console().keyboard();
     if (!keyboard.isAttended()) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "this has to be confirmed, and there is no terminal to ask on; nothing was changed",
           "use --confirm " + name);
     }
-    session.console().out().flush();
+    context.console().out().flush();
     var question = "Type the name of the %s (%s) to go on: ".formatted(what, name);
     if (!keyboard.line(question).equals(name)) {
       throw refused("not confirmed");

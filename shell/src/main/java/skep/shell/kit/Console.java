@@ -9,7 +9,7 @@ import skep.view.SafeText;
 /// Input and output of a command. What is *printed* to `out` and `err` cannot change the terminal
 /// (`SafeText`); what is *written* as bytes arrives as it is.
 ///
-/// @param isTerminal whether `out` is looked at by a person: only then may it be redrawn
+/// @param isTerminal whether `out` is a terminal: only then may it be redrawn
 /// @param environment of the process
 /// @param keyboard the one to ask
 /// @param pager for long output of commands that read
@@ -69,11 +69,11 @@ public record Console(
     err.flush();
   }
 
-  /// The person at the terminal. By default there is nobody, and no input.
+  /// The user's input. By default there is none.
   public interface Keyboard {
     Keyboard NOBODY = new Keyboard() {};
 
-    /// Whether somebody can answer.
+    /// Whether a user can answer.
     default boolean isAttended() {
       return false;
     }

@@ -50,35 +50,35 @@ public final class DryRunFlag {
         command.lacking(),
         command.examples(),
         command.isReading(),
-        (session, arguments) ->
+        (context, arguments) ->
             arguments.isOn(NAME)
-                ? run(command, session, arguments, isEachWordOne)
-                : command.handler().run(session, arguments));
+                ? run(command, context, arguments, isEachWordOne)
+                : command.handler().run(context, arguments));
   }
 
   private static Exit run(
-      Command command, CommandContext session, Arguments arguments, boolean isEachWordOne) {
+      Command command, CommandContext context, Arguments arguments, boolean isEachWordOne) {
     if (!isEachWordOne) {
-      return one(command, session, arguments);
+      return one(command, context, arguments);
     }
     var worst = Exit.OK;
     for (var word : arguments.positionals()) {
       var single = new Arguments(arguments.command(), arguments.values(), List.of(word));
-      var exit = one(command, session, single);
+      var exit = one(command, context, single);
       worst = exit == Exit.OK ? worst : exit;
     }
     return worst;
   }
 
-  private static Exit one(Command command, CommandContext session, Arguments arguments) {
+  private static Exit one(Command command, CommandContext context, Arguments arguments) {
     var dry =
         new CommandContext(
-            session.console(),
-            new Dry(session),
-            session.pacer(),
+            context.console(),
+            new Dry(context),
+            context.pacer(),
             () -> {},
-            session.nodeEntry(),
-            session.release());
+            context.nodeEntry(),
+            context.release());
     try {
       return command.handler().run(dry, arguments);
     } catch (PassedOnExit _) {
@@ -88,12 +88,12 @@ public final class DryRunFlag {
 
   /// Prints what a change would do.
   ///
-  /// @param answer of the daemon to the change with `dryRun=1`
-  public static void show(CommandContext session, String answer) {
-    var dry = ModelJson.read(DryRun.class, answer);
-    dry.warnings().forEach(session::warn);
+  /// @param response of the daemon to the change with `dryRun=1`
+  public static void show(CommandContext context, String response) {
+    var dry = ModelJson.read(DryRun.class, response);
+    dry.warnings().forEach(context::warn);
     if (dry.changes().isEmpty()) {
-      session.line("nothing would change");
+      context.line("nothing would change");
       return;
     }
     var lines = new TextTable("WOULD  KIND  NAME  DETAIL");
@@ -104,45 +104,45 @@ public final class DryRunFlag {
           change.name().isEmpty() ? change.id() : change.name(),
           change.detail());
     }
-    session.console().out().print(lines);
+    context.console().out().print(lines);
   }
 
   /// The daemon, asked to change nothing. The first change ends the command: what would come after
   /// it waits for it.
-  private record Dry(CommandContext session) implements Api {
+  private record Dry(CommandContext context) implements Api {
     @Override
     public String get(ApiPath path) {
-      return session.api().get(path);
+      return context.api().get(path);
     }
 
     @Override
     public boolean isLocal() {
-      return session.api().isLocal();
+      return context.api().isLocal();
     }
 
     @Override
     public LineFeed stream(ApiPath path) {
-      return session.api().stream(path);
+      return context.api().stream(path);
     }
 
     @Override
     public String post(ApiPath path, String json) {
       var plain = path.toString().replaceFirst("\\?.*", "");
       if (plain.endsWith("/skep/images/resolve")) {
-        return session.api().post(path, json); // a lookup, which changes nothing
+        return context.api().post(path, json); // a lookup, which changes nothing
       }
-      var said = WITHOUT_DRY_RUN.get(plain.substring(plain.lastIndexOf('/') + 1));
-      if (said != null) {
-        session.line(said);
+      var notice = WITHOUT_DRY_RUN.get(plain.substring(plain.lastIndexOf('/') + 1));
+      if (notice != null) {
+        context.line(notice);
         throw new PassedOnExit(0);
       }
-      show(session, session.api().post(path.with("dryRun", "1"), json));
+      show(context, context.api().post(path.with("dryRun", "1"), json));
       throw new PassedOnExit(0);
     }
 
     @Override
     public String delete(ApiPath path) {
-      show(session, session.api().delete(path.with("dryRun", "1")));
+      show(context, context.api().delete(path.with("dryRun", "1")));
       throw new PassedOnExit(0);
     }
   }

@@ -8,7 +8,7 @@ public enum Exit {
   NOT_FOUND(3, "not-found"),
   /// Changed since it was read, name taken, or a precondition does not hold.
   CONFLICT(4, "conflict"),
-  /// Gave up waiting; the work goes on in the background.
+  /// Gave up waiting; the work continues in the background.
   TIMED_OUT(5, "timed-out"),
   NO_LEADER(6, "no-quorum"),
   UNREACHABLE(7, "unreachable"),
@@ -43,7 +43,7 @@ public enum Exit {
       case USAGE -> "The command line is wrong, or a flag is not supported yet";
       case NOT_FOUND -> "No such node, service or task";
       case CONFLICT -> "Changed since it was read, name taken, or a precondition does not hold";
-      case TIMED_OUT -> "Timed out; the work goes on in the background";
+      case TIMED_OUT -> "Timed out; the work continues in the background";
       case NO_LEADER -> "No quorum: too few managers reach each other; nothing was changed";
       case UNREACHABLE -> "No daemon answers";
       case PARTLY_FAILED -> "Done for some of the objects named, not for all";

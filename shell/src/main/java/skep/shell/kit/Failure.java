@@ -44,18 +44,21 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
   }
 
   private String lines() {
-    var first = (fromDaemon ? "Error response from daemon: " : "error: ") + said() + "\n";
+    var first = (fromDaemon ? "Error response from daemon: " : "error: ") + fullMessage() + "\n";
     return hint.isEmpty() ? first : first + "hint:  " + hint + "\n";
   }
 
-  private String said() {
+  private String fullMessage() {
     return ApiException.withoutRpcPrefix(text);
   }
 
   /// The same for a program.
   private String json() {
     var error =
-        Value.noFields().with("code", exit.code()).with("id", exit.id()).with("message", said());
+        Value.noFields()
+            .with("code", exit.code())
+            .with("id", exit.id())
+            .with("message", fullMessage());
     var complete = hint.isEmpty() ? error : error.with("hint", hint);
     return JsonText.write(Value.noFields().with("error", complete)) + "\n";
   }

@@ -10,7 +10,7 @@ import skep.client.ApiException;
 public final class ForEachName {
   private ForEachName() {}
 
-  /// Shows each failure on stderr. The answer is the failures' own exit when all failed alike,
+  /// Shows each failure on stderr. Returns the failures' own exit code when all failed alike,
   /// [Exit#PARTLY_FAILED] when some did not fail.
   public static Exit run(Console console, List<String> names, Consumer<String> action) {
     return run(console, false, names, action);
@@ -18,7 +18,7 @@ public final class ForEachName {
 
   /// The same for a command that shows something.
   ///
-  /// @param isJson whether what failed is to be said in JSON, too
+  /// @param isJson whether failures are reported in JSON, too
   public static Exit run(
       Console console, boolean isJson, List<String> names, Consumer<String> action) {
     var failures = new ArrayList<Failure>();

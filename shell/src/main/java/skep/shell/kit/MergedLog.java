@@ -27,7 +27,7 @@ public final class MergedLog {
 
   private static final Duration RETRY = Duration.ofMillis(500);
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final Arguments arguments;
   private final Lines lines;
   private final TreeMap<String, String> missing = new TreeMap<>();
@@ -44,16 +44,16 @@ public final class MergedLog {
     default void endLine() {}
   }
 
-  private MergedLog(CommandContext session, Arguments arguments, Lines lines) {
-    this.session = session;
+  private MergedLog(CommandContext context, Arguments arguments, Lines lines) {
+    this.context = context;
     this.arguments = arguments;
     this.lines = lines;
   }
 
   /// Prints the log that the command's flags ask for.
-  public static Exit print(CommandContext session, Arguments arguments, Lines lines) {
+  public static Exit print(CommandContext context, Arguments arguments, Lines lines) {
     try {
-      return new MergedLog(session, arguments, lines).print();
+      return new MergedLog(context, arguments, lines).print();
     } catch (InterruptedException _) {
       return Exit.INTERRUPTED;
     }
@@ -76,11 +76,11 @@ public final class MergedLog {
       }
       if (!isFollowing) {
         lines.endLine();
-        session.warn("warning: incomplete log stream: " + why.get());
+        context.warn("warning: incomplete log stream: " + why.get());
         var _ = footer();
         return Exit.PARTLY_FAILED;
       }
-      session.warn("--- " + why.get() + "; waiting for it ---");
+      context.warn("--- " + why.get() + "; waiting for it ---");
     }
   }
 
@@ -89,8 +89,9 @@ public final class MergedLog {
   /// @return why it broke off; empty: it did not
   private Optional<String> copy() throws InterruptedException {
     try (var feed = opened()) {
-      // An error: nobody reads on, as behind `| head`. This also flushes what was shown.
-      while (!session.console().out().checkError()) {
+      // An error means that the reader has gone, as with `| head`. This also flushes what was
+      // shown.
+      while (!context.console().out().checkError()) {
         var line = feed.next(POLL);
         if (line.isPresent()) {
           var read = ModelJson.read(LogLine.class, line.get());
@@ -109,8 +110,8 @@ public final class MergedLog {
   /// The first time at once or not at all; later a daemon or a leader that is gone is waited for.
   private LineFeed opened() throws InterruptedException {
     return last.isEmpty()
-        ? session.api().stream(query())
-        : new Wait(session.pacer(), RECONNECT, RETRY).answer(() -> session.api().stream(query()));
+        ? context.api().stream(query())
+        : new Wait(context.pacer(), RECONNECT, RETRY).answer(() -> context.api().stream(query()));
   }
 
   private ApiPath query() {
@@ -121,7 +122,7 @@ public final class MergedLog {
     if (last.isPresent()) {
       return query.with("since", TimeFlag.seconds(last.get().plusNanos(1)));
     }
-    time(session, arguments, "--since").ifPresent(since -> query.with("since", since));
+    time(context, arguments, "--since").ifPresent(since -> query.with("since", since));
     if (arguments.has("--tail") && !arguments.text("--tail").equals("all")) {
       query.with("tail", String.valueOf(arguments.count("--tail").orElse(0L)));
     }
@@ -129,16 +130,16 @@ public final class MergedLog {
   }
 
   /// The flag's time as the API takes it.
-  public static Optional<String> time(CommandContext session, Arguments arguments, String flag) {
+  public static Optional<String> time(CommandContext context, Arguments arguments, String flag) {
     return arguments.parsed(
         flag,
         text ->
-            TimeFlag.seconds(TimeFlag.parse(text, session.pacer().now(), session.pacer().zone())));
+            TimeFlag.seconds(TimeFlag.parse(text, context.pacer().now(), context.pacer().zone())));
   }
 
   private void show(String json, LogLine line) {
     if (arguments.text("--format").equals("json")) {
-      session.line(json);
+      context.line(json);
     }
     if (line.isWritten()) {
       last = Optional.of(line.time());
@@ -149,11 +150,11 @@ public final class MergedLog {
       missing.put(line.node(), line.text());
       if (arguments.isOn("--follow")) {
         lines.endLine();
-        session.warn("--- " + line.node() + ": logs missing: " + line.text() + " ---");
+        context.warn("--- " + line.node() + ": logs missing: " + line.text() + " ---");
       }
     } else if (line.stream().equals(LogLine.BACK)) {
       missing.remove(line.node());
-      session.warn("--- " + line.node() + ": " + line.text() + " ---");
+      context.warn("--- " + line.node() + ": " + line.text() + " ---");
     }
   }
 
@@ -164,7 +165,7 @@ public final class MergedLog {
     }
     missing.forEach(
         (node, why) ->
-            session.warn("warning: incomplete log stream: node " + node + " is missing: " + why));
+            context.warn("warning: incomplete log stream: node " + node + " is missing: " + why));
     return Exit.PARTLY_FAILED;
   }
 }

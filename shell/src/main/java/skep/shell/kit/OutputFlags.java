@@ -42,16 +42,16 @@ public final class OutputFlags {
 
   private OutputFlags() {}
 
-  public static void list(CommandContext session, Arguments arguments, Listing<?> listing) {
+  public static void list(CommandContext context, Arguments arguments, Listing<?> listing) {
     var format = arguments.text("--format");
     if (arguments.isOn("--quiet")) {
-      session.console().data(listing.renderQuiet());
+      context.console().data(listing.renderQuiet());
     } else if (Listing.isTable(format)) {
-      var console = session.console();
+      var console = context.console();
       boolean isColoured = console.isTerminal() && Terminals.hasColours(console.environment());
       Console.raw(console.out(), listing.render(format, width(console), isColoured));
     } else {
-      session.console().data(listing.render(format));
+      context.console().data(listing.render(format));
     }
   }
 
@@ -107,7 +107,7 @@ public final class OutputFlags {
   ///
   /// @param type the record that defines the fields of a document
   public static Exit inspect(
-      CommandContext session,
+      CommandContext context,
       Arguments arguments,
       Class<?> type,
       Function<String, Value> fetch,
@@ -126,12 +126,12 @@ public final class OutputFlags {
       }
     }
     if (arguments.isOn("--pretty")) {
-      session.console().out().print(String.join("\n", found.stream().map(pretty).toList()));
+      context.console().out().print(String.join("\n", found.stream().map(pretty).toList()));
     } else {
-      session.console().data(documents(format, type, found));
+      context.console().data(documents(format, type, found));
     }
     boolean isJson = format.equals("json");
-    failures.values().forEach(failure -> failure.show(session.console(), isJson));
+    failures.values().forEach(failure -> failure.show(context.console(), isJson));
     if (failures.isEmpty()) {
       return Exit.OK;
     }

@@ -23,11 +23,11 @@ public final class ScreenRows {
   /// The size that variables tell.
   public static Optional<RawTerminal.Size> size(Map<String, String> environment) {
     try {
-      var told =
+      var reported =
           new RawTerminal.Size(
               Integer.parseInt(environment.getOrDefault("LINES", "")),
               Integer.parseInt(environment.getOrDefault("COLUMNS", "")));
-      return Optional.of(told).filter(known -> known.rows() > 0 && known.columns() > 0);
+      return Optional.of(reported).filter(known -> known.rows() > 0 && known.columns() > 0);
     } catch (NumberFormatException _) {
       return Optional.empty();
     }

@@ -25,11 +25,11 @@ public final class Shell {
           Option.flag("--ascii", "", "Use only ASCII in the interactive shell"));
 
   private final CommandTable table;
-  private final CommandContext session;
+  private final CommandContext context;
 
-  public Shell(CommandTable table, CommandContext session) {
+  public Shell(CommandTable table, CommandContext context) {
     this.table = table;
-    this.session = session;
+    this.context = context;
   }
 
   /// Runs one command line and returns its exit code.
@@ -47,8 +47,8 @@ public final class Shell {
     } catch (TemplateException e) {
       return show(words, Failure.of(e));
     } finally {
-      session.console().out().flush();
-      session.console().err().flush();
+      context.console().out().flush();
+      context.console().err().flush();
     }
   }
 
@@ -84,7 +84,7 @@ public final class Shell {
     }
     var first = words.getFirst();
     if (first.equals("--version") || first.equals("-v")) {
-      session.line("skep version " + session.version());
+      context.line("skep version " + context.version());
       return Exit.OK.code();
     }
     int length = table.isNoun(first) ? 2 : 1;
@@ -101,12 +101,12 @@ public final class Shell {
             ? new Arguments(command, Map.of(), rest)
             : CommandLineReader.read(command, rest);
     if (!command.isReading() || arguments.isOn("--follow")) {
-      return command.handler().run(session, arguments).code();
+      return command.handler().run(context, arguments).code();
     }
-    return session
+    return context
         .console()
         .pager()
-        .run(session.console(), to -> command.handler().run(session.with(to), arguments).code());
+        .run(context.console(), to -> command.handler().run(context.with(to), arguments).code());
   }
 
   /// Scripts and other programs may hold what neither a file's name nor JSON can.
@@ -148,7 +148,7 @@ public final class Shell {
             + " --help'");
   }
 
-  /// A command of a noun, where somebody typed the verb alone.
+  /// A command of a noun, where the user typed the verb alone.
   private Optional<String> under(String verb) {
     if (verb.equals("deploy")) {
       return Optional.of("skep up");
@@ -168,11 +168,11 @@ public final class Shell {
             : words.size() == 1 && table.isNoun(words.getFirst())
                 ? HelpText.of(table, words.getFirst())
                 : HelpText.of(command(words));
-    return session
+    return context
         .console()
         .pager()
         .run(
-            session.console(),
+            context.console(),
             to -> {
               to.out().print(text);
               return Exit.OK.code();
@@ -201,14 +201,14 @@ public final class Shell {
   }
 
   private int show(List<String> words, Failure failure) {
-    failure.show(session.console(), wantsJson(words));
+    failure.show(context.console(), wantsJson(words));
     return failure.exit().code();
   }
 
   /// An interrupt ends a request by breaking its connection.
   private int interrupted(UnreachableException broken) {
     if (broken.isOutcomeUnknown()) {
-      session.warn(
+      context.warn(
           "interrupted: the request was on its way; it may be carried out in the background");
     }
     return Exit.INTERRUPTED.code();

@@ -45,7 +45,7 @@ public sealed class SystemPacer implements Pacer {
       this(InstantSource.system(), ZoneId::systemDefault);
     }
 
-    /// @param zone of a user for whom another process runs
+    /// @param zone of the user, when another process runs the command
     public InterruptiblePacer(InstantSource clock, Supplier<ZoneId> zone) {
       super();
       this.clock = clock;

@@ -46,17 +46,17 @@ public final class TaskRows {
   /// @param filter of the API that takes an id, such as `node`
   /// @param id of the node or service with this name
   public static Exit printEach(
-      CommandContext session,
+      CommandContext context,
       Arguments arguments,
       List<String> names,
       String filter,
       UnaryOperator<String> id) {
-    return printAll(session, arguments, names, filter, name -> List.of(id.apply(name)));
+    return printAll(context, arguments, names, filter, name -> List.of(id.apply(name)));
   }
 
   /// The same where a name may stand for several.
   public static Exit printAll(
-      CommandContext session,
+      CommandContext context,
       Arguments arguments,
       List<String> names,
       String filter,
@@ -65,37 +65,37 @@ public final class TaskRows {
     var tasks = new LinkedHashMap<String, Task>();
     var exit =
         ForEachName.run(
-            session.console(),
+            context.console(),
             arguments.text("--format").equals("json"),
             names,
             name -> {
               for (var only : ids.apply(name)) {
                 var path = OutputFlags.filtered(ApiPath.of("tasks"), arguments, known);
-                session
+                context
                     .list(Task.class, path.filter(filter, only))
                     .forEach(task -> tasks.put(task.id(), task));
               }
             });
     if (exit == Exit.OK || exit == Exit.PARTLY_FAILED) {
-      print(session, arguments, List.copyOf(tasks.values()));
+      print(context, arguments, List.copyOf(tasks.values()));
     }
     return exit;
   }
 
-  public static void print(CommandContext session, Arguments arguments, List<Task> tasks) {
+  public static void print(CommandContext context, Arguments arguments, List<Task> tasks) {
     boolean isQuiet = arguments.isOn("--quiet");
     boolean resolves = !arguments.isOn("--no-resolve") && !isQuiet;
-    var names = resolves && !tasks.isEmpty() ? nodeNames(session) : Map.<String, String>of();
+    var names = resolves && !tasks.isEmpty() ? nodeNames(context) : Map.<String, String>of();
     boolean cuts = !arguments.isOn("--no-trunc") && !arguments.text("--format").equals("wide");
-    var clock = OutputFlags.isIso(arguments) ? Instant.MIN : session.pacer().now();
-    OutputFlags.list(session, arguments, listing(tasks, names, clock, cuts));
+    var clock = OutputFlags.isIso(arguments) ? Instant.MIN : context.pacer().now();
+    OutputFlags.list(context, arguments, listing(tasks, names, clock, cuts));
   }
 
   /// A worker does not know the other nodes: their ids have to do.
-  private static Map<String, String> nodeNames(CommandContext session) {
+  private static Map<String, String> nodeNames(CommandContext context) {
     var names = new TreeMap<String, String>();
     try {
-      for (var node : session.list(Node.class, ApiPath.of("nodes"))) {
+      for (var node : context.list(Node.class, ApiPath.of("nodes"))) {
         names.put(node.id(), node.name());
       }
     } catch (ApiException _) {
@@ -180,22 +180,22 @@ public final class TaskRows {
     return String.join(",", port.hosts().stream().map(host -> host + ports).toList());
   }
 
-  /// Finds the task that somebody means by an id, the beginning of one, or a name such as `web.1`.
+  /// Finds the task that the user means by an id, the beginning of one, or a name such as `web.1`.
   public static final class TaskNames {
     private TaskNames() {}
 
     /// The task's document. Of several tasks of a name the one that runs, else the newest.
     ///
     /// @throws UserError when there is none
-    public static Value find(CommandContext session, String name) {
+    public static Value find(CommandContext context, String name) {
       try {
-        return session.get("tasks", name);
+        return context.get("tasks", name);
       } catch (ApiException e) {
         if (Failure.of(e).exit() != Exit.NOT_FOUND) {
           throw e;
         }
       }
-      var found = session.api().get(ApiPath.of("tasks").filter("name", name));
+      var found = context.api().get(ApiPath.of("tasks").filter("name", name));
       return JsonText.read(found).items().stream()
           .filter(task -> of(task).equals(name))
           .max(
@@ -206,12 +206,12 @@ public final class TaskRows {
                   new UserError(
                       Exit.NOT_FOUND,
                       "no such task or service: " + name,
-                      nearService(session, name)));
+                      nearService(context, name)));
     }
 
-    private static String nearService(CommandContext session, String name) {
+    private static String nearService(CommandContext context, String name) {
       try {
-        session.get("services", name);
+        context.get("services", name);
       } catch (ApiException e) {
         if (e.hint().isPresent()) {
           return e.hint().get();

@@ -18,13 +18,13 @@ public final class Terminals {
       var target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
       return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
     } catch (IOException | UnsupportedOperationException _) {
-      // no /proc: ask Java, which looks at both ends
+      // no /proc: ask Java, which checks both ends
       return Optional.ofNullable(System.console()).map(java.io.Console::isTerminal).orElse(false);
     }
   }
 
   /// Whether this process may use its terminal: false for a background job of a shell. True where
-  /// that cannot be told.
+  /// that is unknown.
   public static boolean isForeground() {
     try {
       var stat = Files.readString(Path.of("/proc/self/stat"));
@@ -48,7 +48,7 @@ public final class Terminals {
     }
   }
 
-  /// Whether it shows colours, and nobody has said not to use them.
+  /// Whether it shows colours, and they are not turned off.
   public static boolean hasColours(Map<String, String> environment) {
     var kind = environment.getOrDefault("TERM", "");
     return environment.getOrDefault("NO_COLOR", "").isEmpty()
@@ -57,8 +57,8 @@ public final class Terminals {
         && !kind.startsWith("vt");
   }
 
-  /// Whether it can show more than ASCII, as far as the locale says. Where nothing is said,
-  /// terminals of today can.
+  /// Whether it can show more than ASCII, as far as the locale says. Without a locale, it is
+  /// assumed that it can.
   public static boolean isUnicode(Map<String, String> environment) {
     for (var name : List.of("LC_ALL", "LC_CTYPE", "LANG")) {
       var value = environment.getOrDefault(name, "");

@@ -13,26 +13,26 @@ import skep.client.UnreachableException;
 /// @param limit longest wait
 /// @param pause between two checks
 public record Wait(Pacer pacer, Duration limit, Duration pause) {
-  /// Waits until `look` is true.
+  /// Waits until `check` is true.
   ///
   /// @param farewell message for a user who interrupts; empty: none
   /// @param late called when the time is up; returns the exit code or throws
   public Exit until(
-      CommandContext session, String farewell, BooleanSupplier look, Supplier<Exit> late) {
-    Runnable leave = farewell.isEmpty() ? () -> {} : () -> session.warn(farewell);
+      CommandContext context, String farewell, BooleanSupplier check, Supplier<Exit> late) {
+    Runnable leave = farewell.isEmpty() ? () -> {} : () -> context.warn(farewell);
     try (var _ = pacer.onInterrupt(leave)) {
-      return found(() -> look.getAsBoolean() ? Optional.of(Exit.OK) : Optional.empty(), late);
+      return found(() -> check.getAsBoolean() ? Optional.of(Exit.OK) : Optional.empty(), late);
     } catch (InterruptedException _) {
       leave.run();
       return Exit.INTERRUPTED;
     }
   }
 
-  /// The first result of `look`; when the time is up, the result of `late`.
-  public <T> T found(Supplier<Optional<T>> look, Supplier<T> late) throws InterruptedException {
+  /// The first result of `check`; when the time is up, the result of `late`.
+  public <T> T found(Supplier<Optional<T>> check, Supplier<T> late) throws InterruptedException {
     var deadline = pacer.now().plus(limit);
     while (true) {
-      var found = attempt(look);
+      var found = attempt(check);
       if (found.isPresent()) {
         return found.get();
       }
@@ -49,9 +49,9 @@ public record Wait(Pacer pacer, Duration limit, Duration pause) {
     return found(() -> Optional.of(question.get()), question);
   }
 
-  private static <T> Optional<T> attempt(Supplier<Optional<T>> look) {
+  private static <T> Optional<T> attempt(Supplier<Optional<T>> check) {
     try {
-      return look.get();
+      return check.get();
     } catch (UnreachableException _) {
       return Optional.empty();
     } catch (ApiException e) {

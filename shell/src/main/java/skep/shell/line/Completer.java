@@ -108,7 +108,7 @@ public final class Completer {
         || command.filter(known -> known.positionals().usage().contains("FILE")).isPresent();
   }
 
-  /// The same for words that were cut by somebody else.
+  /// The same for words that the caller has split.
   ///
   /// @param words before the current one, without the program's name
   /// @param current what is typed of the word, may be empty

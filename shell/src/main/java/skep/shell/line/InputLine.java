@@ -55,7 +55,7 @@ public record InputLine(
   /// @param end behind its last character in the source
   public record Word(String text, int start, int end) {}
 
-  /// Why a text is no line.
+  /// A syntax error in a line.
   ///
   /// @param message lower case, no full stop
   /// @param hint what to do; empty: nothing to say

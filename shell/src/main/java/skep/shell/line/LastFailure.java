@@ -5,15 +5,15 @@ import skep.shell.kit.Exit;
 /// The last failure, for `why`. Thread-safe.
 public final class LastFailure {
   private String line = "";
-  private String said = "";
+  private String message = "";
   private int code;
 
   /// @param line as it was written
-  /// @param said on stderr
-  public synchronized void set(String line, int code, String said) {
+  /// @param message on stderr
+  public synchronized void set(String line, int code, String message) {
     this.line = line;
     this.code = code;
-    this.said = said.strip();
+    this.message = message.strip();
   }
 
   synchronized String explanation() {
@@ -28,9 +28,9 @@ public final class LastFailure {
       }
     }
     text.append(".\n");
-    if (!said.isEmpty()) {
+    if (!message.isEmpty()) {
       text.append("It said:\n");
-      said.lines().forEach(l -> text.append("  ").append(l).append('\n'));
+      message.lines().forEach(l -> text.append("  ").append(l).append('\n'));
     }
     var next = next();
     return next.isEmpty()

@@ -70,7 +70,7 @@ public final class LineShell {
     return jobs;
   }
 
-  /// Whether `exit` was said.
+  /// Whether `exit` was entered.
   public boolean isOver() {
     return isOver;
   }
@@ -84,8 +84,8 @@ public final class LineShell {
     return jobs.awaitAll(new ScriptRunner(this, name, keepsGoing).run(in, console));
   }
 
-  /// Runs what a person typed or pasted, each line whatever became of the one before, and remembers
-  /// the last failure for `why`.
+  /// Runs what a person typed or pasted, each line regardless of the result of the one before, and
+  /// remembers the last failure for `why`.
   ///
   /// @return exit code of the last line
   public int typed(String text, Console console) {

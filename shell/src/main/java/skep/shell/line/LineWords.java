@@ -158,11 +158,11 @@ public final class LineWords {
     int length = Math.min(words.size(), table.isNoun(words.getFirst()) ? 2 : 1);
     boolean fits =
         table.find(words.subList(0, length)).flatMap(command -> command.option(flag)).isPresent();
-    boolean isSaid =
+    boolean isGiven =
         words.contains(flag)
             || others.stream().anyMatch(words::contains)
             || words.stream().anyMatch(word -> word.startsWith(flag + "="));
-    if (fits && !isSaid) {
+    if (fits && !isGiven) {
       words.addAll(length, List.of(flag, value.get()));
     }
   }

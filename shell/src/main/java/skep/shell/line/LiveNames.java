@@ -62,7 +62,7 @@ public final class LiveNames {
     };
   }
 
-  /// Looks at every task, so only where a kind of names needs it.
+  /// Scans every task, so it is used only where a kind of names needs it.
   private SwarmHealth health() {
     if (health == null) {
       health = SwarmHealth.of(swarm, leader, Instant.now());

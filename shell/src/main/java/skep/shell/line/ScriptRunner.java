@@ -13,10 +13,10 @@ import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
 import skep.text.TextFile;
 
-/// Runs lines as they come, and stops at the first that fails, unless told to go on. Says on stderr
-/// where it stopped.
+/// Runs lines as they come, and stops at the first that fails, unless told to continue. Reports on
+/// stderr where it stopped.
 final class ScriptRunner {
-  /// Longer lines are no commands but a mistake.
+  /// A longer line is taken to be a mistake.
   static final int LONGEST_LINE = 256 * 1024;
 
   private final LineShell shell;
@@ -27,7 +27,7 @@ final class ScriptRunner {
   private int lastFailure;
 
   /// @param name of the script, for messages
-  /// @param keepsGoing whether to go on after a failure
+  /// @param keepsGoing whether to continue after a failure
   ScriptRunner(LineShell shell, String name, boolean keepsGoing) {
     this.shell = shell;
     this.name = name;
@@ -49,7 +49,7 @@ final class ScriptRunner {
         return broken(lines.number(), lines.trouble().get(), "", console);
       }
       isEnd = line.isEmpty();
-      boolean goesOn = false;
+      boolean continues = false;
       pending.append(line.orElse(""));
       if (pending.toString().isBlank()) {
         pending.setLength(0);
@@ -63,12 +63,12 @@ final class ScriptRunner {
               problem.get().number(), problem.get().message(), problem.get().hint(), console);
         }
         if (problem.isPresent()) {
-          goesOn = true;
+          continues = true;
         } else if (!step(read, console)) {
           return lastFailure;
         }
       }
-      if (!goesOn) {
+      if (!continues) {
         pending.setLength(0);
         firstLine = lines.number() + 1;
       }
@@ -92,16 +92,16 @@ final class ScriptRunner {
     }
     failed++;
     lastFailure = exit;
-    boolean goesOn = keepsGoing && exit != Exit.INTERRUPTED.code();
+    boolean continues = keepsGoing && exit != Exit.INTERRUPTED.code();
     console.warn(
         "%s:%d: %s: exit code %d: %s"
             .formatted(
                 name,
                 line.number(),
-                goesOn ? "failed" : "stopped",
+                continues ? "failed" : "stopped",
                 exit,
                 line.text().lines().findFirst().orElse("")));
-    return goesOn;
+    return continues;
   }
 
   private int broken(int lineNumber, String message, String hint, Console console) {

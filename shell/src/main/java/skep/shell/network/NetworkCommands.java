@@ -94,7 +94,7 @@ public final class NetworkCommands {
             .runs(NetworkCommands::runRm));
   }
 
-  private static Exit runCreate(CommandContext session, Arguments arguments) {
+  private static Exit runCreate(CommandContext context, Arguments arguments) {
     var driver = arguments.text("--driver");
     var body =
         Value.noFields()
@@ -106,17 +106,17 @@ public final class NetworkCommands {
             .with("IPAM.Config", new Value.Items(subnets(arguments)))
             .with("Options", map(arguments.texts("--opt")))
             .with("Labels", map(arguments.texts("--label")));
-    var created = session.post(ApiPath.of("networks", "create"), body);
-    session.line(created.get("Id").text());
+    var created = context.post(ApiPath.of("networks", "create"), body);
+    context.line(created.get("Id").text());
     if (!created.get("Warning").text().isEmpty()) {
-      session.warn(created.get("Warning").text());
+      context.warn(created.get("Warning").text());
     }
     return Exit.OK;
   }
 
-  private static Exit runConnect(CommandContext session, Arguments arguments) {
+  private static Exit runConnect(CommandContext context, Arguments arguments) {
     var aliases = arguments.texts("--alias").stream().<Value>map(Value::of).toList();
-    session.post(
+    context.post(
         ApiPath.of("networks", arguments.positional(0), "connect"),
         Value.noFields()
             .with("Container", Value.of(arguments.positional(1)))
@@ -126,8 +126,8 @@ public final class NetworkCommands {
     return Exit.OK;
   }
 
-  private static Exit runDisconnect(CommandContext session, Arguments arguments) {
-    session.post(
+  private static Exit runDisconnect(CommandContext context, Arguments arguments) {
+    context.post(
         ApiPath.of("networks", arguments.positional(0), "disconnect"),
         Value.noFields()
             .with("Container", Value.of(arguments.positional(1)))
@@ -173,19 +173,19 @@ public final class NetworkCommands {
     return IpRange.parse(subnet).filter(s -> range.filter(s::overlaps).isPresent()).isPresent();
   }
 
-  private static Exit runInspect(CommandContext session, Arguments arguments) {
+  private static Exit runInspect(CommandContext context, Arguments arguments) {
     var verbose = Boolean.toString(arguments.isOn("--verbose"));
     return OutputFlags.inspect(
-        session,
+        context,
         arguments,
         NetworkResource.class,
-        name -> session.get(ApiPath.of("networks", name).with("verbose", verbose)),
+        name -> context.get(ApiPath.of("networks", name).with("verbose", verbose)),
         JsonText::write);
   }
 
-  private static Exit runLs(CommandContext session, Arguments arguments) {
+  private static Exit runLs(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of("networks"), arguments, FILTERS);
-    var networks = new ArrayList<>(session.get(path).items());
+    var networks = new ArrayList<>(context.get(path).items());
     networks.sort((a, b) -> NaturalOrder.ORDER.compare(a.get("Name").text(), b.get("Name").text()));
     boolean isWhole = arguments.isOn("--no-trunc");
     var listing =
@@ -194,7 +194,7 @@ public final class NetworkCommands {
             .column("Name", network -> network.get("Name").text())
             .column("Driver", network -> network.get("Driver").text())
             .column("Scope", network -> network.get("Scope").text());
-    OutputFlags.list(session, arguments, listing);
+    OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }
 
@@ -203,30 +203,30 @@ public final class NetworkCommands {
     return isWhole ? id : OutputFlags.shortId(id);
   }
 
-  private static Exit runPrune(CommandContext session, Arguments arguments) {
+  private static Exit runPrune(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of("networks", "prune"), arguments, List.of("label"));
-    var deleted = session.post(path, Value.noFields()).get("NetworksDeleted").texts();
+    var deleted = context.post(path, Value.noFields()).get("NetworksDeleted").texts();
     if (!deleted.isEmpty()) {
-      session.line("Deleted Networks:");
-      deleted.forEach(session::line);
+      context.line("Deleted Networks:");
+      deleted.forEach(context::line);
     }
     return Exit.OK;
   }
 
-  private static Exit runRm(CommandContext session, Arguments arguments) {
+  private static Exit runRm(CommandContext context, Arguments arguments) {
     return ForEachName.run(
-        session.console(),
+        context.console(),
         arguments.positionals(),
         name -> {
           try {
-            session.api().delete(ApiPath.of("networks", name));
+            context.api().delete(ApiPath.of("networks", name));
           } catch (ApiException e) {
             if (!arguments.isOn("--force") || e.status() != 404) {
               throw e;
             }
             return;
           }
-          session.line(name);
+          context.line(name);
         });
   }
 }

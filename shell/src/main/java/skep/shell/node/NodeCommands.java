@@ -48,7 +48,7 @@ public final class NodeCommands {
             .takes(Positionals.some("NODE [NODE...]"))
             .examples("skep node demote n2")
             .dryRunEach()
-            .runs((session, arguments) -> changeRole(session, arguments, "worker")),
+            .runs((context, arguments) -> changeRole(context, arguments, "worker")),
         NodeDf.command(),
         Command.of("node inspect", "Display detailed information on one or more nodes")
             .takes(Positionals.some("self|NODE [NODE...]"))
@@ -56,12 +56,12 @@ public final class NodeCommands {
             .examples("skep node inspect self --pretty")
             .reads()
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     OutputFlags.inspect(
-                        session,
+                        context,
                         arguments,
                         Node.class,
-                        name -> fetch(session, name),
+                        name -> fetch(context, name),
                         PrettyNode::of)),
         Command.of("node ls", "List nodes in the swarm")
             .flags(OutputFlags.LIST)
@@ -72,7 +72,7 @@ public final class NodeCommands {
             .takes(Positionals.some("NODE [NODE...]"))
             .examples("skep node promote n2")
             .dryRunEach()
-            .runs((session, arguments) -> changeRole(session, arguments, "manager")),
+            .runs((context, arguments) -> changeRole(context, arguments, "manager")),
         Command.of("node ps", "List tasks running on one or more nodes, defaults to current node")
             .takes(Positionals.any("[NODE...]"))
             .flags(TaskRows.FLAGS)
@@ -100,24 +100,24 @@ public final class NodeCommands {
             .runs(NodeCommands::runUpdate));
   }
 
-  private static Exit runLs(CommandContext session, Arguments arguments) {
+  private static Exit runLs(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of("nodes"), arguments, FILTERS);
-    var nodes = new ArrayList<>(session.get(path).items());
+    var nodes = new ArrayList<>(context.get(path).items());
     nodes.sort(NodeCommands::byName);
     boolean needsInfo = !nodes.isEmpty() && !arguments.isOn("--quiet");
-    var info = needsInfo ? session.get("info") : Value.noFields();
-    OutputFlags.list(session, arguments, NodeRows.listing(nodes, info.get("Swarm")));
+    var info = needsInfo ? context.get("info") : Value.noFields();
+    OutputFlags.list(context, arguments, NodeRows.listing(nodes, info.get("Swarm")));
     if (needsInfo) {
-      nodes.forEach(node -> warnOfNetworks(session, node));
-      nodes.forEach(node -> warnOfDisk(session, node));
+      nodes.forEach(node -> warnOfNetworks(context, node));
+      nodes.forEach(node -> warnOfDisk(context, node));
     }
     return Exit.OK;
   }
 
-  private static void warnOfDisk(CommandContext session, Value node) {
+  private static void warnOfDisk(CommandContext context, Value node) {
     var directory = node.at("Description.SkepFullDisk").text();
     if (!directory.isEmpty()) {
-      session.warn(
+      context.warn(
           "%s %s: %s"
               .formatted(
                   NodeRows.hostname(node),
@@ -127,12 +127,12 @@ public final class NodeCommands {
   }
 
   /// Read without the model, which this command does not load otherwise.
-  private static void warnOfNetworks(CommandContext session, Value node) {
+  private static void warnOfNetworks(CommandContext context, Value node) {
     var level = node.at("Description.SkepLevel").text();
     boolean knowsNetworks = !level.isEmpty() && !level.equals("0");
     if (knowsNetworks && node.at("Description.SkepDataPath.MTU").text().isEmpty()) {
       var name = NodeRows.hostname(node);
-      session.warn(
+      context.warn(
           "%s takes no tasks with networks: %s"
               .formatted(name, NodeHealth.GET_NETWORKS.formatted(name)));
     }
@@ -144,28 +144,28 @@ public final class NodeCommands {
     return order == 0 ? a.get("ID").text().compareTo(b.get("ID").text()) : order;
   }
 
-  private static Exit runPs(CommandContext session, Arguments arguments) {
+  private static Exit runPs(CommandContext context, Arguments arguments) {
     var names = arguments.positionals().isEmpty() ? List.of("self") : arguments.positionals();
     return TaskRows.printEach(
-        session, arguments, names, "node", name -> fetch(session, name).get("ID").text());
+        context, arguments, names, "node", name -> fetch(context, name).get("ID").text());
   }
 
-  private static Exit runUpdate(CommandContext session, Arguments arguments) {
+  private static Exit runUpdate(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
-    var node = fetch(session, name);
+    var node = fetch(context, name);
     var before = node.at("Spec.Role").text();
     var role = arguments.has("--role") ? arguments.text("--role") : before;
     if (!role.equals("manager") && !role.equals("worker")) {
       throw UserError.usage("invalid role \"" + role + "\"", "use worker or manager");
     }
-    var change = new RoleChange(session);
+    var change = new RoleChange(context);
     boolean isNewRole = !role.equals(before);
     var effect = isNewRole ? change.effect(node, role) : "";
     if (arguments.text("--availability").equalsIgnoreCase("drain")) {
-      new VolumeClient(session).warn(dataOn(session, node).drainEffects());
+      new VolumeClient(context).warn(dataOn(context, node).drainEffects());
     }
-    update(session, name, spec -> edited(spec, arguments));
-    session.line(name);
+    update(context, name, spec -> edited(spec, arguments));
+    context.line(name);
     if (isNewRole) {
       change.asked(name, node, role, effect);
     }
@@ -199,22 +199,22 @@ public final class NodeCommands {
     return new Value.Fields(labels);
   }
 
-  private static Exit changeRole(CommandContext session, Arguments arguments, String role) {
+  private static Exit changeRole(CommandContext context, Arguments arguments, String role) {
     boolean promotes = role.equals("manager");
-    var change = new RoleChange(session);
+    var change = new RoleChange(context);
     var asked =
         ForEachName.run(
-            session.console(),
+            context.console(),
             arguments.positionals(),
             name -> {
-              var node = fetch(session, name);
+              var node = fetch(context, name);
               if (node.at("Spec.Role").text().equals(role)) {
-                session.line("Node " + name + " is already a " + role + ".");
+                context.line("Node " + name + " is already a " + role + ".");
                 return;
               }
               var effect = change.effect(node, role);
-              update(session, name, spec -> spec.with("Role", role));
-              session.line(
+              update(context, name, spec -> spec.with("Role", role));
+              context.line(
                   promotes
                       ? "Node " + name + " promoted to a manager in the swarm."
                       : "Manager " + name + " demoted in the swarm.");
@@ -224,39 +224,39 @@ public final class NodeCommands {
     return asked == Exit.OK ? done : asked;
   }
 
-  private static Exit runRm(CommandContext session, Arguments arguments) {
+  private static Exit runRm(CommandContext context, Arguments arguments) {
     var force = Boolean.toString(arguments.isOn("--force"));
     return ForEachName.run(
-        session.console(),
+        context.console(),
         arguments.positionals(),
         name -> {
-          warnOfRemoval(session, name);
-          session.api().delete(ApiPath.of("nodes", name).with("force", force));
-          session.line(name);
+          warnOfRemoval(context, name);
+          context.api().delete(ApiPath.of("nodes", name).with("force", force));
+          context.line(name);
         });
   }
 
-  private static void warnOfRemoval(CommandContext session, String name) {
-    var volumes = new VolumeClient(session);
+  private static void warnOfRemoval(CommandContext context, String name) {
+    var volumes = new VolumeClient(context);
     volumes
         .nodeToRemove(name)
         .ifPresent(node -> volumes.warn(volumes.onNode(node.id(), node.name()).removalEffects()));
   }
 
-  static NodeData dataOn(CommandContext session, Value node) {
-    return new VolumeClient(session).onNode(node.get("ID").text(), NodeRows.hostname(node));
+  static NodeData dataOn(CommandContext context, Value node) {
+    return new VolumeClient(context).onNode(node.get("ID").text(), NodeRows.hostname(node));
   }
 
   /// A node changes by itself too, as when it comes and goes: then the edit is made on what it has
   /// become.
-  static void update(CommandContext session, String name, UnaryOperator<Value> edit) {
+  static void update(CommandContext context, String name, UnaryOperator<Value> edit) {
     for (int attempt = 1; ; attempt++) {
-      var node = fetch(session, name);
+      var node = fetch(context, name);
       var path =
           ApiPath.of("nodes", node.get("ID").text(), "update")
               .with("version", node.at("Version.Index").text());
       try {
-        session.api().post(path, JsonText.write(edit.apply(node.get("Spec"))));
+        context.api().post(path, JsonText.write(edit.apply(node.get("Spec"))));
         return;
       } catch (ApiException e) {
         boolean isMoved = e.kind().filter("OUT_OF_SEQUENCE"::equals).isPresent();
@@ -268,10 +268,10 @@ public final class NodeCommands {
   }
 
   /// The node's document; `self` is the one whose daemon answers.
-  static Value fetch(CommandContext session, String name) {
+  static Value fetch(CommandContext context, String name) {
     var id = name;
     if (name.equals("self")) {
-      id = session.get("info").at("Swarm.NodeID").text();
+      id = context.get("info").at("Swarm.NodeID").text();
       if (id.isEmpty()) {
         throw new UserError(
             Exit.FAILED,
@@ -279,7 +279,7 @@ public final class NodeCommands {
             "run `skep swarm init` or `skep swarm join`");
       }
     }
-    return session.get("nodes", id);
+    return context.get("nodes", id);
   }
 
   /// A node for people, in the layout of Docker's `node inspect --pretty`.

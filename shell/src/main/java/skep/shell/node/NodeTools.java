@@ -78,17 +78,17 @@ public final class NodeTools {
         .examples(example)
         .dryRunEach()
         .runs(
-            (session, arguments) ->
+            (context, arguments) ->
                 ForEachName.run(
-                    session.console(),
+                    context.console(),
                     arguments.positionals(),
                     name -> {
-                      setAvailability(session, name, wanted);
-                      session.line(name);
+                      setAvailability(context, name, wanted);
+                      context.line(name);
                     }));
   }
 
-  private static Exit runDrain(CommandContext session, Arguments arguments) {
+  private static Exit runDrain(CommandContext context, Arguments arguments) {
     if (arguments.has("--deadline") && !arguments.isOn("--wait")) {
       throw UserError.usage("--deadline needs --wait", "add --wait, or leave it out");
     }
@@ -96,52 +96,52 @@ public final class NodeTools {
     var held = new ArrayList<String>();
     var exit =
         ForEachName.run(
-            session.console(),
+            context.console(),
             arguments.positionals(),
             name -> {
-              if (arguments.isOn("--move-volumes") && !moveVolumes(session, arguments, name)) {
+              if (arguments.isOn("--move-volumes") && !moveVolumes(context, arguments, name)) {
                 return;
               }
-              var data = NodeCommands.dataOn(session, NodeCommands.fetch(session, name));
+              var data = NodeCommands.dataOn(context, NodeCommands.fetch(context, name));
               if (arguments.isOn("--wait")) {
                 refuseHeldTasks(data);
               }
-              new VolumeClient(session).warn(data.drainEffects());
+              new VolumeClient(context).warn(data.drainEffects());
               held.addAll(data.heldTasks());
-              drained.put(name, setAvailability(session, name, "drain"));
-              session.line(name);
+              drained.put(name, setAvailability(context, name, "drain"));
+              context.line(name);
             });
     if (drained.isEmpty()) {
       return exit;
     }
     if (!arguments.isOn("--wait")) {
-      session.warn(
+      context.warn(
           "The tasks %s in the background; `skep node wait %s --for empty` waits for them."
               .formatted(
                   held.isEmpty() ? "move" : "stop or move", String.join(" ", drained.keySet())));
       return exit;
     }
     var waited =
-        new DrainWait(session, drained, arguments.duration("--deadline").orElse(DEADLINE)).run();
+        new DrainWait(context, drained, arguments.duration("--deadline").orElse(DEADLINE)).run();
     return waited == Exit.OK ? exit : waited;
   }
 
   /// @return false after a dry run with moves, since a preview of the drain would not include them
-  private static boolean moveVolumes(CommandContext session, Arguments arguments, String name) {
+  private static boolean moveVolumes(CommandContext context, Arguments arguments, String name) {
     var leaving =
         arguments.positionals().stream()
-            .map(each -> NodeCommands.fetch(session, each).get("ID").text())
+            .map(each -> NodeCommands.fetch(context, each).get("ID").text())
             .toList();
     var evacuation =
-        new Evacuation(session, NodeCommands.fetch(session, name).get("ID").text(), "", leaving);
+        new Evacuation(context, NodeCommands.fetch(context, name).get("ID").text(), "", leaving);
     if (!arguments.isOn("--dry-run")) {
       evacuation.run();
       return true;
     }
     var moves = evacuation.plan();
-    moves.forEach(move -> session.line("would move " + Evacuation.describe(move)));
+    moves.forEach(move -> context.line("would move " + Evacuation.describe(move)));
     if (!moves.isEmpty()) {
-      session.line("would then drain " + name);
+      context.line("would then drain " + name);
     }
     return moves.isEmpty();
   }
@@ -163,15 +163,15 @@ public final class NodeTools {
   }
 
   /// @return the node's id
-  private static String setAvailability(CommandContext session, String name, String wanted) {
-    var node = NodeCommands.fetch(session, name);
+  private static String setAvailability(CommandContext context, String name, String wanted) {
+    var node = NodeCommands.fetch(context, name);
     if (!node.at("Spec.Availability").text().equals(wanted)) {
-      NodeCommands.update(session, name, spec -> spec.with("Availability", wanted));
+      NodeCommands.update(context, name, spec -> spec.with("Availability", wanted));
     }
     return node.get("ID").text();
   }
 
-  private static Exit runLabel(CommandContext session, Arguments arguments) {
+  private static Exit runLabel(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     var changes = arguments.positionals().subList(1, arguments.positionals().size());
     for (var change : changes) {
@@ -182,12 +182,12 @@ public final class NodeTools {
     }
     if (!changes.isEmpty()) {
       NodeCommands.update(
-          session, name, spec -> spec.with("Labels", changed(spec.get("Labels"), changes)));
+          context, name, spec -> spec.with("Labels", changed(spec.get("Labels"), changes)));
     }
-    NodeCommands.fetch(session, name)
+    NodeCommands.fetch(context, name)
         .at("Spec.Labels")
         .fields()
-        .forEach((key, text) -> session.line(key + "=" + text.text()));
+        .forEach((key, text) -> context.line(key + "=" + text.text()));
     return Exit.OK;
   }
 
@@ -204,7 +204,7 @@ public final class NodeTools {
     return new Value.Fields(labels);
   }
 
-  private static Exit runWait(CommandContext session, Arguments arguments) {
+  private static Exit runWait(CommandContext context, Arguments arguments) {
     var what = arguments.has("--for") ? arguments.text("--for") : "ready";
     if (!List.of("ready", "down", "empty").contains(what)) {
       throw UserError.usage(
@@ -212,13 +212,13 @@ public final class NodeTools {
     }
     var limit = arguments.duration("--timeout").orElse(TIMEOUT);
     var open = new ArrayList<>(arguments.positionals());
-    open.removeIf(name -> isSo(session, name, what)); // a wrong name is no reason to wait
-    return new Wait(session.pacer(), limit, Duration.ofMillis(500))
+    open.removeIf(name -> isSo(context, name, what)); // do not wait for an unknown name
+    return new Wait(context.pacer(), limit, Duration.ofMillis(500))
         .until(
-            session,
+            context,
             "",
             () -> {
-              open.removeIf(name -> isSo(session, name, what));
+              open.removeIf(name -> isSo(context, name, what));
               return open.isEmpty();
             },
             () -> {
@@ -230,16 +230,16 @@ public final class NodeTools {
             });
   }
 
-  private static boolean isSo(CommandContext session, String name, String what) {
-    var node = NodeCommands.fetch(session, name);
+  private static boolean isSo(CommandContext context, String name, String what) {
+    var node = NodeCommands.fetch(context, name);
     return what.equals("empty")
-        ? liveTasks(session, node.get("ID").text()).isEmpty()
+        ? liveTasks(context, node.get("ID").text()).isEmpty()
         : node.at("Status.State").text().equals(what);
   }
 
   /// Tasks on a node that have not ended, by id.
-  static Map<String, Value> liveTasks(CommandContext session, String nodeId) {
-    var found = session.api().get(ApiPath.of("tasks").filter("node", nodeId));
+  static Map<String, Value> liveTasks(CommandContext context, String nodeId) {
+    var found = context.api().get(ApiPath.of("tasks").filter("node", nodeId));
     var live = new LinkedHashMap<String, Value>();
     for (var task : JsonText.read(found).items()) {
       boolean hasEnded =
@@ -253,60 +253,60 @@ public final class NodeTools {
   }
 
   /// Waits until drained nodes run nothing any more and the services they ran have their tasks
-  /// elsewhere, saying how it goes on stderr. Losing the leader meanwhile is waited for too.
+  /// elsewhere, with progress on stderr. Losing the leader meanwhile is waited for too.
   static final class DrainWait {
     private static final Duration POLL = Duration.ofMillis(250);
 
-    private final CommandContext session;
+    private final CommandContext context;
     private final Map<String, String> nodes;
     private final Duration deadline;
     private final TreeSet<String> moved = new TreeSet<>();
     private final TreeMap<String, String> services = new TreeMap<>();
-    private String said = "";
+    private String lastShown = "";
 
     /// @param nodes ids by the names the user gave
-    DrainWait(CommandContext session, Map<String, String> nodes, Duration deadline) {
-      this.session = session;
+    DrainWait(CommandContext context, Map<String, String> nodes, Duration deadline) {
+      this.context = context;
       this.nodes = nodes;
       this.deadline = deadline;
     }
 
     Exit run() {
-      var start = session.pacer().now();
-      return new Wait(session.pacer(), deadline, POLL)
+      var start = context.pacer().now();
+      return new Wait(context.pacer(), deadline, POLL)
           .until(
-              session,
+              context,
               "The nodes go on draining in the background; see `skep node ps`.",
               () -> isDone(start),
               () -> {
                 throw new UserError(
                     Exit.TIMED_OUT,
-                    "not drained within %s: %s".formatted(GoDuration.format(deadline), said),
+                    "not drained within %s: %s".formatted(GoDuration.format(deadline), lastShown),
                     "it goes on in the background; `skep node activate` reverts it");
               });
     }
 
     private boolean isDone(Instant start) {
-      var open = String.join("; ", look());
+      var open = String.join("; ", remaining());
       if (open.isEmpty()) {
-        long seconds = Duration.between(start, session.pacer().now()).toSeconds();
-        session.warn(
+        long seconds = Duration.between(start, context.pacer().now()).toSeconds();
+        context.warn(
             "drained: %d tasks moved in %s"
                 .formatted(moved.size(), GoDuration.format(Duration.ofSeconds(seconds))));
-      } else if (!open.equals(said)) {
-        said = open;
-        session.warn(open);
+      } else if (!open.equals(lastShown)) {
+        lastShown = open;
+        context.warn(open);
       }
       return open.isEmpty();
     }
 
     /// What is left to wait for.
-    private List<String> look() {
+    private List<String> remaining() {
       try {
         var open = new ArrayList<String>();
         nodes.forEach(
             (name, id) -> {
-              var live = NodeTools.liveTasks(session, id);
+              var live = NodeTools.liveTasks(context, id);
               live.values()
                   .forEach(
                       task -> {
@@ -337,7 +337,7 @@ public final class NodeTools {
       if (services.isEmpty()) {
         return missing;
       }
-      var all = session.get(ApiPath.of("services").with("status", "true"));
+      var all = context.get(ApiPath.of("services").with("status", "true"));
       for (var service : all.items()) {
         long running = service.at("ServiceStatus.RunningTasks").number();
         long desired = service.at("ServiceStatus.DesiredTasks").number();

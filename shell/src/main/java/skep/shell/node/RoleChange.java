@@ -26,7 +26,7 @@ public final class RoleChange {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final String MANAGER = "manager";
 
-  private final CommandContext session;
+  private final CommandContext context;
 
   /// By node id.
   private final Map<String, Asked> asked = new LinkedHashMap<>();
@@ -37,13 +37,13 @@ public final class RoleChange {
   /// @param name as the user calls the node
   private record Asked(String name, boolean isPromotion) {}
 
-  RoleChange(CommandContext session) {
-    this.session = session;
+  RoleChange(CommandContext context) {
+    this.context = context;
   }
 
   /// What the change does to the managers, to be asked before it is made.
   String effect(Value node, String role) {
-    var nodes = nodes(session);
+    var nodes = nodes(context);
     var before = ManagerCount.of(nodes);
     boolean isAnswering =
         nodes.stream()
@@ -58,7 +58,7 @@ public final class RoleChange {
 
   /// The swarm has taken the change.
   void asked(String name, Value node, String role, String effect) {
-    session.warn(effect);
+    context.warn(effect);
     asked.put(node.get("ID").text(), new Asked(name, role.equals(MANAGER)));
   }
 
@@ -69,34 +69,34 @@ public final class RoleChange {
     }
     var changed = List.copyOf(asked.keySet());
     var waited =
-        new Wait(session.pacer(), LIMIT, POLL)
+        new Wait(context.pacer(), LIMIT, POLL)
             .until(
-                session,
+                context,
                 "the change goes on in the background; see `skep node ls`",
                 this::isDone,
                 () -> {
-                  asked.values().forEach(change -> session.warn(late(change)));
+                  asked.values().forEach(change -> context.warn(late(change)));
                   return Exit.TIMED_OUT;
                 });
     if (waited != Exit.INTERRUPTED) {
-      advise(session, changed);
+      advise(context, changed);
     }
     return waited == Exit.OK && isStuck ? Exit.TIMED_OUT : waited;
   }
 
-  /// Says what the number of managers means, when it is no good one. Best effort: what was asked
-  /// for is done.
-  public static void advise(CommandContext session) {
-    advise(session, List.of());
+  /// Explains the risk of an unsuitable number of managers. Best effort: what was asked for is
+  /// done.
+  public static void advise(CommandContext context) {
+    advise(context, List.of());
   }
 
   /// @param demoted ids of nodes that are not to be suggested as managers
-  private static void advise(CommandContext session, List<String> demoted) {
+  private static void advise(CommandContext context, List<String> demoted) {
     try {
-      var nodes = nodes(session);
+      var nodes = nodes(context);
       var others = nodes.stream().filter(node -> !demoted.contains(node.id())).toList();
       ManagerAdvice.of(ManagerCount.of(nodes), ManagerCount.candidates(others))
-          .ifPresent(advice -> session.warn(advice));
+          .ifPresent(advice -> context.warn(advice));
     } catch (ApiException | UnreachableException _) {
       // there is no more to say about a swarm that does not answer now
     }
@@ -111,7 +111,7 @@ public final class RoleChange {
       }
       var obstacle = open.flatMap(change -> obstacle(change, node));
       if (asked.containsKey(node.id()) && obstacle.isPresent()) {
-        session.warn(obstacle.get());
+        context.warn(obstacle.get());
         asked.remove(node.id());
         isStuck = true;
       }
@@ -148,7 +148,7 @@ public final class RoleChange {
   /// Nothing while the managers sort out who leads, as they do when the leader is demoted.
   private List<Node> found() {
     try {
-      return nodes(session);
+      return nodes(context);
     } catch (ApiException _) {
       forgetSelf();
       return List.of();
@@ -161,7 +161,7 @@ public final class RoleChange {
   /// nodes ({@code swarm update --worker-access}).
   private void forgetSelf() {
     try {
-      var swarm = session.get("info").get("Swarm");
+      var swarm = context.get("info").get("Swarm");
       var self = swarm.get("NodeID").text();
       boolean isWorker = !swarm.get("ControlAvailable").isTrue();
       Optional.ofNullable(asked.get(self))
@@ -172,7 +172,7 @@ public final class RoleChange {
     }
   }
 
-  private static List<Node> nodes(CommandContext session) {
-    return session.list(Node.class, ApiPath.of("nodes"));
+  private static List<Node> nodes(CommandContext context) {
+    return context.list(Node.class, ApiPath.of("nodes"));
   }
 }

@@ -8,7 +8,7 @@ import org.jline.terminal.Terminal;
 import org.jline.utils.AttributedString;
 import org.jline.utils.Status;
 
-/// The line editor, whose prompt and status row may change while somebody types. Any thread.
+/// The line editor, whose prompt and status row may change while the user types. Any thread.
 final class Editor extends LineReaderImpl {
   private static final int ROWS_FOR_STATUS = 15;
 

@@ -7,7 +7,7 @@ import org.jline.terminal.Terminal.Signal;
 /// Runs one thing while the terminal is its. Ctrl-C interrupts it, and leaves it alone when that is
 /// not enough.
 final class Foreground {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
 
   private final Terminal terminal;
   private final PromptScreen surface;
@@ -52,7 +52,7 @@ final class Foreground {
 
     void interrupt() {
       if (deadline == 0) {
-        deadline = System.nanoTime() + PATIENCE.toNanos();
+        deadline = System.nanoTime() + GRACE_PERIOD.toNanos();
         // behind the ^C that the terminal shows
         terminal.writer().println();
         terminal.flush();

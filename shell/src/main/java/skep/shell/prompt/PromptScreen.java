@@ -34,7 +34,7 @@ import skep.watch.SwarmWatch;
 /// what comes while a command has the screen waits for the next prompt.
 final class PromptScreen implements AutoCloseable {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
-  private static final Duration FIRST_LOOK = Duration.ofMillis(150);
+  private static final Duration FIRST_VIEW_TIMEOUT = Duration.ofMillis(150);
   private static final Duration FIRST_NAMES = Duration.ofMillis(1500);
   private static final Duration WORTH_TELLING = Duration.ofSeconds(1);
   private static final int MOST_WAITING = 200;
@@ -43,7 +43,7 @@ final class PromptScreen implements AutoCloseable {
   private final Terminal terminal;
   private final ReplParts parts;
   private final boolean isAscii;
-  private final CountDownLatch looked = new CountDownLatch(1);
+  private final CountDownLatch firstView = new CountDownLatch(1);
   private final List<AttributedString> waiting = new ArrayList<>();
   private final List<Runnable> listeners = new ArrayList<>();
   private SwarmConnection reach;
@@ -94,7 +94,7 @@ final class PromptScreen implements AutoCloseable {
       watch.start();
     }
     try {
-      var _ = looked.await(FIRST_LOOK.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = firstView.await(FIRST_VIEW_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -102,7 +102,7 @@ final class PromptScreen implements AutoCloseable {
 
   private void changed(SwarmConnection of, SwarmView now) {
     long known;
-    List<Runnable> told;
+    List<Runnable> notified;
     synchronized (this) {
       if (!reach.equals(of)) {
         return; // the last word of a swarm that was left
@@ -110,7 +110,7 @@ final class PromptScreen implements AutoCloseable {
       known = view.events().isEmpty() ? 0 : view.events().getLast().number();
       view = now;
       notifyAll();
-      told = List.copyOf(listeners);
+      notified = List.copyOf(listeners);
     }
     welcome(now, of);
     for (var event : now.events()) {
@@ -124,9 +124,9 @@ final class PromptScreen implements AutoCloseable {
         .reduce((_, last) -> last)
         .map(event -> TerminalAlert.of(event.sentence(), parts.environment()))
         .ifPresent(editor::send);
-    looked.countDown();
+    firstView.countDown();
     editor.show(prompt(), status());
-    told.forEach(Runnable::run);
+    notified.forEach(Runnable::run);
   }
 
   /// The three ways to begin, once, where there is nothing yet.
@@ -167,7 +167,7 @@ final class PromptScreen implements AutoCloseable {
     };
   }
 
-  /// Told when anything in the swarm changed, until removed.
+  /// Called when anything in the swarm changed, until removed.
   synchronized void addListener(Runnable listener) {
     listeners.add(listener);
   }
@@ -215,7 +215,7 @@ final class PromptScreen implements AutoCloseable {
     return styled(text, AttributedStyle.INVERSE);
   }
 
-  /// Colours unless somebody does not want any.
+  /// Colours, unless they are turned off.
   private AttributedString styled(String text, AttributedStyle style) {
     boolean isPlain = !parts.environment().getOrDefault("NO_COLOR", "").isEmpty();
     boolean isInverse = style.equals(AttributedStyle.INVERSE);

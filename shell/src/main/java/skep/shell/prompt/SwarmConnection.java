@@ -30,7 +30,7 @@ public record SwarmConnection(String name, boolean isLocal, boolean isMember, Ap
 
   /// The swarms that an operator knows, and the one that lines are for.
   public interface Swarms {
-    /// Has everything about connections said to `notes`, and secrets asked for there.
+    /// Sends messages about connections to `notes`, and asks for secrets there.
     void noteTo(Console notes);
 
     /// The one that lines are for now.

@@ -53,12 +53,12 @@ public final class ConvergenceWait {
   /// How long tasks must keep running when the spec has no update monitor (Docker: 5 s).
   private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(1);
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final String id;
   private final ProgressDisplay screen;
   private Optional<ServiceHealth> last = Optional.empty();
   private Optional<Instant> convergedAt = Optional.empty();
-  private boolean saidRollback;
+  private boolean isRollbackShown;
 
   /// Why the update that is waited for was taken back.
   private Optional<String> takenBack = Optional.empty();
@@ -72,15 +72,15 @@ public final class ConvergenceWait {
   /// The wait for one service, alone or among others.
   ///
   /// @param screen shows the progress
-  public ConvergenceWait(CommandContext session, String id, ProgressDisplay screen) {
-    this.session = session;
+  public ConvergenceWait(CommandContext context, String id, ProgressDisplay screen) {
+    this.context = context;
     this.id = id;
     this.screen = screen;
   }
 
   /// A wait with the time limit from the flags.
-  public static Wait asLongAs(CommandContext session, Arguments arguments) {
-    return new Wait(session.pacer(), timeout(arguments), POLL);
+  public static Wait asLongAs(CommandContext context, Arguments arguments) {
+    return new Wait(context.pacer(), timeout(arguments), POLL);
   }
 
   public static Duration timeout(Arguments arguments) {
@@ -90,21 +90,21 @@ public final class ConvergenceWait {
   /// Waits for service `id`, which the user calls `name`.
   ///
   /// @throws UserError when the update fails or the time is up
-  public static Exit run(CommandContext session, Arguments arguments, String id, String name) {
-    return run(session, arguments, id, name, false);
+  public static Exit run(CommandContext context, Arguments arguments, String id, String name) {
+    return run(context, arguments, id, name, false);
   }
 
   /// @param needsAllTasks whether the end of an update is not enough
   static Exit run(
-      CommandContext session, Arguments arguments, String id, String name, boolean needsAllTasks) {
-    var screen = new ProgressScreen(session.console(), arguments.isOn("--quiet"));
-    var wait = new ConvergenceWait(session, id, screen);
+      CommandContext context, Arguments arguments, String id, String name, boolean needsAllTasks) {
+    var screen = new ProgressScreen(context.console(), arguments.isOn("--quiet"));
+    var wait = new ConvergenceWait(context, id, screen);
     wait.needsAllTasks = needsAllTasks;
     var farewell =
         "Operation continuing in background.\nUse `skep service ps " + id + "` to check progress.";
     var exit =
-        asLongAs(session, arguments)
-            .until(session, farewell, wait::look, () -> wait.late(name, timeout(arguments)));
+        asLongAs(context, arguments)
+            .until(context, farewell, wait::poll, () -> wait.late(name, timeout(arguments)));
     if (exit == Exit.OK) {
       wait.warnOfData();
     }
@@ -119,20 +119,20 @@ public final class ConvergenceWait {
             images ->
                 images.lines().stream()
                     .map(SafeText::line)
-                    .forEach(images.isDoubtful() ? session::warn : screen::say));
+                    .forEach(images.isDoubtful() ? context::warn : screen::say));
     last.filter(this::hasEndedShort)
         .ifPresent(
             health ->
-                session.warn(
+                context.warn(
                     "warning: %s is updated, but as before only %d of its %d tasks run: %s"
                         .formatted(
                             health.name(), health.running(), health.desired(), health.reason())));
-    var volumes = new VolumeClient(session);
+    var volumes = new VolumeClient(context);
     volumes.warn(volumes.warnings(id));
   }
 
   private Exit late(String name, Duration timeout) {
-    last.map(ConvergenceWait::errors).orElse(List.of()).forEach(session::warn);
+    last.map(ConvergenceWait::errors).orElse(List.of()).forEach(context::warn);
     last.ifPresent(this::sayLastWords);
     throw new UserError(
         Exit.TIMED_OUT,
@@ -148,8 +148,8 @@ public final class ConvergenceWait {
         .findFirst()
         .ifPresent(
             failed ->
-                ServiceWhy.lastLines(session, failed.task().id(), 1)
-                    .forEach(line -> session.warn(failed.name() + " printed last: " + line)));
+                ServiceWhy.lastLines(context, failed.task().id(), 1)
+                    .forEach(line -> context.warn(failed.name() + " printed last: " + line)));
   }
 
   private static String waysOn(ServiceHealth health) {
@@ -166,21 +166,21 @@ public final class ConvergenceWait {
   /// the tasks count here.
   ///
   /// @throws UserError when the update is paused or was taken back
-  public boolean look() {
-    var service = session.get(Service.class, ApiPath.of("services", id));
+  public boolean poll() {
+    var service = context.get(Service.class, ApiPath.of("services", id));
     var update = service.updateStatus();
     var message = update.map(UpdateStatus::message).orElse("");
     sawUpdate |= update.filter(UpdateStatus::isActive).isPresent();
     boolean isRollback = update.filter(UpdateStatus::isRollback).isPresent();
-    if (isRollback && update.get().isActive() && !saidRollback) {
+    if (isRollback && update.get().isActive() && !isRollbackShown) {
       screen.say("rollback: " + message);
-      saidRollback = true;
+      isRollbackShown = true;
       takenBack = Optional.of(message).filter(StatusTexts::isAutomaticRollback);
     }
     var path = ApiPath.of("tasks").filter("service", id).filter("_up-to-date", "true");
-    var nodes = session.list(Node.class, ApiPath.of("nodes"));
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
     var health =
-        ServiceHealth.of(service, session.list(Task.class, path), nodes, session.pacer().now());
+        ServiceHealth.of(service, context.list(Task.class, path), nodes, context.pacer().now());
     last = Optional.of(health);
     if (update.filter(UpdateStatus::isPaused).isPresent()) {
       sayLastWords(health);
@@ -232,7 +232,7 @@ public final class ConvergenceWait {
       return verifyJob(health);
     }
     var overall = overall(health, isRollback);
-    var now = session.pacer().now();
+    var now = context.pacer().now();
     boolean isGlobal = !health.service().spec().mode().isReplicated();
     if (health.state() == ServiceState.COMPLETE) {
       screen.show(health, overall, "verify: Service " + id + " completed");
@@ -453,7 +453,7 @@ public final class ConvergenceWait {
       lastVerify = verify;
     }
 
-    /// One line for each slot; none when there are too many to look at.
+    /// One line for each slot; none when there are too many to show.
     private static List<String> bars(ServiceHealth health) {
       var rows = current(health);
       return health.desired() > MAX_BARS

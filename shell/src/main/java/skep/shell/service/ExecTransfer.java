@@ -24,11 +24,11 @@ final class ExecTransfer {
   private ExecTransfer() {}
 
   /// Runs a command in the task's container.
-  static Optional<Exit> exec(CommandContext session, TaskTarget task, ExecSpec spec) {
-    return open(session, task, TaskTransfers.EXEC).flatMap(stream -> exec(session, stream, spec));
+  static Optional<Exit> exec(CommandContext context, TaskTarget task, ExecSpec spec) {
+    return open(context, task, TaskTransfers.EXEC).flatMap(stream -> exec(context, stream, spec));
   }
 
-  private static Optional<Exit> exec(CommandContext session, TransferStream stream, ExecSpec spec) {
+  private static Optional<Exit> exec(CommandContext context, TransferStream stream, ExecSpec spec) {
     var terminal =
         spec.isTty() && spec.hasInput() ? RawTerminal.open() : Optional.<RawTerminal>empty();
     var channel = new ExecChannel(stream);
@@ -45,12 +45,12 @@ final class ExecTransfer {
                 terminal.isPresent(),
                 ExecChannel.PAYLOAD_BYTES_MAX,
                 why -> {
-                  session.warn(why);
+                  context.warn(why);
                   stream.close();
                 })) {
       stream.writeText(ModelJson.write(spec));
       input.start(spec.hasInput(), spec.isTty());
-      return print(session, channel);
+      return print(context, channel);
     } catch (IOException e) {
       return Optional.of(failed(e));
     } finally {
@@ -59,12 +59,12 @@ final class ExecTransfer {
   }
 
   /// Prints the output of the task's own process.
-  static Optional<Exit> output(CommandContext session, TaskTarget task) {
-    return open(session, task, TaskTransfers.OUTPUT)
+  static Optional<Exit> output(CommandContext context, TaskTarget task) {
+    return open(context, task, TaskTransfers.OUTPUT)
         .flatMap(
             stream -> {
               try (stream) {
-                return print(session, new ExecChannel(stream));
+                return print(context, new ExecChannel(stream));
               } catch (IOException e) {
                 return Optional.of(failed(e));
               }
@@ -72,9 +72,9 @@ final class ExecTransfer {
   }
 
   private static Optional<TransferStream> open(
-      CommandContext session, TaskTarget task, String kind) {
+      CommandContext context, TaskTarget task, String kind) {
     try {
-      return Optional.of(task.open(session, kind, Map.of()));
+      return Optional.of(task.open(context, kind, Map.of()));
     } catch (ApiException _) {
       // If the cause is not a version, the other way is refused too, and reports it.
       return Optional.empty();
@@ -90,10 +90,10 @@ final class ExecTransfer {
     }
   }
 
-  private static Optional<Exit> print(CommandContext session, ExecChannel channel)
+  private static Optional<Exit> print(CommandContext context, ExecChannel channel)
       throws IOException {
-    var console = session.console();
-    // An error: nobody reads on, as behind `| head`.
+    var console = context.console();
+    // An error means that the reader has gone, as with `| head`.
     while (!console.out().checkError()) {
       var packet = channel.read();
       switch (packet.type()) {

@@ -21,8 +21,8 @@ import skep.text.ImageName;
 import skep.text.Value;
 
 /// Resolves the tags of images to digests, so that all tasks of a service run the same image. The
-/// node that is asked has its Docker Engine ask the registries. When a registry gives no answer, a
-/// service keeps the digest that it has for the tag, or else the tag is used.
+/// node that is asked has its Docker Engine ask the registries. When a registry gives no response,
+/// a service keeps the digest that it has for the tag, or else the tag is used.
 public final class ImageResolver {
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final String INVALID = "invalid reference format";
@@ -36,7 +36,7 @@ public final class ImageResolver {
   /// @param current the images of the services before the change; called only if a registry fails
   /// @throws UserError when a registry says that there is no such image
   public ImageResolver(
-      CommandContext session,
+      CommandContext context,
       Collection<String> images,
       Map<String, String> logins,
       Supplier<List<String>> current) {
@@ -44,29 +44,29 @@ public final class ImageResolver {
     for (var image : new TreeSet<>(images)) {
       if (!image.contains("@")) {
         var login = logins.get(RegistryAuth.registry(image));
-        questions.add(new TaggedImage(image, login == null ? credentials(session, image) : login));
+        questions.add(new TaggedImage(image, login == null ? credentials(context, image) : login));
       }
     }
     if (!questions.isEmpty()) {
-      answers(session, new ResolveImages(questions))
-          .forEach(answer -> resolved.put(answer.image(), answer));
+      answers(context, new ResolveImages(questions))
+          .forEach(response -> resolved.put(response.image(), response));
     }
     refuseInvalid();
     refuseMissing();
-    warn(session, current);
+    warn(context, current);
   }
 
   /// The spec of a service with the digest of its image.
   public Value pinned(Value spec) {
-    var answer = resolved.get(spec.at(IMAGE).text());
-    if (answer == null || answer.digest().isEmpty()) {
+    var response = resolved.get(spec.at(IMAGE).text());
+    if (response == null || response.digest().isEmpty()) {
       return spec;
     }
-    return spec.with(IMAGE, answer.image() + "@" + answer.digest())
+    return spec.with(IMAGE, response.image() + "@" + response.digest())
         .with(
             "TaskTemplate.Placement.Platforms",
             Value.list(
-                answer.platforms(),
+                response.platforms(),
                 platform ->
                     Value.noFields()
                         .with("Architecture", platform.architecture())
@@ -76,12 +76,12 @@ public final class ImageResolver {
   /// The service's image is the only one.
   ///
   /// @param current its image before the change; none for a new service
-  static Value pinned(CommandContext session, Value spec, String... current) {
+  static Value pinned(CommandContext context, Value spec, String... current) {
     var image = spec.at(IMAGE).text();
     var login = spec.at("TaskTemplate.ContainerSpec.PullOptions.RegistryAuth").text();
     Map<String, String> logins =
         login.isEmpty() ? Map.of() : Map.of(RegistryAuth.registry(image), login);
-    return new ImageResolver(session, List.of(image), logins, () -> List.of(current)).pinned(spec);
+    return new ImageResolver(context, List.of(image), logins, () -> List.of(current)).pinned(spec);
   }
 
   /// The spec for `service update --image`. Naming the service's tag again asks for what it means
@@ -89,20 +89,20 @@ public final class ImageResolver {
   /// service without one are replaced, so that their nodes pull.
   ///
   /// @param before the service's spec
-  static Value updated(CommandContext session, Value before, Value spec, boolean resolves) {
+  static Value updated(CommandContext context, Value before, Value spec, boolean resolves) {
     var current = before.at(IMAGE).text();
     var image = spec.at(IMAGE).text();
     if (resolves || ImageName.isPinned(current, image)) {
-      return pinned(session, spec, current);
+      return pinned(context, spec, current);
     }
     return image.equals(current) && !image.contains("@") ? ServiceSpecEdit.restarted(spec) : spec;
   }
 
-  private static List<ResolvedImage> answers(CommandContext session, ResolveImages questions) {
+  private static List<ResolvedImage> answers(CommandContext context, ResolveImages questions) {
     try {
       var path = ApiPath.of("skep", "images", "resolve");
       return ModelJson.readList(
-          ResolvedImage.class, session.api().post(path, ModelJson.write(questions)));
+          ResolvedImage.class, context.api().post(path, ModelJson.write(questions)));
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND) {
         // An earlier version of the daemon, which uses all tags as they are.
@@ -113,9 +113,9 @@ public final class ImageResolver {
   }
 
   /// Asks no credential helper: it may want a passphrase, and most images need no login.
-  private static String credentials(CommandContext session, String image) {
+  private static String credentials(CommandContext context, String image) {
     try {
-      return RegistryAuth.inFile(image, session.console().environment());
+      return RegistryAuth.inFile(image, context.console().environment());
     } catch (UserError _) {
       return "";
     }
@@ -123,12 +123,12 @@ public final class ImageResolver {
 
   /// What can be no image's name, such as one in capitals.
   private void refuseInvalid() {
-    for (var answer : resolved.values()) {
-      if (answer.error().startsWith(INVALID)) {
+    for (var response : resolved.values()) {
+      if (response.error().startsWith(INVALID)) {
         throw UserError.usage(
-            answer.error(),
+            response.error(),
             "given: %s; did you mean %s?"
-                .formatted(answer.image(), answer.image().toLowerCase(Locale.ROOT)));
+                .formatted(response.image(), response.image().toLowerCase(Locale.ROOT)));
       }
     }
   }
@@ -147,20 +147,22 @@ public final class ImageResolver {
   }
 
   /// One line for all images with the same reason.
-  private void warn(CommandContext session, Supplier<List<String>> current) {
-    var failed = resolved.values().stream().filter(answer -> !answer.error().isEmpty()).toList();
+  private void warn(CommandContext context, Supplier<List<String>> current) {
+    var failed =
+        resolved.values().stream().filter(response -> !response.error().isEmpty()).toList();
     var known = new TreeSet<>(failed.isEmpty() ? List.<String>of() : current.get());
     var reasons = new TreeMap<String, List<String>>();
-    for (var answer : failed) {
-      var kept = known.stream().filter(image -> ImageName.isPinned(image, answer.image())).toList();
-      kept.forEach(image -> session.warn(answer.keeps(image)));
+    for (var response : failed) {
+      var kept =
+          known.stream().filter(image -> ImageName.isPinned(image, response.image())).toList();
+      kept.forEach(image -> context.warn(response.keeps(image)));
       if (kept.isEmpty()) {
-        reasons.computeIfAbsent(answer.error(), _ -> new ArrayList<>()).add(answer.image());
+        reasons.computeIfAbsent(response.error(), _ -> new ArrayList<>()).add(response.image());
       }
     }
     reasons.forEach(
         (reason, images) ->
-            session.warn(
+            context.warn(
                 "nodes use the tag of %s, without a digest: %s"
                     .formatted(String.join(", ", images), reason)));
   }

@@ -38,11 +38,11 @@ public final class JobCommands {
             .runs(JobCommands::runNow));
   }
 
-  private static Exit runLs(CommandContext session, Arguments arguments) {
+  private static Exit runLs(CommandContext context, Arguments arguments) {
     var path =
         OutputFlags.filtered(ApiPath.of("services"), arguments, FILTERS).with("status", "true");
     var jobs =
-        session.list(Service.class, path).stream()
+        context.list(Service.class, path).stream()
             .filter(service -> service.spec().mode().isJob())
             .sorted(Comparator.comparing(Service::name, NaturalOrder.ORDER))
             .toList();
@@ -55,7 +55,7 @@ public final class JobCommands {
             .column("Result", JobCommands::result)
             .column("NextRun", job -> job.scheduleStatus().map(ScheduleText::next).orElse(""))
             .wide("ID", job -> OutputFlags.shortId(job.id()));
-    OutputFlags.list(session, arguments, listing);
+    OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }
 
@@ -77,19 +77,19 @@ public final class JobCommands {
         .orElse("");
   }
 
-  private static Exit runNow(CommandContext session, Arguments arguments) {
+  private static Exit runNow(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
-    var job = session.get(Service.class, ApiPath.of("services", name));
+    var job = context.get(Service.class, ApiPath.of("services", name));
     if (!job.spec().mode().isJob()) {
       throw new UserError(
           Exit.FAILED,
           name + " is not a job",
           "`skep run %s COMMAND` runs a command in a container like its own".formatted(name));
     }
-    ServiceCommands.restart(session, job.id());
-    session.line(name);
+    ServiceCommands.restart(context, job.id());
+    context.line(name);
     return arguments.isOn("--detach")
         ? Exit.OK
-        : ConvergenceWait.run(session, arguments, job.id(), name, true);
+        : ConvergenceWait.run(context, arguments, job.id(), name, true);
   }
 }

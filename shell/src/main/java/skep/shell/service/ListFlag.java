@@ -290,7 +290,7 @@ record ListFlag(String stem, String path, Form form, String help) {
         .with(PortSpec.HOST_IPS, Value.ofTexts(port.hostIps()));
   }
 
-  /// Whoever adds a file wants its data of now, also when the service had an earlier version.
+  /// A user who adds a file wants its current data, even when the service had an earlier version.
   private static Value newest(Value file) {
     return file.with("SkepVersionID", FileReference.NEWEST);
   }

@@ -33,7 +33,7 @@ public final class PortForward implements AutoCloseable {
   private static final int UNPRIVILEGED_MIN = 1024;
   private static final String LOOPBACK = "127.0.0.1";
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final String name;
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
@@ -55,8 +55,8 @@ public final class PortForward implements AutoCloseable {
     }
   }
 
-  private PortForward(CommandContext session, String name) {
-    this.session = session;
+  private PortForward(CommandContext context, String name) {
+    this.context = context;
     this.name = name;
   }
 
@@ -67,10 +67,10 @@ public final class PortForward implements AutoCloseable {
         .runs(PortForward::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
+  private static Exit run(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     var pairs = arguments.positionals().stream().skip(1).map(PortPair::parse).toList();
-    try (var forward = new PortForward(session, name)) {
+    try (var forward = new PortForward(context, name)) {
       for (var pair : pairs) {
         forward.listen(pair);
       }
@@ -78,9 +78,9 @@ public final class PortForward implements AutoCloseable {
       for (int i = 0; i < pairs.size(); i++) {
         forward.serve(forward.listeners.get(i), pairs.get(i).remote());
       }
-      session.console().out().flush();
+      context.console().out().flush();
       while (true) {
-        session.pacer().pause(Duration.ofHours(1));
+        context.pacer().pause(Duration.ofHours(1));
       }
     } catch (IOException e) {
       throw new UserError(Exit.FAILED, "cannot forward to " + name + ": " + e.getMessage(), "");
@@ -111,7 +111,7 @@ public final class PortForward implements AutoCloseable {
   }
 
   private void serve(ServerSocket listener, int port) {
-    session.line("%s:%d -> %s:%d".formatted(LOOPBACK, listener.getLocalPort(), name, port));
+    context.line("%s:%d -> %s:%d".formatted(LOOPBACK, listener.getLocalPort(), name, port));
     Thread.ofPlatform().daemon().name("skep-forward-accept").start(() -> accept(listener, port));
   }
 
@@ -123,7 +123,7 @@ public final class PortForward implements AutoCloseable {
         Thread.ofPlatform().daemon().name("skep-forward").start(() -> carry(client, port));
       } catch (IOException e) {
         if (!listener.isClosed()) {
-          session.warn("cannot accept a connection: " + e.getMessage());
+          context.warn("cannot accept a connection: " + e.getMessage());
           LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
         }
       }
@@ -136,7 +136,7 @@ public final class PortForward implements AutoCloseable {
       SocketBridge.join(client, stream);
     } catch (IOException | ApiException | UnreachableException | UserError e) {
       if (clients.contains(client)) {
-        session.warn("connection to %s:%d: %s".formatted(name, port, ApiException.reason(e)));
+        context.warn("connection to %s:%d: %s".formatted(name, port, ApiException.reason(e)));
       }
     } finally {
       clients.remove(client);
@@ -144,7 +144,7 @@ public final class PortForward implements AutoCloseable {
   }
 
   private TransferStream open(Map<String, String> params) throws IOException {
-    var stream = TaskTarget.find(session, name).open(session, TaskTransfers.CONNECT, params);
+    var stream = TaskTarget.find(context, name).open(context, TaskTransfers.CONNECT, params);
     try {
       var _ = stream.readText();
       return stream;

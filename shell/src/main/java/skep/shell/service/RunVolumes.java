@@ -35,7 +35,7 @@ final class RunVolumes {
   /// The service's spec with the volume names of its first task: in the job, a template such as
   /// `{{.Service.Name}}` would name another, empty volume. Data without a home gets none from the
   /// job, which runs beside that task instead, or where the service last ran.
-  static Value spec(CommandContext session, Value document) {
+  static Value spec(CommandContext context, Value document) {
     var spec = document.get("Spec");
     var mounts = new ArrayList<>(spec.at(MOUNTS).items());
     if (mounts.isEmpty()) {
@@ -43,9 +43,9 @@ final class RunVolumes {
     }
     var service = ModelJson.read(Service.class, JsonText.write(document));
     var container = service.spec().taskTemplate().containerSpec();
-    var nodes = activeNodes(session);
-    var task = firstRunningTask(session, service, nodes);
-    var volumes = new VolumeClient(session).ofService(service.id());
+    var nodes = activeNodes(context);
+    var task = firstRunningTask(context, service, nodes);
+    var volumes = new VolumeClient(context).ofService(service.id());
     var perNode =
         volumes.stream()
             .filter(
@@ -72,7 +72,7 @@ final class RunVolumes {
     boolean hasData = !perNode.isEmpty() || !DataMounts.writableBinds(container).isEmpty();
     var nodeId =
         hasData && !hasHome
-            ? task.flatMap(Task::nodeId).or(() -> lastNode(session, service, nodes))
+            ? task.flatMap(Task::nodeId).or(() -> lastNode(context, service, nodes))
             : task.filter(running -> isAtOneOfSeveralHomes(running, volumes)).flatMap(Task::nodeId);
     if (nodeId.isEmpty()) {
       return spec;
@@ -85,8 +85,8 @@ final class RunVolumes {
   /// The id of the first slot's last node, or of its host if that has joined again. Warns if the
   /// job cannot run there.
   private static Optional<String> lastNode(
-      CommandContext session, Service service, List<Node> active) {
-    var client = new VolumeClient(session);
+      CommandContext context, Service service, List<Node> active) {
+    var client = new VolumeClient(context);
     var slots = client.lastNodes(service.id());
     if (slots.isEmpty()) {
       return Optional.empty();
@@ -115,8 +115,8 @@ final class RunVolumes {
         .anyMatch(home -> task.nodeId().equals(Optional.of(home.nodeId())));
   }
 
-  private static List<Node> activeNodes(CommandContext session) {
-    return session.list(Node.class, ApiPath.of("nodes")).stream()
+  private static List<Node> activeNodes(CommandContext context) {
+    return context.list(Node.class, ApiPath.of("nodes")).stream()
         .filter(
             node ->
                 node.status().state() == NodeState.READY
@@ -125,9 +125,9 @@ final class RunVolumes {
   }
 
   private static Optional<Task> firstRunningTask(
-      CommandContext session, Service service, List<Node> nodes) {
+      CommandContext context, Service service, List<Node> nodes) {
     var active = nodes.stream().map(Node::id).toList();
-    return session.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
         .filter(
             task ->
                 task.isLive()

@@ -72,13 +72,13 @@ public final class ServiceCommands {
             .examples("skep service inspect --pretty web")
             .reads()
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     OutputFlags.inspect(
-                        session,
+                        context,
                         arguments,
                         Service.class,
                         name ->
-                            session.get(
+                            context.get(
                                 ApiPath.of("services", name).with("insertDefaults", "true")),
                         PrettyService::of)),
         ServiceLogs.command(),
@@ -168,56 +168,56 @@ public final class ServiceCommands {
     return shortcuts;
   }
 
-  private static Exit runCreate(CommandContext session, Arguments arguments) {
+  private static Exit runCreate(CommandContext context, Arguments arguments) {
     var name = arguments.text("--name");
     if (name.isEmpty()) {
       name = RandomName.next(ThreadLocalRandom.current());
     }
     checkName(name);
-    warnOfMisplaced(session, arguments);
-    var spec = new ServiceSpecEdit(arguments, session.console().environment()).created(name);
+    warnOfMisplaced(context, arguments);
+    var spec = new ServiceSpecEdit(arguments, context.console().environment()).created(name);
     if (!arguments.isOn(ServiceOptions.NO_RESOLVE)) {
-      spec = ImageResolver.pinned(session, spec);
+      spec = ImageResolver.pinned(context, spec);
     }
-    var answer = session.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
-    var created = JsonText.read(answer);
-    created.get("Warnings").texts().forEach(session::warn);
+    var response = context.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
+    var created = JsonText.read(response);
+    created.get("Warnings").texts().forEach(context::warn);
     var id = created.get("ID").text();
-    session.line(id);
-    return await(session, arguments, id, name);
+    context.line(id);
+    return await(context, arguments, id, name);
   }
 
   /// Warns of a flag that stands behind the image: it goes to the container, as with Docker.
-  private static void warnOfMisplaced(CommandContext session, Arguments arguments) {
+  private static void warnOfMisplaced(CommandContext context, Arguments arguments) {
     arguments.positionals().stream()
         .skip(1)
         .limit(1)
         .filter(word -> arguments.command().option(word.replaceFirst("=.*", "")).isPresent())
         .forEach(
             word ->
-                session.warn(
+                context.warn(
                     "warning: %1$s is a part of the container's command, since it stands behind the image; a flag of skep stands before it"
                         .formatted(word)));
   }
 
-  private static Exit runUpdate(CommandContext session, Arguments arguments) {
+  private static Exit runUpdate(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
-    var service = session.get("services", name);
-    var edit = new ServiceSpecEdit(arguments, session.console().environment());
-    var networks = new ServiceNetworks(session);
+    var service = context.get("services", name);
+    var edit = new ServiceSpecEdit(arguments, context.console().environment());
+    var networks = new ServiceNetworks(context);
     var spec = edit.updated(networks.named(service.get("Spec"), arguments));
     if (arguments.has("--image")) {
       spec =
           ImageResolver.updated(
-              session, service.get("Spec"), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
+              context, service.get("Spec"), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
     }
-    post(session, service, spec, "registryAuthFrom", "spec");
-    session.line(name);
-    return await(session, arguments, service.get("ID").text(), name);
+    post(context, service, spec, "registryAuthFrom", "spec");
+    context.line(name);
+    return await(context, arguments, service.get("ID").text(), name);
   }
 
   /// Networks of a service by their names, as people add and remove them; the spec has their ids.
-  private record ServiceNetworks(CommandContext session) {
+  private record ServiceNetworks(CommandContext context) {
     Value named(Value spec, Arguments arguments) {
       if (!arguments.has("--network-add") && !arguments.has("--network-rm")) {
         return spec;
@@ -225,7 +225,7 @@ public final class ServiceCommands {
       var named = new ArrayList<Value>();
       for (var network : spec.at(ListFlag.NETWORKS).items()) {
         var id = network.get("Target").text();
-        named.add(network.with("Target", session.get("networks", id).get("Name")));
+        named.add(network.with("Target", context.get("networks", id).get("Name")));
       }
       for (var name : arguments.texts("--network-rm")) {
         if (named.stream().noneMatch(network -> network.get("Target").text().equals(name))) {
@@ -240,25 +240,25 @@ public final class ServiceCommands {
     }
   }
 
-  private static Exit runRollback(CommandContext session, Arguments arguments) {
+  private static Exit runRollback(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     if (arguments.has(RevisionCommands.TO.name())) {
-      var changed = new RevisionCommands("service").rollBack(session, arguments);
+      var changed = new RevisionCommands("service").rollBack(context, arguments);
       return changed.isEmpty()
           ? Exit.OK
-          : await(session, arguments, changed.firstEntry().getValue(), name);
+          : await(context, arguments, changed.firstEntry().getValue(), name);
     }
-    var service = session.get("services", name);
-    post(session, service, service.get("Spec"), "rollback", "previous");
-    RevisionCommands.reportPrevious(session, service);
-    session.line(name);
-    return await(session, arguments, service.get("ID").text(), name);
+    var service = context.get("services", name);
+    post(context, service, service.get("Spec"), "rollback", "previous");
+    RevisionCommands.reportPrevious(context, service);
+    context.line(name);
+    return await(context, arguments, service.get("ID").text(), name);
   }
 
-  private static Exit runWait(CommandContext session, Arguments arguments) {
+  private static Exit runWait(CommandContext context, Arguments arguments) {
     for (var name : arguments.positionals()) {
-      var service = session.get("services", name);
-      var exit = ConvergenceWait.run(session, arguments, service.get("ID").text(), name, true);
+      var service = context.get("services", name);
+      var exit = ConvergenceWait.run(context, arguments, service.get("ID").text(), name, true);
       if (exit != Exit.OK) {
         return exit;
       }
@@ -266,60 +266,60 @@ public final class ServiceCommands {
     return Exit.OK;
   }
 
-  static Exit await(CommandContext session, Arguments arguments, String id, String name) {
+  static Exit await(CommandContext context, Arguments arguments, String id, String name) {
     var exit =
-        arguments.isOn("--detach") ? Exit.OK : ConvergenceWait.run(session, arguments, id, name);
+        arguments.isOn("--detach") ? Exit.OK : ConvergenceWait.run(context, arguments, id, name);
     if (exit == Exit.OK) {
-      FirewallWarnings.print(session, List.of(id));
+      FirewallWarnings.print(context, List.of(id));
     }
     return exit;
   }
 
-  private static Exit runLs(CommandContext session, Arguments arguments) {
+  private static Exit runLs(CommandContext context, Arguments arguments) {
     var path =
         OutputFlags.filtered(ApiPath.of("services"), arguments, FILTERS).with("status", "true");
-    ServiceRows.print(session, arguments, session.list(Service.class, path));
+    ServiceRows.print(context, arguments, context.list(Service.class, path));
     return Exit.OK;
   }
 
-  private static Exit runPs(CommandContext session, Arguments arguments) {
+  private static Exit runPs(CommandContext context, Arguments arguments) {
     if (arguments.positionals().isEmpty()) {
       var all = OutputFlags.filtered(ApiPath.of("tasks"), arguments, TaskRows.SERVICE_FILTERS);
-      var tasks = session.list(Task.class, all.filter("desired-state", "running"));
-      TaskRows.print(session, arguments, tasks);
+      var tasks = context.list(Task.class, all.filter("desired-state", "running"));
+      TaskRows.print(context, arguments, tasks);
       return Exit.OK;
     }
     return TaskRows.printAll(
-        session,
+        context,
         arguments,
         arguments.positionals(),
         "service",
         name -> {
-          var services = found(name, () -> StackServices.find(session, name));
-          services.forEach(service -> IngressNotes.warn(session, service));
+          var services = found(name, () -> StackServices.find(context, name));
+          services.forEach(service -> IngressNotes.warn(context, service));
           return services.stream().map(service -> service.get("ID").text()).toList();
         });
   }
 
-  private static Exit runScale(CommandContext session, Arguments arguments) {
+  private static Exit runScale(CommandContext context, Arguments arguments) {
     var wanted = new LinkedHashMap<String, Long>();
     for (var specifier : arguments.positionals()) {
       wanted.putAll(scaleOf(specifier));
     }
     return changeEach(
-        session,
+        context,
         arguments,
         List.copyOf(wanted.keySet()),
         (name, service) -> {
           long replicas = wanted.getOrDefault(name, 0L);
-          scale(session, name, service, replicas);
-          session.line(name + " scaled to " + replicas);
+          scale(context, name, service, replicas);
+          context.line(name + " scaled to " + replicas);
         });
   }
 
-  private static Exit runRestart(CommandContext session, Arguments arguments) {
+  private static Exit runRestart(CommandContext context, Arguments arguments) {
     return changeEach(
-        session,
+        context,
         arguments,
         arguments.positionals(),
         ServiceCommands::serviceOfTask,
@@ -332,23 +332,23 @@ public final class ServiceCommands {
                 "`skep start %s` starts it".formatted(serviceOfTask(name)));
           }
           if (serviceOfTask(name).equals(name)) {
-            restart(session, service);
+            restart(context, service);
           } else {
-            var task = TaskNames.find(session, name).get("ID").text();
-            session.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
+            var task = TaskNames.find(context, name).get("ID").text();
+            context.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
           }
-          session.line(name);
+          context.line(name);
         });
   }
 
   /// Has the tasks of a service replaced, and does not wait for that.
-  public static void restart(CommandContext session, String id) {
-    restart(session, find(session, id));
+  public static void restart(CommandContext context, String id) {
+    restart(context, find(context, id));
   }
 
-  private static void restart(CommandContext session, Value service) {
+  private static void restart(CommandContext context, Value service) {
     var spec = ServiceSpecEdit.restarted(service.get("Spec"));
-    post(session, service, spec, "registryAuthFrom", "spec");
+    post(context, service, spec, "registryAuthFrom", "spec");
   }
 
   /// `web` for the task `web.2`. Names of services have no dot.
@@ -357,34 +357,34 @@ public final class ServiceCommands {
     return dot < 0 ? name : name.substring(0, dot);
   }
 
-  private static Exit runStop(CommandContext session, Arguments arguments) {
+  private static Exit runStop(CommandContext context, Arguments arguments) {
     return changeEach(
-        session,
+        context,
         arguments,
         arguments.positionals(),
         (name, service) -> {
           requireReplicas(name, service);
           var spec = StoppedReplicas.stopped(service.get("Spec"));
-          post(session, service, spec, "registryAuthFrom", "spec");
-          session.line(name);
+          post(context, service, spec, "registryAuthFrom", "spec");
+          context.line(name);
           if (service.at("Spec.Mode.Replicated.Replicas").number() > 0) {
-            session.warn("`skep start %s` starts it again".formatted(name));
+            context.warn("`skep start %s` starts it again".formatted(name));
           }
         });
   }
 
-  private static Exit runStart(CommandContext session, Arguments arguments) {
+  private static Exit runStart(CommandContext context, Arguments arguments) {
     return changeEach(
-        session,
+        context,
         arguments,
         arguments.positionals(),
         (name, service) -> {
           if (StoppedReplicas.isStopped(service.get("Spec"))) {
             long replicas = StoppedReplicas.earlier(service);
-            scale(session, name, service, replicas);
-            session.line(name + " scaled to " + replicas);
+            scale(context, name, service, replicas);
+            context.line(name + " scaled to " + replicas);
           } else {
-            session.line(name + " is not stopped; nothing was changed");
+            context.line(name + " is not stopped; nothing was changed");
           }
         });
   }
@@ -393,16 +393,16 @@ public final class ServiceCommands {
   ///
   /// @param change takes the name that was given and the service as it is
   private static Exit changeEach(
-      CommandContext session,
+      CommandContext context,
       Arguments arguments,
       List<String> names,
       BiConsumer<String, Value> change) {
-    return changeEach(session, arguments, names, name -> name, change);
+    return changeEach(context, arguments, names, name -> name, change);
   }
 
   /// @param serviceOf the name of the service that is meant by a name
   private static Exit changeEach(
-      CommandContext session,
+      CommandContext context,
       Arguments arguments,
       List<String> names,
       UnaryOperator<String> serviceOf,
@@ -410,10 +410,10 @@ public final class ServiceCommands {
     var changed = new LinkedHashMap<String, String>();
     var exit =
         ForEachName.run(
-            session.console(),
+            context.console(),
             names,
             name -> {
-              var service = session.get("services", serviceOf.apply(name));
+              var service = context.get("services", serviceOf.apply(name));
               change.accept(name, service);
               changed.put(name, service.get("ID").text());
             });
@@ -421,7 +421,7 @@ public final class ServiceCommands {
       return exit;
     }
     for (var service : changed.entrySet()) {
-      var waited = ConvergenceWait.run(session, arguments, service.getValue(), service.getKey());
+      var waited = ConvergenceWait.run(context, arguments, service.getValue(), service.getKey());
       if (waited != Exit.OK) {
         return waited;
       }
@@ -429,10 +429,10 @@ public final class ServiceCommands {
     return exit;
   }
 
-  private static void scale(CommandContext session, String name, Value service, long replicas) {
+  private static void scale(CommandContext context, String name, Value service, long replicas) {
     requireReplicas(name, service);
     var spec = StoppedReplicas.scaled(service.get("Spec"), replicas);
-    post(session, service, spec, "registryAuthFrom", "spec");
+    post(context, service, spec, "registryAuthFrom", "spec");
   }
 
   private static void requireReplicas(String name, Value service) {
@@ -460,16 +460,16 @@ public final class ServiceCommands {
     }
   }
 
-  private static Exit runRm(CommandContext session, Arguments arguments) {
+  private static Exit runRm(CommandContext context, Arguments arguments) {
     return ForEachName.run(
-        session.console(),
+        context.console(),
         arguments.positionals(),
         name -> {
-          var volumes = new VolumeClient(session).leftByRemovalOf(name);
-          session.api().delete(ApiPath.of("services", name));
-          session.line(name);
+          var volumes = new VolumeClient(context).leftByRemovalOf(name);
+          context.api().delete(ApiPath.of("services", name));
+          context.line(name);
           for (var volume : volumes) {
-            session.warn(
+            context.warn(
                 "volume %s stays: %s".formatted(volume.name(), VolumeText.location(volume)));
           }
         });
@@ -478,10 +478,10 @@ public final class ServiceCommands {
   /// Sends a spec that is to replace what `service` was when it was read.
   ///
   /// @param how a parameter of the request: what else it is to do
-  static void post(CommandContext session, Value service, Value spec, String how, String value) {
-    var answer = session.api().post(updatePath(service).with(how, value), JsonText.write(spec));
-    if (!answer.isBlank()) {
-      JsonText.read(answer).get("Warnings").texts().forEach(session::warn);
+  static void post(CommandContext context, Value service, Value spec, String how, String value) {
+    var response = context.api().post(updatePath(service).with(how, value), JsonText.write(spec));
+    if (!response.isBlank()) {
+      JsonText.read(response).get("Warnings").texts().forEach(context::warn);
     }
   }
 
@@ -491,8 +491,8 @@ public final class ServiceCommands {
         .with("version", service.at("Version.Index").text());
   }
 
-  private static Value find(CommandContext session, String name) {
-    return found(name, () -> session.get("services", name));
+  private static Value find(CommandContext context, String name) {
+    return found(name, () -> context.get("services", name));
   }
 
   private static <T> T found(String name, Supplier<T> lookup) {
@@ -521,7 +521,7 @@ public final class ServiceCommands {
 
     private ServiceRows() {}
 
-    public static void print(CommandContext session, Arguments arguments, List<Service> services) {
+    public static void print(CommandContext context, Arguments arguments, List<Service> services) {
       var sorted = new ArrayList<>(services);
       sorted.sort(
           Comparator.comparing(ServiceRows::group, NaturalOrder.ORDER)
@@ -536,7 +536,7 @@ public final class ServiceCommands {
               .column("Ports", service -> PortRanges.of(service.ports()))
               // The names of a stack's services begin with its own.
               .wide("Stack", service -> service.stack());
-      OutputFlags.list(session, arguments, listing);
+      OutputFlags.list(context, arguments, listing);
     }
 
     /// The services of a stack stand together, where their names begin.

@@ -43,12 +43,12 @@ public final class ServiceExec {
   /// In base64 it must fit what a node takes at once.
   private static final int CHUNK = 16 << 10;
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final String taskId;
   private final String execId;
 
-  private ServiceExec(CommandContext session, String taskId, String execId) {
-    this.session = session;
+  private ServiceExec(CommandContext context, String taskId, String execId) {
+    this.context = context;
     this.taskId = taskId;
     this.execId = execId;
   }
@@ -68,13 +68,13 @@ public final class ServiceExec {
         .runs(ServiceExec::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
+  private static Exit run(CommandContext context, Arguments arguments) {
     var words = arguments.positionals();
     if (words.get(1).startsWith("-") && !words.get(1).equals("--")) {
       throw misplacedOption("exec", words);
     }
-    checkTerminal(session, arguments);
-    var task = TaskTarget.find(session, words.getFirst());
+    checkTerminal(context, arguments);
+    var task = TaskTarget.find(context, words.getFirst());
     var spec =
         new ExecSpec(
             command(words),
@@ -83,7 +83,7 @@ public final class ServiceExec {
             arguments.texts("--env"),
             arguments.text("--user"),
             arguments.text("--workdir"));
-    return run(session, task, spec);
+    return run(context, task, spec);
   }
 
   /// For an option that stands after the name of the service.
@@ -94,9 +94,9 @@ public final class ServiceExec {
   }
 
   /// @throws UserError when the command is to have a terminal, and there is none
-  static void checkTerminal(CommandContext session, Arguments arguments) {
+  static void checkTerminal(CommandContext context, Arguments arguments) {
     boolean isTyped = arguments.isOn("--tty") && arguments.isOn("--interactive");
-    if (isTyped && !session.console().isTerminal()) {
+    if (isTyped && !context.console().isTerminal()) {
       throw UserError.usage(
           "the input device is not a TTY", "leave out --tty, or run it in a terminal");
     }
@@ -109,23 +109,23 @@ public final class ServiceExec {
   }
 
   /// Runs a command in the container of a task.
-  static Exit run(CommandContext session, TaskTarget task, ExecSpec spec) {
+  static Exit run(CommandContext context, TaskTarget task, ExecSpec spec) {
     // The leader explains why a task that is not up takes no command.
-    var exit = task.isUp() ? ExecTransfer.exec(session, task, spec) : Optional.<Exit>empty();
-    return exit.orElseGet(() -> runThroughLeader(session, task.id(), spec));
+    var exit = task.isUp() ? ExecTransfer.exec(context, task, spec) : Optional.<Exit>empty();
+    return exit.orElseGet(() -> runThroughLeader(context, task.id(), spec));
   }
 
   /// Slow, but every version can do it.
-  private static Exit runThroughLeader(CommandContext session, String taskId, ExecSpec spec) {
+  private static Exit runThroughLeader(CommandContext context, String taskId, ExecSpec spec) {
     var created =
-        session.api().post(ApiPath.of("skep", "tasks", taskId, "exec"), ModelJson.write(spec));
+        context.api().post(ApiPath.of("skep", "tasks", taskId, "exec"), ModelJson.write(spec));
     var id = ModelJson.read(ExecCreated.class, created).id();
-    return new ServiceExec(session, taskId, id).attach(spec.isTty(), spec.hasInput());
+    return new ServiceExec(context, taskId, id).attach(spec.isTty(), spec.hasInput());
   }
 
   private Exit attach(boolean isTty, boolean hasInput) {
     var terminal = isTty && hasInput ? RawTerminal.open() : Optional.<RawTerminal>empty();
-    try (var feed = session.api().stream(path("exec"));
+    try (var feed = context.api().stream(path("exec"));
         var input = new ExecInput(this::send, this::resize, terminal.isPresent(), CHUNK, _ -> {})) {
       if (hasInput || isTty) {
         input.start(hasInput, isTty);
@@ -145,8 +145,8 @@ public final class ServiceExec {
   }
 
   private Exit output(LineFeed feed) throws InterruptedException {
-    var console = session.console();
-    // An error: nobody reads on, as behind `| head`.
+    var console = context.console();
+    // An error means that the reader has gone, as with `| head`.
     while (!console.out().checkError()) {
       var json = feed.next(POLL);
       if (json.isEmpty()) {
@@ -190,7 +190,7 @@ public final class ServiceExec {
     var body = Base64.getEncoder().encodeToString(bytes);
     while (true) {
       try {
-        session.api().post(path, body);
+        context.api().post(path, body);
         return true;
       } catch (ApiException e) {
         if (e.status() != 429 && Failure.of(e).exit() != Exit.NO_LEADER) {
@@ -199,13 +199,13 @@ public final class ServiceExec {
       } catch (UnreachableException e) {
         return false;
       }
-      session.pacer().pause(Duration.ofMillis(20));
+      context.pacer().pause(Duration.ofMillis(20));
     }
   }
 
   private void resize(RawTerminal.Size size) {
     try {
-      session
+      context
           .api()
           .post(
               path("exec", "resize")
@@ -213,14 +213,14 @@ public final class ServiceExec {
                   .with("columns", String.valueOf(size.columns())),
               "");
     } catch (ApiException | UnreachableException _) {
-      // A wrong size is no reason to end the command.
+      // A failed resize does not end the command.
     }
   }
 
-  /// The user's input, on its way to a command in a container, and the size of the terminal, looked
-  /// at twice a second.
+  /// The user's input, on its way to a command in a container, and the size of the terminal, polled
+  /// twice a second.
   static final class ExecInput implements AutoCloseable {
-    private static final long LOOK_MS = 10;
+    private static final long POLL_MS = 10;
     private static final long SIZE_MS = 500;
 
     private final Sender sender;
@@ -239,7 +239,7 @@ public final class ServiceExec {
 
     /// @param isTerminal whether a person types it
     /// @param chunk most bytes to send at once
-    /// @param onFailure is told why the input cannot be read
+    /// @param onFailure receives the reason why the input cannot be read
     ExecInput(
         Sender sender,
         Consumer<RawTerminal.Size> sizes,
@@ -284,7 +284,7 @@ public final class ServiceExec {
     /// after the command has ended.
     private int read(InputStream in, byte[] buffer) throws IOException, InterruptedException {
       while (isTerminal && in.available() == 0) {
-        if (closed.await(LOOK_MS, TimeUnit.MILLISECONDS)) {
+        if (closed.await(POLL_MS, TimeUnit.MILLISECONDS)) {
           return -1;
         }
       }

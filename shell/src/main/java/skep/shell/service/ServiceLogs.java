@@ -33,7 +33,7 @@ public final class ServiceLogs implements MergedLog.Lines {
   private static final String PLAIN = "\033[0m";
   private static final int NOT_FOUND = 404;
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final Arguments arguments;
   private final List<LogSource> sources;
   private final Optional<LogPattern> pattern;
@@ -46,8 +46,8 @@ public final class ServiceLogs implements MergedLog.Lines {
   /// @param widest number of digits of its highest slot
   private record LogSource(String path, String id, int widest) {}
 
-  private ServiceLogs(CommandContext session, Arguments arguments, List<LogSource> sources) {
-    this.session = session;
+  private ServiceLogs(CommandContext context, Arguments arguments, List<LogSource> sources) {
+    this.context = context;
     this.arguments = arguments;
     this.sources = sources;
     this.pattern = arguments.parsed(PATTERN, LogPattern::of);
@@ -78,15 +78,15 @@ public final class ServiceLogs implements MergedLog.Lines {
         .runs(ServiceLogs::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
+  private static Exit run(CommandContext context, Arguments arguments) {
     MergedLog.checkFormat(arguments);
     var sources =
         arguments.positionals().stream()
-            .flatMap(name -> found(session, arguments, name).stream())
+            .flatMap(name -> found(context, arguments, name).stream())
             .toList();
-    var logs = new ServiceLogs(session, arguments, sources);
+    var logs = new ServiceLogs(context, arguments, sources);
     try {
-      return MergedLog.print(session, arguments, logs);
+      return MergedLog.print(context, arguments, logs);
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND && !logs.isOfOne()) {
         throw new UserError(
@@ -98,10 +98,10 @@ public final class ServiceLogs implements MergedLog.Lines {
     }
   }
 
-  private static List<LogSource> found(CommandContext session, Arguments arguments, String name) {
+  private static List<LogSource> found(CommandContext context, Arguments arguments, String name) {
     try {
       var sources = new ArrayList<LogSource>();
-      for (var service : StackServices.find(session, name)) {
+      for (var service : StackServices.find(context, name)) {
         int widest = service.at("Spec.Mode.Replicated.Replicas").text().length();
         checkTty(arguments, service.at("Spec.TaskTemplate.ContainerSpec.TTY"));
         sources.add(new LogSource("services", service.get("ID").text(), widest));
@@ -112,7 +112,7 @@ public final class ServiceLogs implements MergedLog.Lines {
         throw e;
       }
     }
-    var task = TaskNames.find(session, name);
+    var task = TaskNames.find(context, name);
     checkTty(arguments, task.at("Spec.ContainerSpec.TTY"));
     return List.of(new LogSource("tasks", task.get("ID").text(), task.get("Slot").text().length()));
   }
@@ -142,17 +142,17 @@ public final class ServiceLogs implements MergedLog.Lines {
     pattern.ifPresent(wanted -> query.with("match", wanted.pattern().pattern()));
     query.with("format", "json");
     query.with("stdout", "1").with("stderr", "1");
-    MergedLog.time(session, arguments, "--until").ifPresent(until -> query.with("until", until));
+    MergedLog.time(context, arguments, "--until").ifPresent(until -> query.with("until", until));
     return query;
   }
 
   @Override
   public void write(LogLine line) {
-    var console = session.console();
+    var console = context.console();
     boolean isError = line.stream().equals(LogLine.ERR);
     var to = isError ? console.err() : console.out();
-    boolean goesOn = open.equals(line.taskId());
-    if (!goesOn) {
+    boolean isContinuation = open.equals(line.taskId());
+    if (!isContinuation) {
       endLine();
       to.print(prefix(line));
     }
@@ -171,7 +171,7 @@ public final class ServiceLogs implements MergedLog.Lines {
 
   /// What was searched for is red on a terminal.
   private byte[] marked(LogLine line) {
-    var console = session.console();
+    var console = context.console();
     return pattern.isPresent()
             && console.isTerminal()
             && Terminals.hasColours(console.environment())
@@ -183,7 +183,7 @@ public final class ServiceLogs implements MergedLog.Lines {
   @Override
   public void endLine() {
     if (!open.isEmpty()) {
-      session.console().out().print('\n');
+      context.console().out().print('\n');
       open = "";
     }
   }

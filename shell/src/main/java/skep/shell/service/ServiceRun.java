@@ -51,13 +51,13 @@ public final class ServiceRun {
   private static final String CONTAINER = "TaskTemplate.ContainerSpec";
   private static final String STACK = "com.docker.stack.namespace";
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final String id;
   private String reportedWait = "";
   private boolean isAltered;
 
-  private ServiceRun(CommandContext session, String id) {
-    this.session = session;
+  private ServiceRun(CommandContext context, String id) {
+    this.context = context;
     this.id = id;
   }
 
@@ -77,7 +77,7 @@ public final class ServiceRun {
         .runs(ServiceRun::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
+  private static Exit run(CommandContext context, Arguments arguments) {
     var words = arguments.positionals();
     // Other words with a dash may be meant for the image's entrypoint.
     if (List.of("-it", "-ti").contains(words.get(1))) {
@@ -85,13 +85,13 @@ public final class ServiceRun {
     }
     boolean isAttached = arguments.isOn("--interactive") || arguments.isOn("--tty");
     if (isAttached) {
-      ServiceExec.checkTerminal(session, arguments);
+      ServiceExec.checkTerminal(context, arguments);
     }
-    var service = session.get("services", words.getFirst());
+    var service = context.get("services", words.getFirst());
     var command = ServiceExec.command(words);
     var spec =
         spec(
-            RunVolumes.spec(session, service),
+            RunVolumes.spec(context, service),
             isAttached ? List.of() : command,
             arguments.texts("--env"));
     if (arguments.isOn("--with-registry-auth")) {
@@ -99,16 +99,16 @@ public final class ServiceRun {
       spec =
           spec.with(
               CONTAINER + ".PullOptions.RegistryAuth",
-              RegistryAuth.of(image, session.console().environment()));
+              RegistryAuth.of(image, context.console().environment()));
     }
-    var created = session.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
-    var run = new ServiceRun(session, JsonText.read(created).get("ID").text());
-    JsonText.read(created).get("Warnings").texts().forEach(session::warn);
-    try (var _ = session.pacer().onInterrupt(run::remove)) {
+    var created = context.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
+    var run = new ServiceRun(context, JsonText.read(created).get("ID").text());
+    JsonText.read(created).get("Warnings").texts().forEach(context::warn);
+    try (var _ = context.pacer().onInterrupt(run::remove)) {
       var task = run.started(ConvergenceWait.timeout(arguments));
       return isAttached
           ? ServiceExec.run(
-              session,
+              context,
               target(task),
               new ExecSpec(
                   command,
@@ -183,7 +183,7 @@ public final class ServiceRun {
 
   /// The task when its container runs or has ended.
   private Task started(Duration limit) throws InterruptedException {
-    return new Wait(session.pacer(), limit, POLL)
+    return new Wait(context.pacer(), limit, POLL)
         .found(
             () -> {
               var task = task();
@@ -200,12 +200,12 @@ public final class ServiceRun {
     var reason = task.status().err();
     if (task.isLive() && !reason.isEmpty() && !reason.equals(reportedWait)) {
       reportedWait = reason;
-      session.warn("waiting: " + reason);
+      context.warn("waiting: " + reason);
     }
   }
 
   private Optional<Task> task() {
-    return session.list(Task.class, ApiPath.of("tasks").filter("service", id)).stream().findFirst();
+    return context.list(Task.class, ApiPath.of("tasks").filter("service", id)).stream().findFirst();
   }
 
   private static TaskTarget target(Task task) {
@@ -217,17 +217,17 @@ public final class ServiceRun {
         started.state() == TaskState.RUNNING || started.status().containerStatus().isPresent();
     var exit =
         hasContainer && started.nodeId().isPresent()
-            ? ExecTransfer.output(session, target(started))
+            ? ExecTransfer.output(context, target(started))
             : Optional.<Exit>empty();
     if (exit.isEmpty()) {
       return printLog(started);
     }
     // A command that was stopped from outside may exit with 0 too.
-    if (exit.get() != Exit.OK || session.console().out().checkError()) {
+    if (exit.get() != Exit.OK || context.console().out().checkError()) {
       return exit.get();
     }
     return exit(
-        new Wait(session.pacer(), END_REPORT, POLL)
+        new Wait(context.pacer(), END_REPORT, POLL)
             .found(
                 () -> task().filter(task -> task.state().isTerminal()),
                 () -> {
@@ -243,7 +243,7 @@ public final class ServiceRun {
             .with("stdout", "1")
             .with("stderr", "1")
             .with("follow", "1");
-    try (var feed = session.api().stream(query)) {
+    try (var feed = context.api().stream(query)) {
       boolean hasMore = true;
       for (var task = started; ; task = task().orElse(task)) {
         reportWait(task);
@@ -259,7 +259,7 @@ public final class ServiceRun {
           return exit(task);
         }
         if (!hasMore) {
-          session.pacer().pause(POLL);
+          context.pacer().pause(POLL);
         }
       }
     }
@@ -286,7 +286,7 @@ public final class ServiceRun {
         return false;
       }
       if (line.isWritten()) {
-        var console = session.console();
+        var console = context.console();
         var to = line.stream().equals(LogLine.ERR) ? console.err() : console.out();
         isAltered |=
             line.stream().equals(LogLine.OUT)
@@ -304,10 +304,10 @@ public final class ServiceRun {
 
   private void remove() {
     try {
-      session.api().delete(ApiPath.of("services", id));
+      context.api().delete(ApiPath.of("services", id));
     } catch (ApiException | UnreachableException e) {
       if (!(e instanceof ApiException refused) || refused.status() != 404) {
-        session.warn("the container may still run; remove it with: skep service rm " + id);
+        context.warn("the container may still run; remove it with: skep service rm " + id);
       }
     }
   }

@@ -46,21 +46,21 @@ import skep.watch.ProblemList;
 import skep.watch.SwarmData;
 
 /// `skep service why`: why a service is not what it should be, from what the swarm knows: where its
-/// tasks cannot go, what they said when they failed, which nodes are missing.
+/// tasks cannot go, what they logged when they failed, which nodes are missing.
 public final class ServiceWhy {
   private static final int LOG_LINES = 5;
   private static final Duration LOG_LIMIT = Duration.ofSeconds(4);
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final ServiceHealth health;
   private final List<Node> nodes;
   private final Instant now;
 
-  private ServiceWhy(CommandContext session, ServiceHealth health, List<Node> nodes) {
-    this.session = session;
+  private ServiceWhy(CommandContext context, ServiceHealth health, List<Node> nodes) {
+    this.context = context;
     this.health = health;
     this.nodes = nodes;
-    this.now = session.pacer().now();
+    this.now = context.pacer().now();
   }
 
   public static Command command() {
@@ -71,18 +71,18 @@ public final class ServiceWhy {
         .runs(ServiceWhy::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
-    for (var service : StackServices.find(session, arguments.positional(0))) {
-      explain(session, ModelJson.read(Service.class, JsonText.write(service)));
+  private static Exit run(CommandContext context, Arguments arguments) {
+    for (var service : StackServices.find(context, arguments.positional(0))) {
+      explain(context, ModelJson.read(Service.class, JsonText.write(service)));
     }
     return Exit.OK;
   }
 
-  private static Exit explain(CommandContext session, Service service) {
-    var nodes = session.list(Node.class, ApiPath.of("nodes"));
-    var tasks = session.list(Task.class, ApiPath.of("tasks").filter("service", service.id()));
-    var health = ServiceHealth.of(service, tasks, nodes, session.pacer().now());
-    return new ServiceWhy(session, health, nodes).explain();
+  private static Exit explain(CommandContext context, Service service) {
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var tasks = context.list(Task.class, ApiPath.of("tasks").filter("service", service.id()));
+    var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());
+    return new ServiceWhy(context, health, nodes).explain();
   }
 
   private Exit explain() {
@@ -132,7 +132,7 @@ public final class ServiceWhy {
     RunningImages.of(health).lines().forEach(this::line);
     explainData();
     var problems =
-        new ProblemReader(session, (_, _) -> {})
+        new ProblemReader(context, (_, _) -> {})
             .read(List.of(health), nodes, List.of()).stream()
                 .filter(problem -> problem.services().contains(health.name()))
                 .toList();
@@ -143,13 +143,13 @@ public final class ServiceWhy {
         line("    " + problem.fix());
       }
     }
-    session.console().out().flush();
+    context.console().out().flush();
     return Exit.OK;
   }
 
   /// Where the service's data is and, for a volume that needs a decision, its copies.
   private void explainData() {
-    var client = new VolumeClient(session);
+    var client = new VolumeClient(context);
     var warnings = new ArrayList<>(client.warnings(health.service().id()));
     for (var volume : client.ofService(health.service().id())) {
       var warning = VolumeText.warning(volume);
@@ -336,11 +336,11 @@ public final class ServiceWhy {
 
   /// The end of a failed task's log, when its node still has it.
   private void lastWords(String taskId) {
-    lastLines(session, taskId, LOG_LINES).forEach(text -> line("    | " + text));
+    lastLines(context, taskId, LOG_LINES).forEach(text -> line("    | " + text));
   }
 
   /// The end of a task's log; nothing when it is gone.
-  static List<String> lastLines(CommandContext session, String taskId, int count) {
+  static List<String> lastLines(CommandContext context, String taskId, int count) {
     var lines = new ArrayList<String>();
     var path =
         ApiPath.of("tasks", taskId, "logs")
@@ -348,7 +348,7 @@ public final class ServiceWhy {
             .with("stdout", "1")
             .with("stderr", "1")
             .with("tail", String.valueOf(count));
-    try (var feed = session.api().stream(path)) {
+    try (var feed = context.api().stream(path)) {
       var line = feed.next(LOG_LIMIT);
       while (line.isPresent()) {
         var read = ModelJson.read(LogLine.class, line.get());
@@ -366,7 +366,7 @@ public final class ServiceWhy {
   }
 
   private void line(String text) {
-    session.line(SafeText.line(text));
+    context.line(SafeText.line(text));
   }
 
   /// Why others may not find the service by name.
@@ -382,10 +382,10 @@ public final class ServiceWhy {
         }
         return;
       }
-      var services = session.list(Service.class, ApiPath.of("services"));
+      var services = context.list(Service.class, ApiPath.of("services"));
       var all =
           services.stream().map(each -> ServiceHealth.of(each, List.of(), nodes, now)).toList();
-      var networks = session.list(Network.class, ApiPath.of("skep", "networks"));
+      var networks = context.list(Network.class, ApiPath.of("skep", "networks"));
       for (var network : networks) {
         if (isWell && ids.contains(network.id())) {
           explain(NetworkHealth.of(network, all));
@@ -420,7 +420,7 @@ public final class ServiceWhy {
     private void problems(List<String> networks) {
       try {
         var path = ApiPath.of("skep", "networks", "problems");
-        for (var problem : session.list(NetworkProblem.class, path)) {
+        for (var problem : context.list(NetworkProblem.class, path)) {
           if (problem.network().isEmpty() || networks.contains(problem.network())) {
             line(
                 "%s%s: %s"
@@ -431,7 +431,7 @@ public final class ServiceWhy {
           }
         }
       } catch (ApiException _) {
-        // What is known was said.
+        // Everything that is known has been shown.
       }
     }
   }

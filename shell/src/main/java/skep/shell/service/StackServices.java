@@ -18,11 +18,11 @@ final class StackServices {
   /// The service with this name or id, or else the services of the stack with this name.
   ///
   /// @throws ApiException for the service, when there is neither
-  static List<Value> find(CommandContext session, String name) {
+  static List<Value> find(CommandContext context, String name) {
     try {
-      return List.of(session.get("services", name));
+      return List.of(context.get("services", name));
     } catch (ApiException e) {
-      var services = Failure.of(e).exit() == Exit.NOT_FOUND ? of(session, name) : List.<Value>of();
+      var services = Failure.of(e).exit() == Exit.NOT_FOUND ? of(context, name) : List.<Value>of();
       if (services.isEmpty()) {
         throw e;
       }
@@ -30,9 +30,9 @@ final class StackServices {
     }
   }
 
-  private static List<Value> of(CommandContext session, String stack) {
+  private static List<Value> of(CommandContext context, String stack) {
     var path = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
-    return session.get(path).items().stream()
+    return context.get(path).items().stream()
         .filter(each -> each.at("Spec.Labels").get(ClusterObject.STACK_LABEL).text().equals(stack))
         .sorted(Comparator.comparing(each -> each.at("Spec.Name").text(), NaturalOrder.ORDER))
         .toList();

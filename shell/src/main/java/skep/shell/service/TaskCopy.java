@@ -28,7 +28,7 @@ import skep.tree.Utf8Paths;
 
 /// `skep cp`: copies a file or directory between this machine and a task.
 public final class TaskCopy {
-  private final CommandContext session;
+  private final CommandContext context;
   private final TaskTarget task;
   private final CopyPath from;
   private final CopyPath to;
@@ -45,9 +45,9 @@ public final class TaskCopy {
     }
   }
 
-  private TaskCopy(CommandContext session, CopyPath from, CopyPath to, boolean followsLink) {
-    this.session = session;
-    this.task = TaskTarget.find(session, from.isLocal() ? to.task() : from.task());
+  private TaskCopy(CommandContext context, CopyPath from, CopyPath to, boolean followsLink) {
+    this.context = context;
+    this.task = TaskTarget.find(context, from.isLocal() ? to.task() : from.task());
     this.from = from;
     this.to = to;
     this.followsLink = followsLink || from.mustBeDirectory();
@@ -62,7 +62,7 @@ public final class TaskCopy {
         .runs(TaskCopy::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
+  private static Exit run(CommandContext context, Arguments arguments) {
     var from = CopyPath.parse(arguments.positional(0));
     var to = CopyPath.parse(arguments.positional(1));
     if (from.isLocal() == to.isLocal()) {
@@ -70,7 +70,7 @@ public final class TaskCopy {
           "exactly one of the two paths must be in a task",
           "write it as SERVICE:/path, and a local name with a colon as ./a:b");
     }
-    var copy = new TaskCopy(session, from, to, arguments.isOn("--follow-link"));
+    var copy = new TaskCopy(context, from, to, arguments.isOn("--follow-link"));
     try {
       if (from.isLocal()) {
         copy.upload();
@@ -111,7 +111,7 @@ public final class TaskCopy {
     }
     try (var unpacker = new TarUnpacker(target);
         var stream = open(TaskTransfers.READ, source.path());
-        var _ = session.pacer().onInterrupt(() -> discard(stream, unpacker))) {
+        var _ = context.pacer().onInterrupt(() -> discard(stream, unpacker))) {
       unpacker.unpack(stream.in(), source.name(), this::skipped);
     }
   }
@@ -121,7 +121,7 @@ public final class TaskCopy {
     try {
       unpacker.close();
     } catch (IOException e) {
-      session.warn("cannot delete the temporary files: " + e.getMessage());
+      context.warn("cannot delete the temporary files: " + e.getMessage());
     }
   }
 
@@ -158,7 +158,7 @@ public final class TaskCopy {
   }
 
   private void skipped(String name) {
-    session.warn("skipped %s: it is a socket, pipe or device".formatted(name));
+    context.warn("skipped %s: it is a socket, pipe or device".formatted(name));
   }
 
   private static Found local(Path path) {
@@ -183,6 +183,6 @@ public final class TaskCopy {
   }
 
   private TransferStream open(String kind, String path) {
-    return task.open(session, kind, Map.of(TaskTransfers.PATH, path));
+    return task.open(context, kind, Map.of(TaskTransfers.PATH, path));
   }
 }

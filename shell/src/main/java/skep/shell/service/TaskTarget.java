@@ -20,20 +20,20 @@ import skep.text.Value;
 /// @param isUp whether it is starting or running
 record TaskTarget(String id, String nodeId, boolean isUp) {
   /// A task by id or name, or the first running one of a service.
-  static TaskTarget find(CommandContext session, String name) {
-    var task = task(session, name);
+  static TaskTarget find(CommandContext context, String name) {
+    var task = task(context, name);
     return new TaskTarget(
         task.get("ID").text(),
         task.get("NodeID").text(),
         TaskNames.isRunning(task) || task.at("Status.State").text().equals("starting"));
   }
 
-  private static Value task(CommandContext session, String name) {
+  private static Value task(CommandContext context, String name) {
     try {
-      var id = session.get("services", name).get("ID").text();
+      var id = context.get("services", name).get("ID").text();
       var path = ApiPath.of("tasks").filter("service", id).filter("desired-state", "running");
       // A task that was kept on a Down node has an error.
-      return session.get(path).items().stream()
+      return context.get(path).items().stream()
           .filter(TaskNames::isRunning)
           .filter(task -> task.at("Status.Err").text().isEmpty())
           .findFirst()
@@ -48,17 +48,17 @@ record TaskTarget(String id, String nodeId, boolean isUp) {
         throw e;
       }
     }
-    return TaskNames.find(session, name);
+    return TaskNames.find(context, name);
   }
 
   /// Opens one of {@link TaskTransfers} to the task's node.
-  TransferStream open(CommandContext session, String kind, Map<String, String> params) {
+  TransferStream open(CommandContext context, String kind, Map<String, String> params) {
     if (nodeId.isEmpty()) {
       throw new UserError(
           Exit.CONFLICT, "the task is on no node yet", "`skep ps` shows which tasks run");
     }
     var all = new TreeMap<>(params);
     all.put(TaskTransfers.TASK, id);
-    return session.api().transfer(new TransferRequest(nodeId, kind, all));
+    return context.api().transfer(new TransferRequest(nodeId, kind, all));
   }
 }

@@ -33,19 +33,19 @@ public final class ComposeFlags {
 
   private ComposeFlags() {}
 
-  private static ProjectOptions options(CommandContext session, Arguments arguments) {
+  private static ProjectOptions options(CommandContext context, Arguments arguments) {
     var files = new ArrayList<String>();
     arguments.texts(FILE.name()).forEach(given -> files.addAll(List.of(given.split(","))));
     return new ProjectOptions(
-        source(session, arguments, files), "", "", arguments.texts(ENV_FILE.name()), List.of());
+        source(context, arguments, files), "", "", arguments.texts(ENV_FILE.name()), List.of());
   }
 
   /// These files of this machine, with the caller's directory, variables and profiles.
-  public static Source source(CommandContext session, Arguments arguments, List<String> files) {
+  public static Source source(CommandContext context, Arguments arguments, List<String> files) {
     return new Source(
         files,
         Path.of("").toAbsolutePath().toString(),
-        new TreeMap<>(session.console().environment()),
+        new TreeMap<>(context.console().environment()),
         arguments.texts(PROFILE.name()),
         new LocalFiles());
   }
@@ -53,42 +53,42 @@ public final class ComposeFlags {
   /// The merged file.
   ///
   /// @throws UserError when the files have faults
-  static ComposeProject project(CommandContext session, Arguments arguments) {
+  static ComposeProject project(CommandContext context, Arguments arguments) {
     try {
-      return ComposeProject.read(options(session, arguments));
+      return ComposeProject.read(options(context, arguments));
     } catch (ComposeException e) {
-      throw refused(session, e);
+      throw refused(context, e);
     }
   }
 
   /// The specs of the files. Warns about everything that has no effect.
-  static StackSpecs specs(CommandContext session, Arguments arguments, String stack) {
+  static StackSpecs specs(CommandContext context, Arguments arguments, String stack) {
     if (!arguments.has(FILE.name())) {
       throw UserError.usage(
           "Specify a Compose file (with --compose-file)",
           "for example -c stack.yml; `skep up` finds the file by itself");
     }
     try {
-      var specs = StackSpecs.read(stack, options(session, arguments));
-      warn(session, specs.warnings());
+      var specs = StackSpecs.read(stack, options(context, arguments));
+      warn(context, specs.warnings());
       return specs;
     } catch (ComposeException e) {
-      throw refused(session, e);
+      throw refused(context, e);
     }
   }
 
-  public static UserError refused(CommandContext session, ComposeException e) {
+  public static UserError refused(CommandContext context, ComposeException e) {
     var faults = e.faults();
     if (faults.size() == 1) {
       return new UserError(Exit.FAILED, faults.getFirst().toString(), "");
     }
-    faults.forEach(fault -> session.warn(fault.toString()));
+    faults.forEach(fault -> context.warn(fault.toString()));
     return new UserError(
         Exit.FAILED, "the files have these faults", "nothing was changed; correct them first");
   }
 
   /// Prints one line for all warnings with the same text.
-  public static void warn(CommandContext session, List<Fault> warnings) {
+  public static void warn(CommandContext context, List<Fault> warnings) {
     var alike = new LinkedHashMap<String, List<Fault>>();
     for (var warning : warnings) {
       var key = warning.path().replaceFirst("^services\\.[^.]+\\.", "") + ": " + warning.message();
@@ -96,7 +96,7 @@ public final class ComposeFlags {
     }
     alike.forEach(
         (text, all) ->
-            session.warn(
+            context.warn(
                 all.size() == 1
                     ? "warning: " + all.getFirst()
                     : "warning: %s and %d more: %s"

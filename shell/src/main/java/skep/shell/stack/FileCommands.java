@@ -56,12 +56,12 @@ public record FileCommands(String noun) {
             .examples("skep %s inspect site".formatted(noun))
             .reads()
             .runs(
-                (session, arguments) ->
+                (context, arguments) ->
                     OutputFlags.inspect(
-                        session,
+                        context,
                         arguments,
                         noun.equals("secret") ? StoredFile.Secret.class : StoredFile.Config.class,
-                        name -> session.get(noun + "s", name),
+                        name -> context.get(noun + "s", name),
                         this::pretty)),
         Command.of(noun + " ls", "List " + noun + "s")
             .flags(OutputFlags.LIST)
@@ -89,7 +89,7 @@ public record FileCommands(String noun) {
             .runs(this::runUpdate));
   }
 
-  private Exit runCreate(CommandContext session, Arguments arguments) {
+  private Exit runCreate(CommandContext context, Arguments arguments) {
     var labels = new TreeMap<String, Value>();
     for (var label : arguments.texts("--label")) {
       int equals = label.indexOf('=');
@@ -105,7 +105,7 @@ public record FileCommands(String noun) {
     if (arguments.has("--template-driver")) {
       spec = spec.with("Templating.Name", Value.of(arguments.text("--template-driver")));
     }
-    session.line(session.post(ApiPath.of(noun + "s", "create"), spec).get("ID").text());
+    context.line(context.post(ApiPath.of(noun + "s", "create"), spec).get("ID").text());
     return Exit.OK;
   }
 
@@ -121,18 +121,18 @@ public record FileCommands(String noun) {
     }
   }
 
-  private Exit runLs(CommandContext session, Arguments arguments) {
+  private Exit runLs(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of(noun + "s"), arguments, FILTERS);
-    var files = new ArrayList<>(session.get(path).items());
+    var files = new ArrayList<>(context.get(path).items());
     files.sort(Comparator.comparing(file -> file.at("Spec.Name").text(), NaturalOrder.ORDER));
-    var now = session.pacer().now();
+    var now = context.pacer().now();
     var listing =
         Listing.of(files)
             .column("ID", file -> file.get("ID").text())
             .column("Name", file -> file.at("Spec.Name").text())
             .column("Created", file -> ago(file.get("CreatedAt"), now))
             .column("Updated", file -> ago(file.get("UpdatedAt"), now));
-    OutputFlags.list(session, arguments, listing);
+    OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }
 
@@ -157,13 +157,13 @@ public record FileCommands(String noun) {
     return text.toString();
   }
 
-  private Exit runUpdate(CommandContext session, Arguments arguments) {
+  private Exit runUpdate(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     boolean isRolled = arguments.isOn("--roll");
     if (arguments.positionals().size() < 2 && !isRolled) {
       throw UserError.usage("the new data is missing", "name a file, or - for stdin");
     }
-    var before = session.get(noun + "s", name);
+    var before = context.get(noun + "s", name);
     var spec = before.get("Spec");
     if (arguments.positionals().size() == 2) {
       spec = spec.with("Data", data(arguments.positional(1)));
@@ -171,12 +171,12 @@ public record FileCommands(String noun) {
     var path =
         ApiPath.of(noun + "s", before.get("ID").text(), "update")
             .with("version", before.at("Version.Index").text());
-    session.post(isRolled ? path.with("roll", "1") : path, spec);
-    session.line(name);
-    var file = session.get(noun + "s", name);
+    context.post(isRolled ? path.with("roll", "1") : path, spec);
+    context.line(name);
+    var file = context.get(noun + "s", name);
     var users = new TreeMap<String, String>();
     var behind = new TreeSet<String>();
-    for (var service : session.list(Service.class, ApiPath.of("services"))) {
+    for (var service : context.list(Service.class, ApiPath.of("services"))) {
       for (var use : service.spec().taskTemplate().containerSpec().files()) {
         if (use.id().equals(file.get("ID").text())) {
           users.put(service.name(), service.id());
@@ -187,13 +187,13 @@ public record FileCommands(String noun) {
       }
     }
     if (!behind.isEmpty()) {
-      session.warn(
+      context.warn(
           "these services keep the earlier data: %s; `skep %s update --roll %s` updates them"
               .formatted(String.join(", ", behind), noun, name));
     }
     if (isRolled && !arguments.isOn("--detach")) {
       for (var service : users.entrySet()) {
-        var waited = ConvergenceWait.run(session, arguments, service.getValue(), service.getKey());
+        var waited = ConvergenceWait.run(context, arguments, service.getValue(), service.getKey());
         if (waited != Exit.OK) {
           return waited;
         }
@@ -202,13 +202,13 @@ public record FileCommands(String noun) {
     return Exit.OK;
   }
 
-  private Exit runRm(CommandContext session, Arguments arguments) {
+  private Exit runRm(CommandContext context, Arguments arguments) {
     return ForEachName.run(
-        session.console(),
+        context.console(),
         arguments.positionals(),
         name -> {
-          session.api().delete(ApiPath.of(noun + "s", name));
-          session.line(name);
+          context.api().delete(ApiPath.of(noun + "s", name));
+          context.line(name);
         });
   }
 }

@@ -120,89 +120,89 @@ public final class StackCommands {
     return path.filter("label", ClusterObject.STACK_LABEL + "=" + checked(stack));
   }
 
-  private static Exit runConfig(CommandContext session, Arguments arguments) {
-    var project = ComposeFlags.project(session, arguments);
-    ComposeFlags.warn(session, project.warnings());
-    session.console().data(YamlText.write(project.toValue()));
+  private static Exit runConfig(CommandContext context, Arguments arguments) {
+    var project = ComposeFlags.project(context, arguments);
+    ComposeFlags.warn(context, project.warnings());
+    context.console().data(YamlText.write(project.toValue()));
     return Exit.OK;
   }
 
-  private static Exit runLs(CommandContext session, Arguments arguments) {
+  private static Exit runLs(CommandContext context, Arguments arguments) {
     var stacks = new TreeMap<String, Integer>(NaturalOrder.ORDER);
     var path = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL);
-    for (var service : session.list(Service.class, path)) {
+    for (var service : context.list(Service.class, path)) {
       stacks.merge(service.stack(), 1, Integer::sum);
     }
     var listing =
         Listing.of(stacks.entrySet())
             .column("Name", stack -> stack.getKey())
             .column("Services", stack -> stack.getValue().toString());
-    OutputFlags.list(session, arguments, listing);
+    OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }
 
-  private static Exit runPs(CommandContext session, Arguments arguments) {
+  private static Exit runPs(CommandContext context, Arguments arguments) {
     var stack = arguments.positional(0);
     var path = OutputFlags.filtered(ApiPath.of("tasks"), arguments, TaskRows.SERVICE_FILTERS);
-    var tasks = session.list(Task.class, of(path, stack));
+    var tasks = context.list(Task.class, of(path, stack));
     if (tasks.isEmpty()) {
       throw new UserError(
           Exit.NOT_FOUND, "nothing found in stack: " + stack, "see `skep stack ls`");
     }
-    TaskRows.print(session, arguments, tasks);
+    TaskRows.print(context, arguments, tasks);
     return Exit.OK;
   }
 
-  private static Exit runServices(CommandContext session, Arguments arguments) {
+  private static Exit runServices(CommandContext context, Arguments arguments) {
     var stack = arguments.positional(0);
     var path =
         OutputFlags.filtered(ApiPath.of("services"), arguments, SERVICE_FILTERS)
             .with("status", "true");
-    var services = session.list(Service.class, of(path, stack));
+    var services = context.list(Service.class, of(path, stack));
     if (services.isEmpty()) {
-      warnOfUnknown(session, stack);
+      warnOfUnknown(context, stack);
       return Exit.OK;
     }
-    ServiceRows.print(session, arguments, services);
+    ServiceRows.print(context, arguments, services);
     return Exit.OK;
   }
 
-  private static Exit runRollback(CommandContext session, Arguments arguments) {
+  private static Exit runRollback(CommandContext context, Arguments arguments) {
     var stack = checked(arguments.positional(0));
-    var changed = new RevisionCommands("stack").rollBack(session, arguments);
+    var changed = new RevisionCommands("stack").rollBack(context, arguments);
     return changed.isEmpty() || arguments.isOn("--detach")
         ? Exit.OK
-        : StackWait.run(session, arguments, stack, changed);
+        : StackWait.run(context, arguments, stack, changed);
   }
 
   /// No error, as with Docker: scripts remove stacks that may not be there.
-  private static void warnOfUnknown(CommandContext session, String stack) {
-    session.warn("Nothing found in stack: " + stack);
+  private static void warnOfUnknown(CommandContext context, String stack) {
+    context.warn("Nothing found in stack: " + stack);
     var stacks =
-        session.list(Service.class, ApiPath.of("services")).stream()
+        context.list(Service.class, ApiPath.of("services")).stream()
             .map(Service::stack)
             .filter(name -> !name.isEmpty())
             .toList();
     ClosestWord.of(stack, stacks)
         .filter(near -> !near.equals(stack))
-        .ifPresent(near -> session.warn("hint:  did you mean " + near + "?"));
+        .ifPresent(near -> context.warn("hint:  did you mean " + near + "?"));
   }
 
-  private static Exit runRm(CommandContext session, Arguments arguments) {
+  private static Exit runRm(CommandContext context, Arguments arguments) {
     var removed = new ArrayList<String>();
     var exit =
         ForEachName.run(
-            session.console(),
+            context.console(),
             arguments.positionals(),
             stack -> {
-              if (StackRemoval.remove(session, checked(stack))) {
+              if (StackRemoval.remove(context, checked(stack))) {
                 removed.add(stack);
               } else {
-                warnOfUnknown(session, stack);
+                warnOfUnknown(context, stack);
               }
             });
     return arguments.isOn("--detach") || removed.isEmpty()
         ? exit
-        : StackRemoval.await(session, arguments, removed, exit);
+        : StackRemoval.await(context, arguments, removed, exit);
   }
 }

@@ -59,36 +59,36 @@ public final class StackDeploy {
 
   private StackDeploy() {}
 
-  static Exit diff(CommandContext session, Arguments arguments) {
-    var changes = compared(session, arguments, specs(session, arguments), true);
-    show(session, changes, "WOULD");
+  static Exit diff(CommandContext context, Arguments arguments) {
+    var changes = compared(context, arguments, specs(context, arguments), true);
+    show(context, changes, "WOULD");
     boolean isPending = !changes.changes().isEmpty() && arguments.isOn("--exit-code");
     return isPending ? Exit.CHANGES_PENDING : Exit.OK;
   }
 
-  static Exit run(CommandContext session, Arguments arguments) {
+  static Exit run(CommandContext context, Arguments arguments) {
     boolean isDry = arguments.isOn("--dry-run");
-    var specs = specs(session, arguments);
-    var changes = compared(session, arguments, specs, isDry);
+    var specs = specs(context, arguments);
+    var changes = compared(context, arguments, specs, isDry);
     if (isDry) {
-      show(session, changes, "WOULD");
+      show(context, changes, "WOULD");
       return Exit.OK;
     }
-    print(session, changes);
+    print(context, changes);
     if (changes.changes().isEmpty()) {
-      session.line("%s is as its files say".formatted(specs.stack()));
+      context.line("%s is as its files say".formatted(specs.stack()));
     }
-    FirewallWarnings.print(session, specs.services().keySet());
+    FirewallWarnings.print(context, specs.services().keySet());
     return arguments.isOn("--detach")
         ? Exit.OK
-        : await(session, arguments, specs, changes, new TreeMap<>());
+        : await(context, arguments, specs, changes, new TreeMap<>());
   }
 
   /// Waits for the changed services of the files, and for those that are not settled.
   ///
   /// @param more ids by name of further services to wait for
   public static Exit await(
-      CommandContext session,
+      CommandContext context,
       Arguments arguments,
       StackSpecs specs,
       StackChanges changes,
@@ -97,11 +97,11 @@ public final class StackDeploy {
     var awaited = changedServices(changes);
     awaited.putAll(more);
     if (awaited.size() < names.size()) {
-      session.list(Service.class, servicesOf(specs.stack()).with("status", "true")).stream()
+      context.list(Service.class, servicesOf(specs.stack()).with("status", "true")).stream()
           .filter(service -> names.contains(service.name()) && !isSettled(service))
           .forEach(service -> awaited.put(service.name(), service.id()));
     }
-    return awaited.isEmpty() ? Exit.OK : StackWait.run(session, arguments, specs.stack(), awaited);
+    return awaited.isEmpty() ? Exit.OK : StackWait.run(context, arguments, specs.stack(), awaited);
   }
 
   /// Ids by name of the services that were created or updated.
@@ -128,22 +128,22 @@ public final class StackDeploy {
     return ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
   }
 
-  private static StackSpecs specs(CommandContext session, Arguments arguments) {
-    return ComposeFlags.specs(session, arguments, StackCommands.checked(arguments.positional(0)));
+  private static StackSpecs specs(CommandContext context, Arguments arguments) {
+    return ComposeFlags.specs(context, arguments, StackCommands.checked(arguments.positional(0)));
   }
 
   /// @param isDry whether the leader only says what it would change
   private static StackChanges compared(
-      CommandContext session, Arguments arguments, StackSpecs specs, boolean isDry) {
-    var pinned = pinned(session, arguments, specs, resolve(arguments));
-    var changes = send(session, pinned, arguments.isOn("--prune"), isDry);
-    warn(session, changes);
-    BindWarnings.print(session, specs.services());
+      CommandContext context, Arguments arguments, StackSpecs specs, boolean isDry) {
+    var pinned = pinned(context, arguments, specs, resolve(arguments));
+    var changes = send(context, pinned, arguments.isOn("--prune"), isDry);
+    warn(context, changes);
+    BindWarnings.print(context, specs.services());
     return changes;
   }
 
-  public static void warn(CommandContext session, StackChanges changes) {
-    changes.warnings().forEach(warning -> session.warn("warning: " + warning));
+  public static void warn(CommandContext context, StackChanges changes) {
+    changes.warnings().forEach(warning -> context.warn("warning: " + warning));
   }
 
   private static Resolve resolve(Arguments arguments) {
@@ -161,54 +161,54 @@ public final class StackDeploy {
 
   /// The specs with the digests of their images and, if the flag asks for it, registry logins.
   public static StackSpecs pinned(
-      CommandContext session, Arguments arguments, StackSpecs specs, Resolve resolve) {
+      CommandContext context, Arguments arguments, StackSpecs specs, Resolve resolve) {
     var services = new TreeMap<>(specs.services());
     var logins = new TreeMap<String, String>();
     if (arguments.isOn(REGISTRY_AUTH.name())) {
-      services.replaceAll((_, service) -> withCredentials(session, service, logins));
+      services.replaceAll((_, service) -> withCredentials(context, service, logins));
     }
     var images = new TreeSet<String>();
     if (resolve != Resolve.NEVER) {
       services.values().forEach(service -> images.add(service.at(IMAGE).text()));
     }
     if (resolve == Resolve.CHANGED) {
-      currentImages(session, specs.stack())
+      currentImages(context, specs.stack())
           .forEach(image -> images.remove(image.replaceFirst("@.*", "")));
     }
     var resolver =
-        new ImageResolver(session, images, logins, () -> currentImages(session, specs.stack()));
+        new ImageResolver(context, images, logins, () -> currentImages(context, specs.stack()));
     services.replaceAll((_, service) -> resolver.pinned(service));
     return specs.withServices(services);
   }
 
-  private static List<String> currentImages(CommandContext session, String stack) {
-    return session.list(Service.class, servicesOf(stack)).stream()
+  private static List<String> currentImages(CommandContext context, String stack) {
+    return context.list(Service.class, servicesOf(stack)).stream()
         .map(service -> service.spec().taskTemplate().containerSpec().image())
         .toList();
   }
 
   /// Has the leader make a stack what `specs` say.
   public static StackChanges send(
-      CommandContext session, StackSpecs specs, boolean prunes, boolean isDry) {
-    return send(session, specs.stack(), specs.toValue(), prunes, isDry);
+      CommandContext context, StackSpecs specs, boolean prunes, boolean isDry) {
+    return send(context, specs.stack(), specs.toValue(), prunes, isDry);
   }
 
   /// @param logins those found so far, by registry
   private static Value withCredentials(
-      CommandContext session, Value service, Map<String, String> logins) {
+      CommandContext context, Value service, Map<String, String> logins) {
     var image = service.at(IMAGE).text();
     return service.with(
         "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth",
         logins.computeIfAbsent(
             RegistryAuth.registry(image),
-            _ -> RegistryAuth.of(image, session.console().environment())));
+            _ -> RegistryAuth.of(image, context.console().environment())));
   }
 
   /// Has the leader make a stack what `document` says.
   ///
   /// @param prunes whether to remove what is not in the document
   public static StackChanges send(
-      CommandContext session, String stack, Value document, boolean prunes, boolean isDry) {
+      CommandContext context, String stack, Value document, boolean prunes, boolean isDry) {
     var path = ApiPath.of("skep", "stacks", stack);
     if (prunes) {
       path.with("prune", "1");
@@ -227,7 +227,7 @@ public final class StackDeploy {
               + " external; nothing was changed");
     }
     try {
-      return ModelJson.read(StackChanges.class, session.api().post(path, text));
+      return ModelJson.read(StackChanges.class, context.api().post(path, text));
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND && "page not found".equals(e.getMessage())) {
         throw new UserError(
@@ -240,23 +240,23 @@ public final class StackDeploy {
   }
 
   /// Says what was done, in Docker's words.
-  static void print(CommandContext session, StackChanges changes) {
+  static void print(CommandContext context, StackChanges changes) {
     for (var change : changes.changes()) {
       var object = change.kind() + " " + change.name();
       switch (change.action()) {
-        case StackChange.CREATE -> session.line("Creating " + object);
+        case StackChange.CREATE -> context.line("Creating " + object);
         case StackChange.UPDATE ->
-            session.line("Updating %s (id: %s)".formatted(object, change.id()));
-        case StackChange.REMOVE -> session.line("Removing " + object);
-        default -> session.warn("%s stays: %s".formatted(object, change.details().getFirst()));
+            context.line("Updating %s (id: %s)".formatted(object, change.id()));
+        case StackChange.REMOVE -> context.line("Removing " + object);
+        default -> context.warn("%s stays: %s".formatted(object, change.details().getFirst()));
       }
     }
   }
 
   /// @param heading of the column that has the actions
-  public static void show(CommandContext session, StackChanges changes, String heading) {
+  public static void show(CommandContext context, StackChanges changes, String heading) {
     if (changes.changes().isEmpty()) {
-      session.line("nothing would change");
+      context.line("nothing would change");
       return;
     }
     var lines = new TextTable(heading + "  KIND  NAME  DETAIL");
@@ -265,6 +265,6 @@ public final class StackDeploy {
       lines.row(change.action().toLowerCase(Locale.ROOT), change.kind(), change.name(), first);
       change.details().stream().skip(1).forEach(more -> lines.row("", "", "", more));
     }
-    session.console().out().print(lines.toString());
+    context.console().out().print(lines.toString());
   }
 }

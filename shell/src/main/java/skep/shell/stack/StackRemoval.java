@@ -18,21 +18,21 @@ public final class StackRemoval {
   /// Removes everything that a stack has: it is deployed without any object.
   ///
   /// @return whether there was anything to remove
-  public static boolean remove(CommandContext session, String stack) {
-    var changes = StackDeploy.send(session, stack, Value.noFields(), true, false);
-    StackDeploy.print(session, changes);
+  public static boolean remove(CommandContext context, String stack) {
+    var changes = StackDeploy.send(context, stack, Value.noFields(), true, false);
+    StackDeploy.print(context, changes);
     return !changes.changes().isEmpty();
   }
 
   /// @param exit code of the removals
   public static Exit await(
-      CommandContext session, Arguments arguments, List<String> stacks, Exit exit) {
+      CommandContext context, Arguments arguments, List<String> stacks, Exit exit) {
     var waited =
-        ConvergenceWait.asLongAs(session, arguments)
+        ConvergenceWait.asLongAs(context, arguments)
             .until(
-                session,
+                context,
                 "The tasks go on ending.",
-                () -> stacks.stream().allMatch(stack -> hasEnded(session, stack)),
+                () -> stacks.stream().allMatch(stack -> hasEnded(context, stack)),
                 () -> {
                   throw new UserError(
                       Exit.TIMED_OUT,
@@ -42,9 +42,9 @@ public final class StackRemoval {
     return waited == Exit.OK ? exit : waited;
   }
 
-  private static boolean hasEnded(CommandContext session, String stack) {
+  private static boolean hasEnded(CommandContext context, String stack) {
     var label = ClusterObject.STACK_LABEL + "=" + stack;
-    return session.list(Task.class, ApiPath.of("tasks").filter("label", label)).stream()
+    return context.list(Task.class, ApiPath.of("tasks").filter("label", label)).stream()
         .allMatch(task -> task.state().isTerminal());
   }
 }

@@ -31,8 +31,8 @@ final class StackWait {
     /// The next step after its failure.
     private String hint = "";
 
-    Row(CommandContext session, String id) {
-      this.wait = new ConvergenceWait(session, id, this);
+    Row(CommandContext context, String id) {
+      this.wait = new ConvergenceWait(context, id, this);
     }
 
     @Override
@@ -56,9 +56,9 @@ final class StackWait {
       state = line;
     }
 
-    void look() {
+    void poll() {
       try {
-        isDone = wait.look();
+        isDone = wait.poll();
       } catch (UserError e) {
         state = "failed: " + e.getMessage();
         isDone = true;
@@ -68,33 +68,33 @@ final class StackWait {
     }
   }
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final boolean isQuiet;
   private final ProgressScreen screen;
   private final SortedMap<String, Row> rows = new TreeMap<>();
 
-  private StackWait(CommandContext session, boolean isQuiet) {
-    this.session = session;
+  private StackWait(CommandContext context, boolean isQuiet) {
+    this.context = context;
     this.isQuiet = isQuiet;
-    this.screen = new ProgressScreen(session.console(), isQuiet);
+    this.screen = new ProgressScreen(context.console(), isQuiet);
   }
 
   /// @param services ids by name
   /// @throws UserError when one of them fails or the time is up
   static Exit run(
-      CommandContext session,
+      CommandContext context,
       Arguments arguments,
       String stack,
       SortedMap<String, String> services) {
-    var wait = new StackWait(session, arguments.isOn("--quiet"));
-    services.forEach((name, id) -> wait.rows.put(name, new Row(session, id)));
-    var look = "`skep stack ps " + stack + "`";
+    var wait = new StackWait(context, arguments.isOn("--quiet"));
+    services.forEach((name, id) -> wait.rows.put(name, new Row(context, id)));
+    var psCommand = "`skep stack ps " + stack + "`";
     var exit =
-        ConvergenceWait.asLongAs(session, arguments)
+        ConvergenceWait.asLongAs(context, arguments)
             .until(
-                session,
-                "Operation continuing in background.\nUse " + look + " to check progress.",
-                wait::look,
+                context,
+                "Operation continuing in background.\nUse " + psCommand + " to check progress.",
+                wait::poll,
                 () -> {
                   throw new UserError(
                       Exit.TIMED_OUT,
@@ -102,7 +102,7 @@ final class StackWait {
                           .formatted(
                               GoDuration.format(ConvergenceWait.timeout(arguments)),
                               String.join(", ", wait.names(false))),
-                      "they continue in background; see why: " + look);
+                      "they continue in background; see why: " + psCommand);
                 });
     if (exit == Exit.OK) {
       wait.rows.values().forEach(row -> row.wait.warnOfData());
@@ -114,7 +114,7 @@ final class StackWait {
       throw new UserError(
           Exit.FAILED,
           "failed: " + String.join(", ", failed),
-          hints.isEmpty() ? "see " + look : String.join("; ", hints));
+          hints.isEmpty() ? "see " + psCommand : String.join("; ", hints));
     }
     return exit;
   }
@@ -127,8 +127,8 @@ final class StackWait {
         .toList();
   }
 
-  private boolean look() {
-    rows.values().stream().filter(row -> !row.isDone).forEach(Row::look);
+  private boolean poll() {
+    rows.values().stream().filter(row -> !row.isDone).forEach(Row::poll);
     if (!isQuiet) {
       draw();
     }
@@ -142,14 +142,14 @@ final class StackWait {
         (name, row) -> {
           var line = name + " ".repeat(width - name.length() + 2) + row.state;
           lines.add(line);
-          if (!session.console().isTerminal() && !line.equals(row.printed)) {
-            session.line(line);
+          if (!context.console().isTerminal() && !line.equals(row.printed)) {
+            context.line(line);
             row.printed = line;
           }
         });
-    if (session.console().isTerminal()) {
+    if (context.console().isTerminal()) {
       screen.redraw(lines);
     }
-    session.console().out().flush();
+    context.console().out().flush();
   }
 }

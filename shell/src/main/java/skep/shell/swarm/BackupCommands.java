@@ -78,24 +78,24 @@ public final class BackupCommands {
             .runs(BackupCommands::runRestore));
   }
 
-  private static Exit runBackup(CommandContext session, Arguments arguments) {
+  private static Exit runBackup(CommandContext context, Arguments arguments) {
     var target = arguments.positional(0);
     boolean isStream = target.equals("-");
-    if (isStream && session.console().isTerminal()) {
+    if (isStream && context.console().isTerminal()) {
       throw UserError.usage(
           "a backup cannot be written to a terminal", "name a file, or send it to a pipe");
     }
     if (!isStream && Files.exists(Path.of(target))) {
       throw exists(target);
     }
-    var secret = secret(session, arguments, true);
-    var backup = session.get(Backup.class, ApiPath.of("skep", "backup"));
+    var secret = secret(context, arguments, true);
+    var backup = context.get(Backup.class, ApiPath.of("skep", "backup"));
     var sealed = BackupFile.seal(backup, secret, new SecureRandom());
     if (isStream) {
-      session.console().out().writeBytes(sealed);
+      context.console().out().writeBytes(sealed);
     } else {
       write(Path.of(target), sealed);
-      session.line(
+      context.line(
           "Backup of swarm %s at revision %d, epoch %d, in %s (%s)."
               .formatted(
                   backup.clusterName(),
@@ -104,14 +104,14 @@ public final class BackupCommands {
                   target,
                   ByteSize.format(sealed.length)));
     }
-    warnOfAge(session, backup);
+    warnOfAge(context, backup);
     return Exit.OK;
   }
 
-  private static void warnOfAge(CommandContext session, Backup backup) {
+  private static void warnOfAge(CommandContext context, Backup backup) {
     var age = Duration.between(backup.asOf(), backup.takenAt());
     if (!backup.isLinearizable() && age.compareTo(FRESH) > 0) {
-      session.warn(
+      context.warn(
           "WARNING: %s has no leader: its data was last known to be up to date %s ago, at %s."
                   .formatted(backup.source(), HumanTime.of(age), backup.asOf())
               + " Later changes are not in this backup.");
@@ -144,20 +144,20 @@ public final class BackupCommands {
         Exit.CONFLICT, file + " exists already", "name another file, or move that one away");
   }
 
-  private static Exit runRestore(CommandContext session, Arguments arguments) {
+  private static Exit runRestore(CommandContext context, Arguments arguments) {
     var file = arguments.positional(0);
     var bytes = read(file);
-    var secret = secret(session, arguments, false);
+    var secret = secret(context, arguments, false);
     var backup = opened(file, bytes, secret);
-    var starter = SwarmCommands.starter(session, arguments);
+    var starter = SwarmCommands.starter(context, arguments);
     starter.ensureRunning();
     var listen = arguments.text("--listen-addr");
     var request =
         new RestoreRequest(
             listen.isEmpty() ? "0.0.0.0:2377" : listen, arguments.text("--advertise-addr"), backup);
-    var answer = session.api().post(ApiPath.of("skep", "restore"), ModelJson.write(request));
-    var restored = ModelJson.read(Recovered.class, answer);
-    session.line(
+    var response = context.api().post(ApiPath.of("skep", "restore"), ModelJson.write(request));
+    var restored = ModelJson.read(Recovered.class, response);
+    context.line(
         """
         Swarm %s restored to revision %d of %s: it goes on in epoch %d with this node (%s) as its only manager.
 
@@ -189,7 +189,7 @@ public final class BackupCommands {
   }
 
   /// @param isNew whether a mistyped passphrase would lock the file for ever
-  private static BackupSecret secret(CommandContext session, Arguments arguments, boolean isNew) {
+  private static BackupSecret secret(CommandContext context, Arguments arguments, boolean isNew) {
     if (arguments.has("--passphrase-file") && arguments.has("--key-file")) {
       throw UserError.usage("--passphrase-file and --key-file exclude each other", "");
     }
@@ -200,7 +200,7 @@ public final class BackupCommands {
       if (arguments.has("--passphrase-file")) {
         return BackupSecret.passphrase(firstLine(read(arguments.text("--passphrase-file"))));
       }
-      return BackupSecret.passphrase(asked(session, isNew));
+      return BackupSecret.passphrase(asked(context, isNew));
     } catch (IllegalArgumentException e) {
       throw UserError.usage(String.valueOf(e.getMessage()), "");
     }
@@ -210,14 +210,14 @@ public final class BackupCommands {
     return new String(content, StandardCharsets.UTF_8).lines().findFirst().orElse("").toCharArray();
   }
 
-  private static char[] asked(CommandContext session, boolean isNew) {
-    var keyboard = session.console().keyboard();
+  private static char[] asked(CommandContext context, boolean isNew) {
+    var keyboard = context.console().keyboard();
     if (!keyboard.isAttended()) {
       throw UserError.usage(
           "a passphrase is needed, and there is no terminal to ask on",
           "use --passphrase-file FILE or --key-file FILE");
     }
-    session.console().out().flush();
+    context.console().out().flush();
     var typed = keyboard.secret("Passphrase: ");
     if (isNew && !Arrays.equals(typed, keyboard.secret("Again: "))) {
       throw UserError.usage("the two passphrases differ", "");

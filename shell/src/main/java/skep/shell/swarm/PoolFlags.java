@@ -35,11 +35,11 @@ final class PoolFlags {
   }
 
   /// @throws UserError when the leader has ignored the flags, as earlier versions do
-  static void verify(CommandContext session, Arguments arguments) {
+  static void verify(CommandContext context, Arguments arguments) {
     if (!arguments.has(RANGES_FLAG) && !arguments.has(SIZE_FLAG)) {
       return;
     }
-    var swarm = ModelJson.read(Cluster.class, JsonText.write(session.get("swarm")));
+    var swarm = ModelJson.read(Cluster.class, JsonText.write(context.get("swarm")));
     if ((arguments.has(RANGES_FLAG)
             && !String.join(",", swarm.addressPool()).equals(ranges(arguments)))
         || arguments.count(SIZE_FLAG).filter(size -> size != swarm.subnetSize()).isPresent()) {

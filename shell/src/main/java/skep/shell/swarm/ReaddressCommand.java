@@ -35,7 +35,7 @@ final class ReaddressCommand {
         .runs(ReaddressCommand::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
+  private static Exit run(CommandContext context, Arguments arguments) {
     var request =
         new ReaddressRequest(
             arguments.text("--advertise-addr"),
@@ -48,8 +48,8 @@ final class ReaddressCommand {
       throw UserError.usage(
           "no address was given", "use --advertise-addr, --data-path-addr or --manager");
     }
-    session.api().post(ApiPath.of("skep", "readdress"), ModelJson.write(request));
-    session.line("Addresses updated.");
+    context.api().post(ApiPath.of("skep", "readdress"), ModelJson.write(request));
+    context.line("Addresses updated.");
     return Exit.OK;
   }
 }

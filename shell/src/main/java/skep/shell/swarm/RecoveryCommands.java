@@ -29,7 +29,7 @@ import skep.shell.kit.Wait;
 /// managers.
 public final class RecoveryCommands {
   private static final Duration NEW_LEADER_LIMIT = Duration.ofSeconds(10);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private RecoveryCommands() {}
 
@@ -55,20 +55,20 @@ public final class RecoveryCommands {
             .runs(RecoveryCommands::runTransferLeader));
   }
 
-  private static Exit runRecover(CommandContext session, Arguments arguments) {
-    var survey = session.get(Survey.class, ApiPath.of("skep", "survey"));
-    session.console().out().print(table(survey));
+  private static Exit runRecover(CommandContext context, Arguments arguments) {
+    var survey = context.get(Survey.class, ApiPath.of("skep", "survey"));
+    context.console().out().print(table(survey));
     refuse(survey, arguments.text("--from"));
     var self = survey.row(survey.self()).orElseThrow();
-    session.line("");
-    session.console().out().print(effects(survey, self));
-    Confirmation.severe(session, arguments, "swarm", survey.clusterName());
+    context.line("");
+    context.console().out().print(effects(survey, self));
+    Confirmation.severe(context, arguments, "swarm", survey.clusterName());
     var path = ApiPath.of("skep", "recover");
-    var answer =
-        session
+    var response =
+        context
             .api()
             .post(arguments.has("--from") ? path.with("even-if-behind", "true") : path, "");
-    session.console().out().print(outcome(survey, self, ModelJson.read(Recovered.class, answer)));
+    context.console().out().print(outcome(survey, self, ModelJson.read(Recovered.class, response)));
     return Exit.OK;
   }
 
@@ -194,23 +194,23 @@ public final class RecoveryCommands {
     return lines.toString();
   }
 
-  private static Exit runTransferLeader(CommandContext session, Arguments arguments) {
+  private static Exit runTransferLeader(CommandContext context, Arguments arguments) {
     if (arguments.positionals().size() > 1) {
       throw UserError.usage("\"skep swarm transfer-leader\" takes one node at most", "");
     }
     var path = ApiPath.of("skep", "transfer-leader");
-    var begun = session.pacer().now();
+    var begun = context.pacer().now();
     var asked = arguments.positionals().isEmpty() ? path : path.with("to", arguments.positional(0));
-    var answer = ModelJson.read(LeaderTransferred.class, session.api().post(asked, ""));
-    if (answer.from().equals(answer.to())) {
-      var names = names(status(session), answer);
-      session.line(names.to() + " leads already.");
+    var response = ModelJson.read(LeaderTransferred.class, context.api().post(asked, ""));
+    if (response.from().equals(response.to())) {
+      var names = names(status(context), response);
+      context.line(names.to() + " leads already.");
       return Exit.OK;
     }
-    var after = awaitLeader(session, answer);
-    var names = names(after, answer);
-    var took = Duration.between(begun, session.pacer().now());
-    session.line(
+    var after = awaitLeader(context, response);
+    var names = names(after, response);
+    var took = Duration.between(begun, context.pacer().now());
+    context.line(
         String.format(
             Locale.ROOT,
             "%s leads now, before it was %s (%.1f s).",
@@ -220,12 +220,12 @@ public final class RecoveryCommands {
     return Exit.OK;
   }
 
-  private static SwarmStatus awaitLeader(CommandContext session, LeaderTransferred asked) {
+  private static SwarmStatus awaitLeader(CommandContext context, LeaderTransferred asked) {
     try {
-      return new Wait(session.pacer(), NEW_LEADER_LIMIT, LOOK_EVERY)
+      return new Wait(context.pacer(), NEW_LEADER_LIMIT, POLL_INTERVAL)
           .found(
               () ->
-                  Optional.of(status(session))
+                  Optional.of(status(context))
                       .filter(SwarmStatus::writable)
                       .filter(
                           now -> now.leader().filter(id -> !id.equals(asked.from())).isPresent()),
@@ -240,14 +240,14 @@ public final class RecoveryCommands {
     }
   }
 
-  private static SwarmStatus status(CommandContext session) {
-    return session.get(SwarmStatus.class, ApiPath.of("skep", "status"));
+  private static SwarmStatus status(CommandContext context) {
+    return context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
   }
 
   /// Who leads, by name, and who did.
-  private static Names names(SwarmStatus status, LeaderTransferred answer) {
+  private static Names names(SwarmStatus status, LeaderTransferred response) {
     return new Names(
-        name(status, answer.from()), name(status, status.leader().orElse(answer.to())));
+        name(status, response.from()), name(status, status.leader().orElse(response.to())));
   }
 
   private record Names(String from, String to) {}

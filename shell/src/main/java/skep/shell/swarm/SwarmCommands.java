@@ -139,7 +139,7 @@ public final class SwarmCommands {
         SwarmStatusCommand.command());
   }
 
-  private static Exit runInit(CommandContext session, Arguments arguments) {
+  private static Exit runInit(CommandContext context, Arguments arguments) {
     var request =
         entry(arguments)
             .with("Spec", SwarmTrustCommands.settings(DEFAULT_SPEC, arguments))
@@ -159,34 +159,34 @@ public final class SwarmCommands {
       request =
           request.with("DataPathPort", Value.of(arguments.count("--data-path-port").orElse(0L)));
     }
-    var starter = starter(session, arguments);
+    var starter = starter(context, arguments);
     starter.ensureRunning();
-    var answer = founded(session, arguments, JsonText.write(request));
-    var id = JsonText.read(answer).text();
-    session.line("Swarm initialized: current node (" + id + ") is now a manager.\n");
-    if (printJoinCommand(session, id, "worker")) {
-      session.line(
+    var response = founded(context, arguments, JsonText.write(request));
+    var id = JsonText.read(response).text();
+    context.line("Swarm initialized: current node (" + id + ") is now a manager.\n");
+    if (printJoinCommand(context, id, "worker")) {
+      context.line(
           "To add a manager to this swarm, run 'skep swarm join-token manager'"
               + " and follow the instructions.\n");
     }
     if (arguments.isOn("--autolock")) {
-      SwarmTrustCommands.printUnlock(session, SwarmTrustCommands.unlockKey(session));
+      SwarmTrustCommands.printUnlock(context, SwarmTrustCommands.unlockKey(context));
     }
     starter.startAtBoot(true);
-    RoleChange.advise(session);
+    RoleChange.advise(context);
     return Exit.OK;
   }
 
   /// What starts the daemon that is to become a member.
-  static DaemonStarter starter(CommandContext session, Arguments arguments) {
-    var starter = session.daemonStarter();
+  static DaemonStarter starter(CommandContext context, Arguments arguments) {
+    var starter = context.daemonStarter();
     return arguments.isOn("--no-service") ? starter.withoutService() : starter;
   }
 
   /// A swarm whose first node does not reach itself is taken back by the daemon.
-  private static String founded(CommandContext session, Arguments arguments, String request) {
+  private static String founded(CommandContext context, Arguments arguments, String request) {
     try {
-      return session.api().post(ApiPath.of("swarm", "init"), request);
+      return context.api().post(ApiPath.of("swarm", "init"), request);
     } catch (ApiException e) {
       boolean isAlone = String.valueOf(e.getMessage()).startsWith(NOT_JOINED);
       if (!isAlone || arguments.isOn("--force-new-cluster")) {
@@ -203,24 +203,24 @@ public final class SwarmCommands {
     }
   }
 
-  private static Exit runJoin(CommandContext session, Arguments arguments) {
+  private static Exit runJoin(CommandContext context, Arguments arguments) {
     var request =
         entry(arguments)
             .with("RemoteAddrs", Value.ofTexts(arguments.positionals()))
-            .with("JoinToken", joinToken(session, arguments));
-    var starter = starter(session, arguments);
+            .with("JoinToken", joinToken(context, arguments));
+    var starter = starter(context, arguments);
     starter.ensureRunning();
-    session.api().post(ApiPath.of("swarm", "join"), JsonText.write(request));
-    var info = session.get("info");
+    context.api().post(ApiPath.of("swarm", "join"), JsonText.write(request));
+    var info = context.get("info");
     var role = info.at("Swarm.ControlAvailable").isTrue() ? "manager" : "worker";
-    session.line("This node joined a swarm as a " + role + ".");
+    context.line("This node joined a swarm as a " + role + ".");
     starter.startAtBoot(true);
-    RoleChange.advise(session);
+    RoleChange.advise(context);
     return Exit.OK;
   }
 
   /// As it was given; `-` keeps it out of the list of processes.
-  private static String joinToken(CommandContext session, Arguments arguments) {
+  private static String joinToken(CommandContext context, Arguments arguments) {
     if (arguments.text("--token").isEmpty()) {
       throw UserError.usage(
           "a join token is needed: --token",
@@ -229,7 +229,7 @@ public final class SwarmCommands {
     if (!arguments.text("--token").equals("-")) {
       return arguments.text("--token");
     }
-    var keyboard = session.console().keyboard();
+    var keyboard = context.console().keyboard();
     var token =
         keyboard.isAttended() ? new String(keyboard.secret("Join token: ")) : keyboard.piped();
     if (token.isBlank()) {
@@ -239,30 +239,30 @@ public final class SwarmCommands {
     return token.strip();
   }
 
-  private static Exit runJoinToken(CommandContext session, Arguments arguments) {
+  private static Exit runJoinToken(CommandContext context, Arguments arguments) {
     var role = arguments.positional(0);
     if (!role.equals("worker") && !role.equals("manager")) {
       throw UserError.usage("unknown role " + role, "use worker or manager");
     }
     boolean isQuiet = arguments.isOn("--quiet");
     if (arguments.isOn("--rotate")) {
-      rotate(session, role);
+      rotate(context, role);
       if (!isQuiet) {
-        session.line("Successfully rotated " + role + " join token.\n");
+        context.line("Successfully rotated " + role + " join token.\n");
       }
     }
     if (isQuiet) {
-      session.line(token(session, role));
+      context.line(token(context, role));
       return Exit.OK;
     }
-    var info = session.get("info");
-    printJoinCommand(session, info.at("Swarm.NodeID").text(), role);
+    var info = context.get("info");
+    printJoinCommand(context, info.at("Swarm.NodeID").text(), role);
     return Exit.OK;
   }
 
-  private static void rotate(CommandContext session, String role) {
-    var swarm = swarm(session);
-    session
+  private static void rotate(CommandContext context, String role) {
+    var swarm = swarm(context);
+    context
         .api()
         .post(
             ApiPath.of("swarm", "update")
@@ -271,29 +271,30 @@ public final class SwarmCommands {
             JsonText.write(swarm.get("Spec")));
   }
 
-  private static Exit runLeave(CommandContext session, Arguments arguments) {
+  private static Exit runLeave(CommandContext context, Arguments arguments) {
     var force = Boolean.toString(arguments.isOn("--force"));
-    var name = session.api().isLocal() ? "" : remoteNode(session, arguments);
-    var answer = session.api().post(ApiPath.of("swarm", "leave").with("force", force), "");
-    session.line((name.isEmpty() ? "Node" : "Node " + name) + " left the swarm.");
-    if (!answer.isEmpty()) {
-      session.line("The data of its manager was moved to " + JsonText.read(answer).text());
+    var name = context.api().isLocal() ? "" : remoteNode(context, arguments);
+    var response = context.api().post(ApiPath.of("swarm", "leave").with("force", force), "");
+    context.line((name.isEmpty() ? "Node" : "Node " + name) + " left the swarm.");
+    if (!response.isEmpty()) {
+      context.line("The data of its manager was moved to " + JsonText.read(response).text());
     }
     if (name.isEmpty()) {
-      session.daemonStarter().startAtBoot(false);
+      context.daemonStarter().startAtBoot(false);
     } else {
-      session.warn("To turn its daemon off, on " + name + ": sudo systemctl disable --now skep");
+      context.warn("To turn its daemon off, on " + name + ": sudo systemctl disable --now skep");
     }
     return Exit.OK;
   }
 
-  /// The node at the other end of a context, which nobody has named: asks whether it is meant.
-  private static String remoteNode(CommandContext session, Arguments arguments) {
-    var info = session.get("info");
+  /// The node at the other end of a context, which the user has not named: asks whether it is
+  /// meant.
+  private static String remoteNode(CommandContext context, Arguments arguments) {
+    var info = context.get("info");
     var name = info.get("Name").text();
     if (!info.at("Swarm.LocalNodeState").text().equals("inactive")) {
-      session.warn("%s reaches node %s.".formatted(session.api().place(), name));
-      Confirmation.severe(session, arguments, "node", name);
+      context.warn("%s reaches node %s.".formatted(context.api().place(), name));
+      Confirmation.severe(context, arguments, "node", name);
     }
     return name;
   }
@@ -316,23 +317,23 @@ public final class SwarmCommands {
         .with("Availability", availability);
   }
 
-  private static Value swarm(CommandContext session) {
-    return session.get("swarm");
+  private static Value swarm(CommandContext context) {
+    return context.get("swarm");
   }
 
-  private static String token(CommandContext session, String role) {
-    return swarm(session).at("JoinTokens." + OutputFlags.capital(role)).text();
+  private static String token(CommandContext context, String role) {
+    return swarm(context).at("JoinTokens." + OutputFlags.capital(role)).text();
   }
 
   /// Prints how others join; false when this node's address is not known.
-  private static boolean printJoinCommand(CommandContext session, String nodeId, String role) {
-    var node = session.get("nodes", nodeId);
+  private static boolean printJoinCommand(CommandContext context, String nodeId, String role) {
+    var node = context.get("nodes", nodeId);
     var address = node.at("ManagerStatus.Addr").text();
     if (address.isEmpty()) {
       return false;
     }
-    session.line("To add a " + role + " to this swarm, run the following command:\n");
-    session.line("    skep swarm join --token " + token(session, role) + " " + address + "\n");
+    context.line("To add a " + role + " to this swarm, run the following command:\n");
+    context.line("    skep swarm join --token " + token(context, role) + " " + address + "\n");
     return true;
   }
 }

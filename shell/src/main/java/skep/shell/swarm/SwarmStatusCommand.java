@@ -32,10 +32,10 @@ public final class SwarmStatusCommand {
         .runs(SwarmStatusCommand::run);
   }
 
-  /// The quorum in one line; says why when it cannot be told.
-  public static String line(CommandContext session) {
+  /// The quorum in one line; gives the reason when it is unknown.
+  public static String line(CommandContext context) {
     try {
-      return SwarmStatusText.summary(read(fetch(session)));
+      return SwarmStatusText.summary(read(fetch(context)));
     } catch (ApiException e) {
       return "not known: " + ApiException.reason(e);
     } catch (UnreachableException e) {
@@ -43,15 +43,15 @@ public final class SwarmStatusCommand {
     }
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
-    var json = fetch(session);
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var json = fetch(context);
     var status = read(json);
     var format = arguments.text("--format");
     if (!format.isEmpty()) {
-      session.console().data(OutputFlags.document(format, SwarmStatus.class, JsonText.read(json)));
+      context.console().data(OutputFlags.document(format, SwarmStatus.class, JsonText.read(json)));
     } else {
-      session.console().out().print(SwarmStatusText.of(status));
-      status.warnings().forEach(warning -> session.warn("warning: " + warning));
+      context.console().out().print(SwarmStatusText.of(status));
+      status.warnings().forEach(warning -> context.warn("warning: " + warning));
     }
     return exit(status.state());
   }
@@ -71,8 +71,8 @@ public final class SwarmStatusCommand {
     return Exit.OK;
   }
 
-  private static String fetch(CommandContext session) {
-    return session.api().get(ApiPath.of("skep", "status"));
+  private static String fetch(CommandContext context) {
+    return context.api().get(ApiPath.of("skep", "status"));
   }
 
   private static SwarmStatus read(String json) {

@@ -18,7 +18,7 @@ public final class DaemonService implements DaemonStarter {
   private final boolean isRoot;
   private final Consumer<String> notes;
 
-  /// @param notes told what a person should know, a line each
+  /// @param notes receives messages for the user, one line each
   DaemonService(DetachedDaemon detached, BootUnit unit, boolean isRoot, Consumer<String> notes) {
     this.detached = detached;
     this.unit = unit;

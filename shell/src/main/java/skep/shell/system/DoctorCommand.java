@@ -52,8 +52,8 @@ import skep.view.NetworkWarnings;
 import skep.view.SwarmHealth;
 import skep.view.SwarmObjects;
 
-/// `skep doctor`: looks at the daemon that is asked, at its swarm, and at this machine where that
-/// daemon is this machine's. Changes nothing; goes on when a check fails.
+/// `skep doctor`: checks the daemon that is asked, its swarm, and this machine where that daemon is
+/// this machine's. Changes nothing; goes on when a check fails.
 final class DoctorCommand {
 
   private static final ApiPath INGRESS = ApiPath.of("skep", "ingress");
@@ -61,7 +61,7 @@ final class DoctorCommand {
   /// Twice what the leader gives a node.
   private static final int PROBE_TIMEOUT_SECONDS = 60;
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final List<Finding> findings = new ArrayList<>();
   private Exit exit = Exit.OK;
   private boolean isSimulated;
@@ -70,21 +70,21 @@ final class DoctorCommand {
   /// Of the daemon's node.
   private String name = "";
 
-  private DoctorCommand(CommandContext session) {
-    this.session = session;
+  private DoctorCommand(CommandContext context) {
+    this.context = context;
   }
 
   static Command command() {
     return Command.of("doctor", "Check this node and its swarm, and suggest fixes")
         .flags(OutputFlags.FORMAT)
         .examples("skep doctor", "skep doctor --format json")
-        .runs((session, arguments) -> new DoctorCommand(session).run(arguments));
+        .runs((context, arguments) -> new DoctorCommand(context).run(arguments));
   }
 
   private Exit run(Arguments arguments) {
     boolean answers = daemon();
     var isMember = answers && membership();
-    if (session.api().isLocal()) {
+    if (context.api().isLocal()) {
       machine(isMember);
     } else if (answers) {
       findings.add(Finding.unknown("host", "engine, disk and boot: run skep doctor on the host"));
@@ -99,14 +99,14 @@ final class DoctorCommand {
 
   private boolean daemon() {
     try {
-      var daemon = session.get(DaemonVersion.class, ApiPath.of("version")).version();
-      findings.add(Finding.ok("daemon", "skep " + daemon + " at " + session.api().place()));
+      var daemon = context.get(DaemonVersion.class, ApiPath.of("version")).version();
+      findings.add(Finding.ok("daemon", "skep " + daemon + " at " + context.api().place()));
       findings.add(
-          daemon.equals(session.version())
+          daemon.equals(context.version())
               ? Finding.ok("program", "of the same version")
               : Finding.note(
                   "program",
-                  "this is skep " + session.version() + ", the daemon " + daemon,
+                  "this is skep " + context.version() + ", the daemon " + daemon,
                   "skep bootstrap apply brings all hosts to one version"));
       return true;
     } catch (UnreachableException e) {
@@ -119,7 +119,7 @@ final class DoctorCommand {
   }
 
   private boolean membership() {
-    var info = session.get(DaemonInfo.class, ApiPath.of("info"));
+    var info = context.get(DaemonInfo.class, ApiPath.of("info"));
     name = info.name();
     isSimulated = info.serverVersion().startsWith("embedded");
     findings.add(SwarmFindings.membership(info));
@@ -127,7 +127,7 @@ final class DoctorCommand {
   }
 
   private void machine(boolean isMember) {
-    var host = new LocalHost(session.console().environment());
+    var host = new LocalHost(context.console().environment());
     findings.addAll(
         isSimulated
             ? List.of(Finding.ok("engine", "simulated, inside the daemon"))
@@ -138,8 +138,8 @@ final class DoctorCommand {
       findings.add(Finding.unknown("disk", host.state() + ": " + e.getMessage()));
     }
     if (isMember) {
-      var socket = Path.of(session.api().place());
-      if (DaemonService.isHosts(socket, session.console().environment())) {
+      var socket = Path.of(context.api().place());
+      if (DaemonService.isHosts(socket, context.console().environment())) {
         var unit = BootUnit.ofThisHost();
         findings.add(HostFindings.boot(unit.isEnabled(), unit.isSystemd()));
       }
@@ -149,7 +149,7 @@ final class DoctorCommand {
   }
 
   private SwarmStatus status() {
-    return session.get(SwarmStatus.class, ApiPath.of("skep", "status"));
+    return context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
   }
 
   private void swarm() {
@@ -158,7 +158,7 @@ final class DoctorCommand {
         () -> {
           var status = status();
           managers = status.managers();
-          var now = session.pacer().now();
+          var now = context.pacer().now();
           if (status.state().equals("NO QUORUM")) {
             exit = Exit.NO_LEADER;
           }
@@ -172,7 +172,7 @@ final class DoctorCommand {
         "tunnels",
         () ->
             SwarmFindings.tunnels(
-                session.get("info").at("Swarm.Cluster.Spec.SkepEncryptPorts").isTrue(),
+                context.get("info").at("Swarm.Cluster.Spec.SkepEncryptPorts").isTrue(),
                 list(Node.class, ApiPath.of("nodes"))));
     asked("problems", this::problems);
     asked("networks", this::networkWarnings);
@@ -182,7 +182,7 @@ final class DoctorCommand {
     asked("outgoing", () -> OutgoingFindings.of(list(OutgoingCheck.class, outgoing)));
     asked("ingress", this::ingress);
     asked("probes", this::probes);
-    if (session.api().isLocal()
+    if (context.api().isLocal()
         && findings.stream().noneMatch(each -> each.check().equals("ports"))) {
       // Without a leader, and on a worker without access, this host can still test its own way.
       asked("ports", () -> HostFindings.dialled(LocalHost.dial(status(), name)));
@@ -190,7 +190,7 @@ final class DoctorCommand {
   }
 
   private <T> List<T> list(Class<T> type, ApiPath path) {
-    return session.list(type, path);
+    return context.list(type, path);
   }
 
   /// A daemon that refuses one question may answer the next.
@@ -210,13 +210,13 @@ final class DoctorCommand {
 
   /// The list that all interfaces show.
   private List<Finding> problems() {
-    var reader = new ProblemReader(session, this::notChecked);
+    var reader = new ProblemReader(context, this::notChecked);
     var nodes = list(Node.class, ApiPath.of("nodes"));
     var objects = new ArrayList<ClusterObject>(nodes);
     objects.addAll(reader.list("services", Service.class, "services"));
     objects.addAll(reader.list("services", Task.class, "tasks"));
     var services =
-        SwarmHealth.of(SwarmObjects.of(1, objects), "", session.pacer().now()).services();
+        SwarmHealth.of(SwarmObjects.of(1, objects), "", context.pacer().now()).services();
     return reader.read(services, nodes, managers).stream().map(SwarmFindings::of).toList();
   }
 
@@ -270,9 +270,9 @@ final class DoctorCommand {
     if (!probes.workingPorts().isEmpty()) {
       try {
         var hosts =
-            session.api().isLocal()
+            context.api().isLocal()
                 ? List.<String>of()
-                : DirectHosts.of(session.api().place(), session.console().environment());
+                : DirectHosts.of(context.api().place(), context.console().environment());
         found.addAll(OutsideProbe.run(hosts, probes.workingPorts()));
       } catch (IOException e) {
         found.add(Finding.unknown("outside", "not tested: " + e.getMessage()));
@@ -285,7 +285,7 @@ final class DoctorCommand {
   /// stalls, the missing nodes count as not tested.
   private List<ProbeReport> reports() {
     var reports = new ArrayList<ProbeReport>();
-    try (var lines = session.api().stream(ApiPath.of("skep", "probes"))) {
+    try (var lines = context.api().stream(ApiPath.of("skep", "probes"))) {
       int silentSeconds = 0;
       while (true) {
         var line = lines.next(Duration.ofSeconds(1));
@@ -308,11 +308,11 @@ final class DoctorCommand {
             .column("Result", finding -> finding.grade().word())
             .column("Found", finding -> finding.found())
             .wide("Fix", finding -> finding.fix());
-    OutputFlags.list(session, arguments, listing);
+    OutputFlags.list(context, arguments, listing);
     var format = arguments.text("--format");
     if (format.isEmpty() || format.equals("table")) {
       // Fixes are long, so they follow the table.
-      session.console().out().print(fixes());
+      context.console().out().print(fixes());
     }
   }
 
@@ -346,7 +346,7 @@ final class DoctorCommand {
   /// View of this machine for `doctor`. Changes nothing.
   static final class LocalHost {
     private static final String ENGINE = "/var/run/docker.sock";
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final int SWARM_PORT = 2377;
 
     /// The managers' port is the swarm port and this.
@@ -367,7 +367,7 @@ final class DoctorCommand {
       var path = socket.substring("unix://".length());
       var client =
           ApiClient.over(path, "systemctl start docker", DaemonDialer.unix(Path.of(path)))
-              .withTimeout(PATIENCE);
+              .withTimeout(PROBE_TIMEOUT);
       try {
         var info = JsonText.read(client.get("/info").body());
         return new HostFindings.Engine.Answers(
@@ -389,7 +389,7 @@ final class DoctorCommand {
 
     /// Bytes that may still be written there.
     ///
-    /// @throws IOException when that cannot be told
+    /// @throws IOException when that cannot be determined
     long free() throws IOException {
       var place = state().toAbsolutePath();
       while (!Files.exists(place) && place.getParent() != null) {

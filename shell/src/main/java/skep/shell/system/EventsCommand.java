@@ -43,7 +43,7 @@ public final class EventsCommand {
   private static final List<String> FILTERS =
       List.of("event", "id", "name", "node", "service", "type");
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final Arguments arguments;
   private final Map<String, List<String>> filters;
   private final Optional<Template> template;
@@ -55,8 +55,8 @@ public final class EventsCommand {
   /// Where a broken stream is taken up again: `since` of the API.
   private long revision;
 
-  private EventsCommand(CommandContext session, Arguments arguments) {
-    this.session = session;
+  private EventsCommand(CommandContext context, Arguments arguments) {
+    this.context = context;
     this.arguments = arguments;
     this.filters = filters(arguments);
     var format = arguments.text("--format");
@@ -78,7 +78,7 @@ public final class EventsCommand {
         .examples(
             "skep events --since 10m", "skep events -f --filter type=task --filter service=web")
         .reads()
-        .runs((session, arguments) -> new EventsCommand(session, arguments).run());
+        .runs((context, arguments) -> new EventsCommand(context, arguments).run());
   }
 
   private static Map<String, List<String>> filters(Arguments arguments) {
@@ -97,24 +97,24 @@ public final class EventsCommand {
   }
 
   private Instant time(String text) {
-    return TimeFlag.parse(text, session.pacer().now(), session.pacer().zone());
+    return TimeFlag.parse(text, context.pacer().now(), context.pacer().zone());
   }
 
   private Exit run() {
-    for (var node : session.get("nodes").items()) {
+    for (var node : context.get("nodes").items()) {
       nodes.put(node.get("ID").text(), node.at("Description.Hostname").text());
     }
-    if (session.console().isTerminal()
+    if (context.console().isTerminal()
         && !arguments.has("--since")
         && !arguments.isOn("--follow")) {
-      session.warn(
+      context.warn(
           "All events that the swarm has kept. --since 10m shows the newest, -f follows new ones.");
     }
     try {
-      var why = copy(session.api().stream(first()));
+      var why = copy(context.api().stream(first()));
       while (why.isPresent() && arguments.isOn("--follow")) {
-        session.warn("--- " + why.get() + "; waiting for it ---");
-        why = copy(new Wait(session.pacer(), RECONNECT, RETRY).answer(this::reopened));
+        context.warn("--- " + why.get() + "; waiting for it ---");
+        why = copy(new Wait(context.pacer(), RECONNECT, RETRY).answer(this::reopened));
       }
       return Exit.OK;
     } catch (InterruptedException _) {
@@ -131,12 +131,12 @@ public final class EventsCommand {
   private Instant from() {
     return arguments
         .parsed("--since", this::time)
-        .orElse(arguments.isOn("--follow") ? session.pacer().now() : Instant.EPOCH);
+        .orElse(arguments.isOn("--follow") ? context.pacer().now() : Instant.EPOCH);
   }
 
   private void reportStart(Instant start) {
     if (from().isBefore(start) && (arguments.has("--since") || !arguments.isOn("--follow"))) {
-      session.warn(
+      context.warn(
           "Events begin at %s. `skep changes` keeps changes and failures for longer."
               .formatted(start.truncatedTo(ChronoUnit.SECONDS)));
     }
@@ -146,24 +146,25 @@ public final class EventsCommand {
   private LineFeed reopened() {
     if (revision > 0) {
       try {
-        return session.api().stream(
+        return context.api().stream(
             ApiPath.of("skep", "events").with("since", String.valueOf(revision)));
       } catch (ApiException e) {
         if (e.status() != 410) {
           throw e;
         }
-        session.warn("--- some events are missing here ---");
+        context.warn("--- some events are missing here ---");
         revision = 0;
       }
     }
-    return session.api().stream(first());
+    return context.api().stream(first());
   }
 
   /// @return why the stream ended; empty when everything was shown
   private Optional<String> copy(LineFeed opened) throws InterruptedException {
     try (var feed = opened) {
-      // An error: nobody reads on, as behind `| head`. This also flushes what was shown.
-      while (!session.console().out().checkError()) {
+      // An error means that the reader has gone, as with `| head`. This also flushes what was
+      // shown.
+      while (!context.console().out().checkError()) {
         var line = feed.next(POLL);
         if (line.isPresent()) {
           var event = JsonText.read(line.get());
@@ -178,7 +179,7 @@ public final class EventsCommand {
           show(line.get(), event);
         } else if (feed.ended().isPresent()) {
           return feed.ended();
-        } else if (until.filter(session.pacer().now()::isAfter).isPresent()) {
+        } else if (until.filter(context.pacer().now()::isAfter).isPresent()) {
           return Optional.empty();
         }
       }
@@ -196,13 +197,13 @@ public final class EventsCommand {
       return;
     }
     if (arguments.text("--format").equals("json")) {
-      session.line(json);
+      context.line(json);
     } else if (template.isPresent()) {
-      session.console().data(template.get().render(row(event, attributes)) + "\n");
+      context.console().data(template.get().render(row(event, attributes)) + "\n");
     } else {
-      session.line(text(event, attributes));
+      context.line(text(event, attributes));
     }
-    session.console().out().flush();
+    context.console().out().flush();
   }
 
   private boolean isWanted(Value event, Map<String, String> attributes) {

@@ -2,7 +2,7 @@ package skep.shell.system;
 
 /// Result of one check.
 ///
-/// @param check what was looked at, one or two words
+/// @param check what was checked, one or two words
 /// @param found for people
 /// @param fix what to do, a command where there is one; empty: nothing is to be done
 public record Finding(String check, Grade grade, String found, String fix) {
@@ -13,7 +13,7 @@ public record Finding(String check, Grade grade, String found, String fix) {
     /// Works, and should be known.
     NOTE("note"),
     FAIL("FAIL"),
-    /// Could not be looked at.
+    /// Could not be checked.
     UNKNOWN("unknown");
 
     private final String word;

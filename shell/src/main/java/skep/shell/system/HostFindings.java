@@ -69,9 +69,9 @@ public final class HostFindings {
         : Finding.note("boot", found, "have this host's init system run `skep daemon`");
   }
 
-  /// A port that somebody may have.
+  /// A port that may be in use.
   ///
-  /// @param isFree whether this machine has it to give
+  /// @param isFree whether it is unused on this machine
   public record LocalPort(int port, boolean isFree) {}
 
   /// On a host that is in no swarm yet.

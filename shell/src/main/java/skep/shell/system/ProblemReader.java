@@ -23,7 +23,7 @@ import skep.watch.SwarmReports;
 ///
 /// @param refused receives the name of each part that the daemon refuses, and why. A part that an
 ///   earlier version lacks is empty
-public record ProblemReader(CommandContext session, BiConsumer<String, String> refused) {
+public record ProblemReader(CommandContext context, BiConsumer<String, String> refused) {
   private static final int NOT_FOUND = 404;
 
   public List<Problem> read(
@@ -38,12 +38,12 @@ public record ProblemReader(CommandContext session, BiConsumer<String, String> r
                 list("volumes", VolumeInfo.class, "skep", "volumes"),
                 list("volumes", DataWarning.class, "skep", "data-warnings")));
     var certificates = list("certificates", Certificate.class, "certificates");
-    return ProblemList.of(services, nodes, certificates, reports, session.pacer().now());
+    return ProblemList.of(services, nodes, certificates, reports, context.pacer().now());
   }
 
   <T> List<T> list(String part, Class<T> type, String... path) {
     try {
-      return session.list(type, ApiPath.of(path));
+      return context.list(type, ApiPath.of(path));
     } catch (ApiException e) {
       if (e.status() != NOT_FOUND) {
         refused.accept(part, ApiException.reason(e));

@@ -214,14 +214,14 @@ public final class SwarmFindings {
                   ? Finding.note("ingress", why, fix)
                   : Finding.fail("ingress", why, fix));
         }
-        for (var stranger : node.strangers()) {
+        for (var source : node.strangers()) {
           findings.add(
               Finding.note(
                   "ingress",
                   "%s, which is not a node, was blocked from the task behind %s on %s (%d packets dropped)"
-                      .formatted(stranger.address(), name, node.node(), stranger.packets()),
+                      .formatted(source.address(), name, node.node(), source.packets()),
                   "if it is a node: skep node update --label-add skep.address=%s NODE"
-                      .formatted(stranger.address())));
+                      .formatted(source.address())));
         }
       }
     }

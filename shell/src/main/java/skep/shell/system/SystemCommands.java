@@ -36,7 +36,7 @@ public final class SystemCommands {
             .takes(Positionals.passedOn(""))
             .examples("skep daemon")
             .runs(
-                (session, arguments) -> exit(session.nodeEntry().daemon(arguments.positionals()))),
+                (context, arguments) -> exit(context.nodeEntry().daemon(arguments.positionals()))),
         Command.of("demo", "Try a swarm on this machine, with simulated containers")
             .takes(Positionals.passedOn("[-- COMMAND [ARG...]]"))
             .flags(
@@ -45,7 +45,7 @@ public final class SystemCommands {
                     "",
                     "Real containers of this machine's Docker Engine; no dashboard"))
             .examples("skep demo", "skep demo --docker", "skep demo -- node ls")
-            .runs((session, arguments) -> exit(session.nodeEntry().demo(arguments.positionals()))),
+            .runs((context, arguments) -> exit(context.nodeEntry().demo(arguments.positionals()))),
         DoctorCommand.command(),
         Command.of("info", "Display system-wide information")
             .flags(OutputFlags.INSPECT_FORMAT)
@@ -65,11 +65,11 @@ public final class SystemCommands {
         .takes(Positionals.one("(bash|zsh|fish)"))
         .examples("source <(skep completion bash)", "skep completion fish | source")
         .reads()
-        .runs((session, arguments) -> runCompletion(session, arguments, table.get()));
+        .runs((context, arguments) -> runCompletion(context, arguments, table.get()));
   }
 
   private static Exit runCompletion(
-      CommandContext session, Arguments arguments, CommandTable table) {
+      CommandContext context, Arguments arguments, CommandTable table) {
     var script =
         switch (arguments.positional(0)) {
           case "bash" -> BashCompletion.of(table, Shell.GLOBALS);
@@ -78,23 +78,23 @@ public final class SystemCommands {
           case String other ->
               throw UserError.usage("unknown shell " + other, "use bash, zsh or fish");
         };
-    session.console().out().print(script);
+    context.console().out().print(script);
     return Exit.OK;
   }
 
-  private static Exit runInfo(CommandContext session, Arguments arguments) {
-    var info = session.get("info");
+  private static Exit runInfo(CommandContext context, Arguments arguments) {
+    var info = context.get("info");
     boolean isMember = info.at("Swarm.LocalNodeState").text().equals("active");
-    var quorum = isMember && !arguments.has("--format") ? SwarmStatusCommand.line(session) : "";
-    show(session, arguments, DaemonInfo.class, info, InfoText.of(info, quorum));
-    info.get("Warnings").texts().forEach(session::warn);
+    var quorum = isMember && !arguments.has("--format") ? SwarmStatusCommand.line(context) : "";
+    show(context, arguments, DaemonInfo.class, info, InfoText.of(info, quorum));
+    info.get("Warnings").texts().forEach(context::warn);
     return Exit.OK;
   }
 
-  private static Exit runVersion(CommandContext session, Arguments arguments) {
+  private static Exit runVersion(CommandContext context, Arguments arguments) {
     var client =
         Value.noFields()
-            .with("Version", session.version())
+            .with("Version", context.version())
             .with("GitCommit", BuildCommit.ofThisProgram())
             .with("Java", Runtime.version().toString())
             .with("OsArch", System.getProperty("os.name") + "/" + System.getProperty("os.arch"));
@@ -106,16 +106,16 @@ public final class SystemCommands {
             .add(" Java version:      " + client.get("Java").text())
             .add(" OS/Arch:           " + client.get("OsArch").text());
     if (!arguments.has("--format")) {
-      session.console().out().print(text);
-      session.console().out().flush();
+      context.console().out().print(text);
+      context.console().out().flush();
     }
-    var server = session.get("version");
+    var server = context.get("version");
     if (arguments.has("--format")) {
       var both = Value.noFields().with("Client", client).with("Server", server);
-      show(session, arguments, Object.class, both, "");
+      show(context, arguments, Object.class, both, "");
       return Exit.OK;
     }
-    session
+    context
         .console()
         .out()
         .print(
@@ -128,12 +128,12 @@ public final class SystemCommands {
   }
 
   private static void show(
-      CommandContext session, Arguments arguments, Class<?> type, Value document, String text) {
+      CommandContext context, Arguments arguments, Class<?> type, Value document, String text) {
     var format = arguments.text("--format");
     if (format.isEmpty()) {
-      session.console().out().print(text);
+      context.console().out().print(text);
     } else {
-      session.console().data(OutputFlags.document(format, type, document));
+      context.console().data(OutputFlags.document(format, type, document));
     }
   }
 

@@ -30,7 +30,7 @@ import skep.shell.kit.UserError;
 import skep.view.SafeText;
 
 /// The API calls and transfers about the backups of one volume, which need not exist.
-record BackupClient(CommandContext session, String volume) {
+record BackupClient(CommandContext context, String volume) {
   private static final int NOT_FOUND = 404;
 
   BackupClient {
@@ -46,7 +46,7 @@ record BackupClient(CommandContext session, String volume) {
 
   VolumeBackup stored() {
     try {
-      return session.get(VolumeBackup.class, ApiPath.of("skep", "volume-backups", volume));
+      return context.get(VolumeBackup.class, ApiPath.of("skep", "volume-backups", volume));
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND) {
         throw new UserError(
@@ -59,7 +59,7 @@ record BackupClient(CommandContext session, String volume) {
   }
 
   Optional<VolumeInfo> info() {
-    return new VolumeClient(session)
+    return new VolumeClient(context)
         .all().stream().filter(each -> each.name().equals(volume)).findFirst();
   }
 
@@ -67,7 +67,7 @@ record BackupClient(CommandContext session, String volume) {
   BackupClient planOwner() {
     return info()
         .flatMap(VolumeInfo::backup)
-        .map(backup -> new BackupClient(session, backup.volume()))
+        .map(backup -> new BackupClient(context, backup.volume()))
         .orElse(this);
   }
 
@@ -97,7 +97,7 @@ record BackupClient(CommandContext session, String volume) {
 
   /// Those that can read backups, managers first.
   List<Node> readyNodes() {
-    return session.list(Node.class, ApiPath.of("nodes")).stream()
+    return context.list(Node.class, ApiPath.of("nodes")).stream()
         .filter(node -> node.status().state() == NodeState.READY)
         .filter(node -> node.description().level() >= Feature.VOLUME_BACKUPS.level())
         .sorted(
@@ -110,8 +110,8 @@ record BackupClient(CommandContext session, String volume) {
     var owner = options.isEmpty() ? planOwner() : this;
     var request = ModelJson.write(new BackupRequest(options, node.id()));
     var ticket =
-        ModelJson.read(RepositoryTicket.class, session.api().post(owner.path("ticket"), request));
-    return session
+        ModelJson.read(RepositoryTicket.class, context.api().post(owner.path("ticket"), request));
+    return context
         .api()
         .transfer(new TransferRequest(node.id(), kind, Map.of(VolumeBackups.TICKET, ticket.id())));
   }

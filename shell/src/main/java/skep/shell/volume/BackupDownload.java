@@ -19,7 +19,7 @@ import skep.shell.kit.UserError.FileTrouble;
 /// Writes a backup to stdout, or to a file that gets its name only when it is complete.
 ///
 /// @param target a file's name, or `-`
-record BackupDownload(CommandContext session, String target) {
+record BackupDownload(CommandContext context, String target) {
   private static final int BUFFER_BYTES = 256 << 10;
 
   @FunctionalInterface
@@ -29,7 +29,7 @@ record BackupDownload(CommandContext session, String target) {
   }
 
   BackupDownload {
-    if (target.equals("-") && session.console().isTerminal()) {
+    if (target.equals("-") && context.console().isTerminal()) {
       throw UserError.usage(
           "a backup cannot be written to a terminal", "name a file, or send it to a pipe");
     }
@@ -53,7 +53,7 @@ record BackupDownload(CommandContext session, String target) {
     }
     var file = Path.of(target).toAbsolutePath();
     var partial = partial(file);
-    try (var _ = session.pacer().onInterrupt(() -> delete(partial));
+    try (var _ = context.pacer().onInterrupt(() -> delete(partial));
         var channel = FileChannel.open(partial, WRITE)) {
       var out = Channels.newOutputStream(channel);
       if (isArchive && (target.endsWith(".gz") || target.endsWith(".tgz"))) {
@@ -89,7 +89,7 @@ record BackupDownload(CommandContext session, String target) {
   }
 
   private long toPipe(InputStream in) throws IOException {
-    var out = session.console().out();
+    var out = context.console().out();
     var buffer = new byte[BUFFER_BYTES];
     long total = 0;
     for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
@@ -106,7 +106,7 @@ record BackupDownload(CommandContext session, String target) {
     try {
       Files.deleteIfExists(partial);
     } catch (IOException _) {
-      // Its name says that it is no backup.
+      // Its name says that it is not a backup.
     }
   }
 }

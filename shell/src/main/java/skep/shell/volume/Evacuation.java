@@ -17,19 +17,19 @@ import skep.view.NodeData;
 ///
 /// @param target id of the new home; empty: the leader chooses for each group
 /// @param avoid ids of other nodes that are about to be drained
-public record Evacuation(CommandContext session, String nodeId, String target, List<String> avoid) {
+public record Evacuation(CommandContext context, String nodeId, String target, List<String> avoid) {
   public static final Option FLAG =
       Option.flag("--move-volumes", "", "First move the volumes whose home it is to other nodes");
 
   /// One move for each group of volumes. Changes nothing; throws if one would be refused.
   public List<VolumeMove> plan() {
-    var client = new VolumeClient(session);
+    var client = new VolumeClient(context);
     var moves = new ArrayList<VolumeMove>();
     var planned = new TreeSet<String>();
     for (var volume : client.all()) {
       if (isHere(volume) && !planned.contains(volume.name())) {
         client.requireMoves();
-        moves.add(MoveCommands.plan(session, volume.name(), "move", order()));
+        moves.add(MoveCommands.plan(context, volume.name(), "move", order()));
         planned.addAll(moves.getLast().volumes().keySet());
       }
     }
@@ -40,9 +40,9 @@ public record Evacuation(CommandContext session, String nodeId, String target, L
   public void run() {
     for (var planned : plan()) {
       var path = MoveCommands.action(planned.volumes().firstKey(), "move");
-      var begun = MoveCommands.post(session, path, order());
-      session.warn("moving " + describe(begun));
-      MoveCommands.sayWhatIsLeft(session, new MoveWait(session).follow(begun));
+      var begun = MoveCommands.post(context, path, order());
+      context.warn("moving " + describe(begun));
+      MoveCommands.sayWhatIsLeft(context, new MoveWait(context).follow(begun));
     }
   }
 

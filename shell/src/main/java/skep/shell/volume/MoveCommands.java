@@ -63,9 +63,9 @@ final class MoveCommands {
         .runs(MoveCommands::runPromote);
   }
 
-  private static Exit runMove(CommandContext session, Arguments arguments) {
-    check(session, arguments);
-    var client = new VolumeClient(session);
+  private static Exit runMove(CommandContext context, Arguments arguments) {
+    check(context, arguments);
+    var client = new VolumeClient(context);
     var volume = client.get(arguments.positional(0));
     var name = volume.name();
     boolean hasNode = arguments.positionals().size() > 1;
@@ -74,9 +74,9 @@ final class MoveCommands {
         throw UserError.usage(
             "--cancel takes no node", "run `skep volume mv --cancel " + name + "`");
       }
-      var move = post(session, action(name, "cancel-move"), new MoveOrder("", "", List.of()));
+      var move = post(context, action(name, "cancel-move"), new MoveOrder("", "", List.of()));
       return print(
-          session,
+          context,
           arguments,
           move,
           "the %s of %s is cancelled".formatted(move.cause().wire(), move.name()));
@@ -95,30 +95,30 @@ final class MoveCommands {
                     volume.copies(CopyRole.HOME).stream()
                         .allMatch(home -> home.nodeId().equals(node)));
     if (done.isPresent() && !arguments.isOn("--dry-run")) {
-      return finish(session, arguments, done.get());
+      return finish(context, arguments, done.get());
     }
     var order = new MoveOrder(node, arguments.text("--from"), List.of());
-    return finish(session, arguments, post(session, action(name, "move"), order));
+    return finish(context, arguments, post(context, action(name, "move"), order));
   }
 
-  private static Exit runPromote(CommandContext session, Arguments arguments) {
-    check(session, arguments);
-    var volume = new VolumeClient(session).get(arguments.positional(0));
+  private static Exit runPromote(CommandContext context, Arguments arguments) {
+    check(context, arguments);
+    var volume = new VolumeClient(context).get(arguments.positional(0));
     if (arguments.has("--copy")) {
-      return goBack(session, arguments, volume);
+      return goBack(context, arguments, volume);
     }
     var order = new MoveOrder("", arguments.text("--from"), List.of());
     if (StandbyText.runningMove(volume).isEmpty()) {
       // A refusal comes before the question.
-      var plan = plan(session, volume.name(), "promote", order);
-      warnOfLoss(session, volume, plan);
-      Confirmation.severe(session, arguments, "volume", volume.name());
+      var plan = plan(context, volume.name(), "promote", order);
+      warnOfLoss(context, volume, plan);
+      Confirmation.severe(context, arguments, "volume", volume.name());
     }
-    return finish(session, arguments, post(session, action(volume.name(), "promote"), order));
+    return finish(context, arguments, post(context, action(volume.name(), "promote"), order));
   }
 
-  private static void warnOfLoss(CommandContext session, VolumeInfo volume, VolumeMove plan) {
-    var now = session.pacer().now();
+  private static void warnOfLoss(CommandContext context, VolumeInfo volume, VolumeMove plan) {
+    var now = context.pacer().now();
     var when =
         volume
             .standby()
@@ -126,12 +126,12 @@ final class MoveCommands {
             .flatMap(standby -> standby.asOf())
             .map(at -> instant(at, now))
             .orElse("its last round");
-    session.warn(
+    context.warn(
         "Volume %s continues from the standby copy on %s."
             .formatted(plan.name(), plan.target().nodeName()));
-    session.warn("LOST: everything that was written after %s.".formatted(when));
+    context.warn("LOST: everything that was written after %s.".formatted(when));
     if (volume.state() != VolumeInfo.VolumeState.MISSING) {
-      session.warn(
+      context.warn(
           ("If %1$s is only cut off, it may still be running the services and accepting writes."
                   + " Turn it off first if you can.\nWhen %1$s returns, its containers are stopped"
                   + " and its data is set aside, not deleted.")
@@ -143,7 +143,7 @@ final class MoveCommands {
     return "%s (%s ago)".formatted(at.truncatedTo(ChronoUnit.SECONDS), StandbyText.age(at, now));
   }
 
-  private static Exit goBack(CommandContext session, Arguments arguments, VolumeInfo volume) {
+  private static Exit goBack(CommandContext context, Arguments arguments, VolumeInfo volume) {
     var id = arguments.text("--copy");
     var copy =
         volume.replaced().stream()
@@ -156,59 +156,59 @@ final class MoveCommands {
                         "volume %s has no replaced data \"%s\"".formatted(volume.name(), id),
                         "see `skep volume inspect --pretty %s`".formatted(volume.name())));
     var order = new InstallOrder(copy.volumes(), copy.nodeId(), copy.id());
-    session
+    context
         .api()
         .post(
             ApiPath.of("skep", "volume-moves", "install").with("dryRun", "1"),
             ModelJson.write(order));
-    session.warn(
+    context.warn(
         "Volume %s goes back to the data that was replaced on %s at %s. The current data is set aside, not deleted."
             .formatted(
                 String.join(", ", copy.volumes()),
                 copy.nodeName(),
-                instant(copy.updatedAt(), session.pacer().now())));
-    Confirmation.severe(session, arguments, "volume", volume.name());
+                instant(copy.updatedAt(), context.pacer().now())));
+    Confirmation.severe(context, arguments, "volume", volume.name());
     return finish(
-        session, arguments, post(session, ApiPath.of("skep", "volume-moves", "install"), order));
+        context, arguments, post(context, ApiPath.of("skep", "volume-moves", "install"), order));
   }
 
-  private static void check(CommandContext session, Arguments arguments) {
+  private static void check(CommandContext context, Arguments arguments) {
     if (arguments.has("--format") && !arguments.text("--format").equals("json")) {
       throw UserError.usage(
           "unknown format \"%s\"".formatted(arguments.text("--format")), "use --format json");
     }
     var _ = arguments.duration("--timeout");
-    new VolumeClient(session).requireMoves();
+    new VolumeClient(context).requireMoves();
   }
 
-  private static Exit finish(CommandContext session, Arguments arguments, VolumeMove begun) {
+  private static Exit finish(CommandContext context, Arguments arguments, VolumeMove begun) {
     var target = begun.target().nodeName();
     if (arguments.isOn("--detach")) {
       return print(
-          session,
+          context,
           arguments,
           begun,
           "%s goes to %s in the background".formatted(begun.name(), target));
     }
     var timeout = arguments.duration("--timeout").orElse(MoveWait.DEFAULT_TIMEOUT);
-    var move = new MoveWait(session, timeout).follow(begun);
-    print(session, arguments, move, "%s is on %s".formatted(move.name(), target));
-    sayWhatIsLeft(session, move);
+    var move = new MoveWait(context, timeout).follow(begun);
+    print(context, arguments, move, "%s is on %s".formatted(move.name(), target));
+    sayWhatIsLeft(context, move);
     return Exit.OK;
   }
 
-  static void sayWhatIsLeft(CommandContext session, VolumeMove move) {
-    var old = new VolumeClient(session).get(move.volumes().firstKey()).copies(CopyRole.SET_ASIDE);
+  static void sayWhatIsLeft(CommandContext context, VolumeMove move) {
+    var old = new VolumeClient(context).get(move.volumes().firstKey()).copies(CopyRole.SET_ASIDE);
     if (!old.isEmpty()) {
-      session.warn(
+      context.warn(
           "The data on %s is set aside; `skep volume prune %s` deletes it."
               .formatted(VolumeText.nodes(old), String.join(" ", move.volumes().keySet())));
     }
   }
 
   private static Exit print(
-      CommandContext session, Arguments arguments, VolumeMove move, String text) {
-    session.line(arguments.has("--format") ? ModelJson.write(move) : text);
+      CommandContext context, Arguments arguments, VolumeMove move, String text) {
+    context.line(arguments.has("--format") ? ModelJson.write(move) : text);
     return Exit.OK;
   }
 
@@ -217,8 +217,8 @@ final class MoveCommands {
   }
 
   /// The move that the request would begin; throws the leader's refusal.
-  static VolumeMove plan(CommandContext session, String name, String action, MoveOrder order) {
-    return session.get(
+  static VolumeMove plan(CommandContext context, String name, String action, MoveOrder order) {
+    return context.get(
         VolumeMove.class,
         action(name, action + "-plan")
             .with("node", order.node())
@@ -226,7 +226,7 @@ final class MoveCommands {
             .with("avoid", String.join(",", order.avoid())));
   }
 
-  static VolumeMove post(CommandContext session, ApiPath path, Object order) {
-    return ModelJson.read(VolumeMove.class, session.api().post(path, ModelJson.write(order)));
+  static VolumeMove post(CommandContext context, ApiPath path, Object order) {
+    return ModelJson.read(VolumeMove.class, context.api().post(path, ModelJson.write(order)));
   }
 }

@@ -29,16 +29,16 @@ public final class MoveWait {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(200);
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final Duration timeout;
-  private String said = "";
+  private String lastShown = "";
 
-  public MoveWait(CommandContext session) {
-    this(session, DEFAULT_TIMEOUT);
+  public MoveWait(CommandContext context) {
+    this(context, DEFAULT_TIMEOUT);
   }
 
-  public MoveWait(CommandContext session, Duration timeout) {
-    this.session = session;
+  public MoveWait(CommandContext context, Duration timeout) {
+    this.context = context;
     this.timeout = timeout;
   }
 
@@ -48,18 +48,18 @@ public final class MoveWait {
     var name = begun.volumes().firstKey();
     var what = "the %s of volume %s".formatted(begun.cause().wire(), begun.name());
     var hint = "see `skep volume inspect --pretty %s`".formatted(name);
-    var goesOn = "it goes on; %s, or run `skep volume mv --cancel %s`".formatted(hint, name);
-    var start = session.pacer().now();
-    try (var _ = session.pacer().onInterrupt(() -> session.warn("Interrupted; " + goesOn))) {
+    var stillRunning = "it goes on; %s, or run `skep volume mv --cancel %s`".formatted(hint, name);
+    var start = context.pacer().now();
+    try (var _ = context.pacer().onInterrupt(() -> context.warn("Interrupted; " + stillRunning))) {
       var move =
-          new Wait(session.pacer(), timeout, POLL)
+          new Wait(context.pacer(), timeout, POLL)
               .found(
                   () -> ended(begun.id()),
                   () -> {
                     throw new UserError(
                         Exit.TIMED_OUT,
                         "%s has not ended within %s".formatted(what, GoDuration.format(timeout)),
-                        goesOn);
+                        stillRunning);
                   });
       if (move.phase() == MovePhase.FAILED) {
         throw new UserError(
@@ -67,20 +67,20 @@ public final class MoveWait {
             "%s failed: %s".formatted(what, SafeText.line(move.error())),
             "the home was not changed, and the command can be repeated; " + hint);
       }
-      var left = timeout.minus(Duration.between(start, session.pacer().now()));
+      var left = timeout.minus(Duration.between(start, context.pacer().now()));
       awaitTasks(move, left.compareTo(START_TIMEOUT) < 0 ? left : START_TIMEOUT);
       return move;
     } catch (InterruptedException _) {
-      throw new UserError(Exit.INTERRUPTED, "stopped waiting for " + what, goesOn);
+      throw new UserError(Exit.INTERRUPTED, "stopped waiting for " + what, stillRunning);
     }
   }
 
   private Optional<VolumeMove> ended(String id) {
-    var move = session.get(VolumeMove.class, ApiPath.of("skep", "volume-moves", id));
+    var move = context.get(VolumeMove.class, ApiPath.of("skep", "volume-moves", id));
     // Without a job to wait for, that phase lasts a few milliseconds.
     boolean isPassing =
         move.phase() == MovePhase.WAITING
-            && session.pacer().now().isBefore(move.since().plusSeconds(1));
+            && context.pacer().now().isBefore(move.since().plusSeconds(1));
     if (!move.phase().isOver() && !isPassing) {
       say(StandbyText.phase(move));
     }
@@ -89,7 +89,7 @@ public final class MoveWait {
 
   private void awaitTasks(VolumeMove move, Duration limit) throws InterruptedException {
     var waiting = new ArrayList<Task>();
-    new Wait(session.pacer(), limit, POLL)
+    new Wait(context.pacer(), limit, POLL)
         .found(
             () -> {
               var found = waitingTasks(move);
@@ -120,7 +120,7 @@ public final class MoveWait {
   private List<Task> waitingTasks(VolumeMove move) {
     var waiting = new TreeMap<String, Task>();
     for (var name : move.volumes().keySet()) {
-      var volume = new VolumeClient(session).get(name);
+      var volume = new VolumeClient(context).get(name);
       var names =
           volume
               .copyOn(move.target().nodeId())
@@ -129,7 +129,7 @@ public final class MoveWait {
               .flatMap(home -> home.tasks().stream())
               .toList();
       for (var service : volume.services()) {
-        session.list(Task.class, ApiPath.of("tasks").filter("service", service)).stream()
+        context.list(Task.class, ApiPath.of("tasks").filter("service", service)).stream()
             .filter(task -> task.isLive() && task.state() != TaskState.RUNNING)
             .filter(task -> names.contains(task.name()))
             .forEach(task -> waiting.put(task.name(), task));
@@ -139,9 +139,9 @@ public final class MoveWait {
   }
 
   private void say(String text) {
-    if (!text.equals(said)) {
-      said = text;
-      session.warn(SafeText.line(text));
+    if (!text.equals(lastShown)) {
+      lastShown = text;
+      context.warn(SafeText.line(text));
     }
   }
 }

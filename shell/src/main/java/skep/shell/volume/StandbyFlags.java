@@ -14,7 +14,7 @@ final class StandbyFlags {
   private StandbyFlags() {}
 
   /// The labels that the flags stand for.
-  static SortedMap<String, String> labels(CommandContext session, Arguments arguments) {
+  static SortedMap<String, String> labels(CommandContext context, Arguments arguments) {
     var labels = new TreeMap<String, String>();
     for (var label : List.of(StandbyPolicy.INTERVAL_LABEL, StandbyPolicy.MAX_PAUSE_LABEL)) {
       var flag = label.replace("skep.", "--");
@@ -28,19 +28,19 @@ final class StandbyFlags {
     }
     if (labels.containsKey(StandbyPolicy.INTERVAL_LABEL)) {
       // An older daemon would store the label and keep no copy.
-      new VolumeClient(session).requireMoves();
+      new VolumeClient(context).requireMoves();
     }
     return labels;
   }
 
   /// Says what the leader has made of `--standby`.
-  static void report(CommandContext session, Arguments arguments, String name) {
+  static void report(CommandContext context, Arguments arguments, String name) {
     if (!arguments.has("--standby")) {
       return;
     }
-    var client = new VolumeClient(session);
+    var client = new VolumeClient(context);
     var volume = client.get(name);
-    var now = session.pacer().now();
+    var now = context.pacer().now();
     var trouble = StandbyText.trouble(volume, now);
     if (arguments.text("--standby").equals(StandbyPolicy.OFF)) {
       volume
@@ -54,9 +54,9 @@ final class StandbyFlags {
     } else if (trouble.isPresent()) {
       client.warn(List.of(trouble.get()));
     } else if (volume.standby().isEmpty()) {
-      session.warn("The first copy is made once the volume has data.");
+      context.warn("The first copy is made once the volume has data.");
     } else {
-      session.warn("Standby: " + StandbyText.full(volume, now));
+      context.warn("Standby: " + StandbyText.full(volume, now));
     }
   }
 }

@@ -101,7 +101,7 @@ public final class VolumeBackupCommands {
                 "skep volume restore pgdata pgdata.tar",
                 "skep volume restore --snapshot 1a2b3c4d pgdata",
                 "skep volume restore --from pgdata --node n3 pgdata-test pgdata.tar")
-            .runs((session, arguments) -> new VolumeRestore(session, arguments).run()),
+            .runs((context, arguments) -> new VolumeRestore(context, arguments).run()),
         Command.of("volume snapshots", "List the backups in a restic repository")
             .takes(Positionals.one("VOLUME"))
             .flags(
@@ -114,15 +114,15 @@ public final class VolumeBackupCommands {
             .runs(VolumeBackupCommands::runSnapshots));
   }
 
-  private static Exit runBackup(CommandContext session, Arguments arguments) {
-    var client = new BackupClient(session, arguments.positional(0));
+  private static Exit runBackup(CommandContext context, Arguments arguments) {
+    var client = new BackupClient(context, arguments.positional(0));
     var options = BackupFlags.given(arguments, BackupOptions.NAMES);
     if (arguments.positionals().size() > 1) {
       var others = new ArrayList<>(BackupOptions.NAMES);
       others.removeAll(FILE_OPTIONS);
       others.add("cancel");
       BackupFlags.refuse(arguments, others, "with a FILE");
-      return toFile(client, new BackupDownload(session, arguments.positional(1)), options);
+      return toFile(client, new BackupDownload(context, arguments.positional(1)), options);
     }
     boolean isOff = arguments.text("--schedule").equals("off");
     if (arguments.isOn("--cancel") || isOff) {
@@ -130,8 +130,8 @@ public final class VolumeBackupCommands {
       others.remove(arguments.isOn("--cancel") ? "" : "schedule");
       BackupFlags.refuse(arguments, others, isOff ? "with --schedule off" : "with --cancel");
       client.stored();
-      session.api().delete(client.path(isOff ? "plan" : "run"));
-      session.line(
+      context.api().delete(client.path(isOff ? "plan" : "run"));
+      context.line(
           (isOff
                   ? "%s has no backup schedule now; its snapshots stay"
                   : "cancelled the backup of %s")
@@ -154,34 +154,34 @@ public final class VolumeBackupCommands {
   }
 
   private static Exit schedule(BackupClient client, SortedMap<String, String> options) {
-    var session = client.session();
-    session.api().post(client.path("plan"), client.request(options));
+    var context = client.context();
+    context.api().post(client.path("plan"), client.request(options));
     var stored = client.stored();
     var plan = stored.plan().orElseThrow();
-    session.line(client.volume() + " is backed up " + BackupText.plan(plan, stored.nextRun()));
-    warnOfDirectory(session, plan.repository().isDirectory());
-    session.warn("Try it now with `skep volume backup %s`.".formatted(client.volume()));
+    context.line(client.volume() + " is backed up " + BackupText.plan(plan, stored.nextRun()));
+    warnOfDirectory(context, plan.repository().isDirectory());
+    context.warn("Try it now with `skep volume backup %s`.".formatted(client.volume()));
     return Exit.OK;
   }
 
-  private static void warnOfDirectory(CommandContext session, boolean isDirectory) {
+  private static void warnOfDirectory(CommandContext context, boolean isDirectory) {
     if (isDirectory) {
-      session.warn(
+      context.warn(
           "warning: the directory is on the volume's own node; unless it is a network mount, the"
               + " backups are lost with that host");
     }
   }
 
   private static Exit toRepository(BackupClient client, SortedMap<String, String> options) {
-    var session = client.session();
-    var started = session.api().post(client.path("run"), client.request(options));
-    var goesOn =
+    var context = client.context();
+    var started = context.api().post(client.path("run"), client.request(options));
+    var stillRunning =
         "the backup continues; see `skep volume inspect --pretty %s`".formatted(client.volume());
     BackupResult result;
-    try (var _ = session.pacer().onInterrupt(() -> session.warn(goesOn))) {
+    try (var _ = context.pacer().onInterrupt(() -> context.warn(stillRunning))) {
       result = await(client, ModelJson.read(BackupStarted.class, started).runId());
     } catch (InterruptedException e) {
-      throw UserError.interrupted("interrupted", goesOn);
+      throw UserError.interrupted("interrupted", stillRunning);
     }
     if (result.takenAt().isEmpty()) {
       throw new UserError(
@@ -190,8 +190,8 @@ public final class VolumeBackupCommands {
               .formatted(client.volume(), SafeText.line(result.error())),
           "");
     }
-    session.line(BackupText.summary(result));
-    warnOfDirectory(session, result.isOnNode() && !options.isEmpty());
+    context.line(BackupText.summary(result));
+    warnOfDirectory(context, result.isOnNode() && !options.isEmpty());
     if (!result.error().isEmpty()) {
       throw new UserError(Exit.PARTLY_FAILED, SafeText.line(result.error()), "");
     }
@@ -199,9 +199,9 @@ public final class VolumeBackupCommands {
   }
 
   private static BackupResult await(BackupClient client, String runId) throws InterruptedException {
-    var session = client.session();
+    var context = client.context();
     var step = "";
-    var answered = session.pacer().now();
+    var answered = context.pacer().now();
     while (true) {
       try {
         VolumeBackup stored = client.stored();
@@ -213,27 +213,27 @@ public final class VolumeBackupCommands {
         var current = run.map(BackupRun::step).orElse(step);
         if (!current.equals(step)) {
           step = current;
-          session.warn(step);
+          context.warn(step);
         }
         if (run.isPresent()) {
-          answered = session.pacer().now();
+          answered = context.pacer().now();
         }
       } catch (ApiException | UnreachableException _) {
         // Until LEADER_WAIT has passed.
       }
-      if (answered.plus(LEADER_WAIT).isBefore(session.pacer().now())) {
+      if (answered.plus(LEADER_WAIT).isBefore(context.pacer().now())) {
         throw new UserError(
             Exit.TIMED_OUT,
             "lost sight of the backup of volume " + client.volume(),
             "see `skep volume snapshots %s`".formatted(client.volume()));
       }
-      session.pacer().pause(POLL);
+      context.pacer().pause(POLL);
     }
   }
 
   private static Exit toFile(
       BackupClient client, BackupDownload download, SortedMap<String, String> options) {
-    var session = client.session();
+    var context = client.context();
     var command = BackupFlags.read(options, BackupOptions::command);
     var maxPause = BackupFlags.read(options, BackupOptions::maxPause);
     client.stored();
@@ -242,11 +242,11 @@ public final class VolumeBackupCommands {
             .path("source")
             .with("service", options.getOrDefault("service", ""))
             .with("dump", command.isEmpty() ? "0" : "1");
-    var source = session.get(BackupSource.class, query);
+    var source = context.get(BackupSource.class, query);
     var request = new TransferRequest(source.nodeId(), VolumeBackups.EXPORT, Map.of());
     var manifests = new ArrayList<BackupManifest>();
     long size;
-    try (var stream = session.api().transfer(request)) {
+    try (var stream = context.api().transfer(request)) {
       size =
           download.write(
               () -> {
@@ -274,7 +274,7 @@ public final class VolumeBackupCommands {
               size,
               !command.isEmpty(),
               "");
-      session.line(BackupText.summary(result.withDestination(download.target())));
+      context.line(BackupText.summary(result.withDestination(download.target())));
       note(client, result);
     }
     return Exit.OK;
@@ -282,26 +282,26 @@ public final class VolumeBackupCommands {
 
   private static void note(BackupClient client, BackupResult result) {
     try {
-      client.session().api().post(client.path("file"), ModelJson.write(result));
+      client.context().api().post(client.path("file"), ModelJson.write(result));
     } catch (ApiException | UnreachableException e) {
       client
-          .session()
+          .context()
           .warn("warning: the file is complete, but the swarm did not note it: " + e.getMessage());
     }
   }
 
-  private static Exit runSnapshots(CommandContext session, Arguments arguments) {
-    var client = new BackupClient(session, arguments.positional(0));
+  private static Exit runSnapshots(CommandContext context, Arguments arguments) {
+    var client = new BackupClient(context, arguments.positional(0));
     var options = VolumeRestore.repository(arguments);
     var node = VolumeRestore.reader(client, arguments, options);
     var snapshots =
         client.snapshots(node, options).stream()
             .filter(each -> arguments.isOn("--all") || each.volumes().contains(client.volume()))
             .toList();
-    var now = session.pacer().now();
-    var zone = session.pacer().zone().getId();
+    var now = context.pacer().now();
+    var zone = context.pacer().zone().getId();
     OutputFlags.list(
-        session,
+        context,
         arguments,
         Listing.of(snapshots)
             .column("ID", each -> BackupSnapshot.shortId(each.id()))

@@ -20,7 +20,7 @@ import skep.view.NodeData;
 import skep.view.SafeText;
 
 /// Reads volumes from the API for commands.
-public record VolumeClient(CommandContext session) {
+public record VolumeClient(CommandContext context) {
   private static final int NOT_FOUND = 404;
 
   static ApiPath path() {
@@ -36,13 +36,13 @@ public record VolumeClient(CommandContext session) {
   }
 
   VolumeInfo get(String name) {
-    return session.get(VolumeInfo.class, path(name));
+    return context.get(VolumeInfo.class, path(name));
   }
 
   /// An older daemon answers 404, which must not read as "no such volume".
   void requireMoves() {
     try {
-      session.api().get(ApiPath.of("skep", "volume-moves"));
+      context.api().get(ApiPath.of("skep", "volume-moves"));
     } catch (ApiException e) {
       if (e.status() != NOT_FOUND) {
         throw e;
@@ -68,7 +68,7 @@ public record VolumeClient(CommandContext session) {
       path.with("name", volumes.getFirst().name());
     }
     try {
-      var sizes = session.list(CopySize.class, path);
+      var sizes = context.list(CopySize.class, path);
       return volumes.stream().map(volume -> volume.withSizes(sizes)).toList();
     } catch (ApiException _) {
       return volumes;
@@ -113,14 +113,14 @@ public record VolumeClient(CommandContext session) {
       throw UserError.usage("the node's name is empty", "see `skep node ls`");
     }
     var ready =
-        session.list(Node.class, ApiPath.of("nodes")).stream()
+        context.list(Node.class, ApiPath.of("nodes")).stream()
             .filter(
                 node ->
                     node.names().contains(reference) && node.status().state() == NodeState.READY)
             .toList();
     return ready.size() == 1
         ? ready.getFirst()
-        : session.get(Node.class, ApiPath.of("nodes", reference));
+        : context.get(Node.class, ApiPath.of("nodes", reference));
   }
 
   /// The node that `node rm` means: of several with one name, the one that is down.
@@ -139,7 +139,7 @@ public record VolumeClient(CommandContext session) {
   /// Risks to a service's data that show only once its tasks run.
   public List<String> warnings(String serviceId) {
     try {
-      return session
+      return context
           .list(DataWarning.class, ApiPath.of("skep", "services", serviceId, "data-warnings"))
           .stream()
           .map(DataWarning::text)
@@ -157,13 +157,13 @@ public record VolumeClient(CommandContext session) {
 
   /// Prints each line as a warning.
   public void warn(List<String> lines) {
-    lines.forEach(line -> session.warn("warning: " + SafeText.line(line)));
+    lines.forEach(line -> context.warn("warning: " + SafeText.line(line)));
   }
 
   /// Empty if a filter names nothing, or the daemon is of a version without volumes.
   private <T> List<T> listIfFound(Class<T> type, ApiPath path) {
     try {
-      return session.list(type, path);
+      return context.list(type, path);
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND) {
         return List.of();

@@ -136,9 +136,9 @@ public final class VolumeCommands {
 
   /// An older daemon answers 404, which must not read as "no such volume".
   private static Command.Handler supported(Command.Handler handler) {
-    return (session, arguments) -> {
+    return (context, arguments) -> {
       try {
-        session.api().get(ApiPath.of("skep", "volume-homes"));
+        context.api().get(ApiPath.of("skep", "volume-homes"));
       } catch (ApiException e) {
         if (e.status() == 404) {
           throw new UserError(
@@ -148,14 +148,14 @@ public final class VolumeCommands {
         }
         throw e;
       }
-      return handler.run(session, arguments);
+      return handler.run(context, arguments);
     };
   }
 
-  private static Exit runLs(CommandContext session, Arguments arguments) {
-    var client = new VolumeClient(session);
+  private static Exit runLs(CommandContext context, Arguments arguments) {
+    var client = new VolumeClient(context);
     var volumes =
-        session.list(
+        context.list(
             VolumeInfo.class, OutputFlags.filtered(VolumeClient.path(), arguments, FILTERS));
     boolean isQuiet = arguments.isOn("--quiet");
     var listing =
@@ -167,40 +167,40 @@ public final class VolumeCommands {
             .column("UsedBy", volume -> String.join(", ", volume.services()))
             .column("State", VolumeText::state)
             .column("OtherCopies", VolumeText::otherCopies)
-            .column("Standby", volume -> StandbyText.brief(volume, session.pacer().now()))
-            .column("LastBackup", volume -> BackupText.last(volume, session.pacer().now()))
+            .column("Standby", volume -> StandbyText.brief(volume, context.pacer().now()))
+            .column("LastBackup", volume -> BackupText.last(volume, context.pacer().now()))
             .wide("Driver", VolumeInfo::driver)
             .wide("Labels", volume -> VolumeText.pairs(volume.labels()))
             .wide("Problem", VolumeInfo::problem);
-    OutputFlags.list(session, arguments, listing);
+    OutputFlags.list(context, arguments, listing);
     if (!isQuiet && !arguments.has("--format")) {
       client.warn(volumes.stream().flatMap(volume -> VolumeText.warning(volume).stream()).toList());
       client.warn(
           volumes.stream()
               .filter(StandbyText::isFirstOfGroup)
-              .flatMap(volume -> StandbyText.trouble(volume, session.pacer().now()).stream())
+              .flatMap(volume -> StandbyText.trouble(volume, context.pacer().now()).stream())
               .toList());
-      var now = session.pacer().now();
+      var now = context.pacer().now();
       client.warn(volumes.stream().flatMap(it -> BackupText.warning(it, now).stream()).toList());
     }
     return Exit.OK;
   }
 
-  private static Exit runInspect(CommandContext session, Arguments arguments) {
+  private static Exit runInspect(CommandContext context, Arguments arguments) {
     return OutputFlags.inspect(
-        session,
+        context,
         arguments,
         VolumeInfo.class,
-        name -> JsonText.read(ModelJson.write(new VolumeClient(session).getWithSizes(name))),
+        name -> JsonText.read(ModelJson.write(new VolumeClient(context).getWithSizes(name))),
         document -> {
           var volume = ModelJson.read(VolumeInfo.class, JsonText.write(document));
-          return VolumeText.description(volume, session.pacer().now()).stream()
+          return VolumeText.description(volume, context.pacer().now()).stream()
               .map(line -> SafeText.line(line) + "\n")
               .collect(Collectors.joining());
         });
   }
 
-  private static Exit runCreate(CommandContext session, Arguments arguments) {
+  private static Exit runCreate(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     var creation =
         new VolumeCreation(
@@ -209,8 +209,8 @@ public final class VolumeCommands {
             new TreeMap<>(Environment.toMap(arguments.texts("--opt"))),
             labels(arguments, "--label"),
             arguments.text("--node"));
-    session.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(creation));
-    session.line(name);
+    context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(creation));
+    context.line(name);
     return Exit.OK;
   }
 
@@ -222,15 +222,15 @@ public final class VolumeCommands {
     return labels;
   }
 
-  private static Exit runUpdate(CommandContext session, Arguments arguments) {
+  private static Exit runUpdate(CommandContext context, Arguments arguments) {
     var labels = labels(arguments, "--label-add");
-    labels.putAll(StandbyFlags.labels(session, arguments));
+    labels.putAll(StandbyFlags.labels(context, arguments));
     var update = new VolumeUpdate(labels, arguments.texts("--label-rm"));
     if (update.addLabels().isEmpty() && update.removeLabels().isEmpty()) {
       throw UserError.usage(
           "nothing to update", "use --standby, --scratch, --label-add or --label-rm");
     }
-    var client = new VolumeClient(session);
+    var client = new VolumeClient(context);
     var volume = client.get(arguments.positional(0));
     var name = volume.name();
     for (var key : update.removeLabels()) {
@@ -241,20 +241,20 @@ public final class VolumeCommands {
             "see `skep volume inspect %s`".formatted(name));
       }
     }
-    session.api().post(ApiPath.of("skep", "volumes", name, "update"), ModelJson.write(update));
+    context.api().post(ApiPath.of("skep", "volumes", name, "update"), ModelJson.write(update));
     if (!volume.copies(CopyRole.HOME).isEmpty() && client.get(name).type() == VolumeType.SCRATCH) {
       client.warn(
           List.of(
               "volume %s has no home now: a task that moves starts without its data"
                   .formatted(name)));
     }
-    StandbyFlags.report(session, arguments, name);
-    session.line(name);
+    StandbyFlags.report(context, arguments, name);
+    context.line(name);
     return Exit.OK;
   }
 
-  private static Exit runHome(CommandContext session, Arguments arguments) {
-    var client = new VolumeClient(session);
+  private static Exit runHome(CommandContext context, Arguments arguments) {
+    var client = new VolumeClient(context);
     var volume = client.getWithSizes(arguments.positional(0));
     var name = volume.name();
     var node = client.node(arguments.positional(1));
@@ -275,20 +275,20 @@ public final class VolumeCommands {
         volume.problem().isEmpty() && copy.filter(own -> own.role() == CopyRole.HOME).isPresent();
     if (mayBeEmpty || (hasEmptyCopy && !isInUse)) {
       // A refusal comes before the question.
-      session.api().post(homePath(name).with("dryRun", "1"), choice);
-      session.warn(
+      context.api().post(homePath(name).with("dryRun", "1"), choice);
+      context.warn(
           "Volume %s starts EMPTY on %s. Other copies are set aside, not deleted:"
               .formatted(name, node.name()));
       volume
           .copies()
-          .forEach(each -> session.warn("    " + VolumeText.copy(each, session.pacer().now())));
-      Confirmation.severe(session, arguments, "volume", name);
+          .forEach(each -> context.warn("    " + VolumeText.copy(each, context.pacer().now())));
+      Confirmation.severe(context, arguments, "volume", name);
     }
-    session.api().post(homePath(name), choice);
-    session.line("%s has its home on %s".formatted(name, node.name()));
+    context.api().post(homePath(name), choice);
+    context.line("%s has its home on %s".formatted(name, node.name()));
     var setAside = client.get(name).copies(CopyRole.SET_ASIDE);
     if (!setAside.isEmpty()) {
-      session.warn(
+      context.warn(
           "The data on %s is set aside; `skep volume prune %s` deletes it."
               .formatted(VolumeText.nodes(setAside), name));
     }

@@ -29,16 +29,16 @@ final class VolumeDeletion {
 
   private VolumeDeletion() {}
 
-  static Exit remove(CommandContext session, Arguments arguments) {
+  static Exit remove(CommandContext context, Arguments arguments) {
 
     return ForEachName.run(
-        session.console(), arguments.positionals(), name -> remove(session, arguments, name));
+        context.console(), arguments.positionals(), name -> remove(context, arguments, name));
   }
 
-  private static void remove(CommandContext session, Arguments arguments, String name) {
+  private static void remove(CommandContext context, Arguments arguments, String name) {
     VolumeInfo volume;
     try {
-      volume = new VolumeClient(session).getWithSizes(name);
+      volume = new VolumeClient(context).getWithSizes(name);
     } catch (ApiException e) {
       if (arguments.isOn("--force") && e.status() == 404) {
         return;
@@ -48,56 +48,56 @@ final class VolumeDeletion {
     var path = VolumeClient.path(name);
     var copies = volume.copies();
     if (arguments.has("--node")) {
-      var node = new VolumeClient(session).node(arguments.text("--node"));
+      var node = new VolumeClient(context).node(arguments.text("--node"));
       path.with("node", node.id());
       copies = volume.copyOn(node.id()).stream().toList();
     }
     // A refusal comes before the question.
-    session.api().delete(path.with("dryRun", "1"));
-    session.warn(
+    context.api().delete(path.with("dryRun", "1"));
+    context.warn(
         "This deletes volume %s for good%s"
             .formatted(name, copies.isEmpty() ? "; no node has data of it." : " on:"));
-    copies.forEach(copy -> session.warn("    " + VolumeText.copy(copy, session.pacer().now())));
+    copies.forEach(copy -> context.warn("    " + VolumeText.copy(copy, context.pacer().now())));
     if (!arguments.has("--node")) {
       volume
           .standby()
           .filter(standby -> standby.asOf().isPresent())
-          .ifPresent(standby -> session.warn("    %s: standby copy".formatted(standby.node())));
+          .ifPresent(standby -> context.warn("    %s: standby copy".formatted(standby.node())));
       volume
           .replaced()
           .forEach(
-              copy -> session.warn("    " + StandbyText.replaced(copy, session.pacer().now())));
+              copy -> context.warn("    " + StandbyText.replaced(copy, context.pacer().now())));
     }
     if (copies.stream().anyMatch(copy -> copy.nodeState().equals(CopyInfo.REMOVED))) {
-      session.warn("A removed node is only forgotten: its host keeps the data.");
+      context.warn("A removed node is only forgotten: its host keeps the data.");
     }
     if (volume.type() == VolumeType.SHARED) {
-      session.warn("Files on an NFS or CIFS server stay; a volume plugin may delete its data.");
+      context.warn("Files on an NFS or CIFS server stay; a volume plugin may delete its data.");
     }
-    Confirmation.severe(session, arguments, "volume", name);
-    delete(session, path.with("dryRun", "0"));
-    session.line(name);
+    Confirmation.severe(context, arguments, "volume", name);
+    delete(context, path.with("dryRun", "0"));
+    context.line(name);
   }
 
-  static Exit prune(CommandContext session, Arguments arguments) {
-    var client = new VolumeClient(session);
+  static Exit prune(CommandContext context, Arguments arguments) {
+    var client = new VolumeClient(context);
     var named =
         arguments.positionals().isEmpty()
             ? client.all()
             : arguments.positionals().stream().map(client::get).toList();
     var volumes =
         named.stream().filter(volume -> !volume.copies(CopyRole.SET_ASIDE).isEmpty()).toList();
-    var now = session.pacer().now();
+    var now = context.pacer().now();
     var deletions = new LinkedHashMap<String, ApiPath>();
     for (var volume : client.withSizes(volumes)) {
       for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
-        var text = volume.name() + " on " + VolumeText.copy(copy, session.pacer().now());
+        var text = volume.name() + " on " + VolumeText.copy(copy, context.pacer().now());
         if (copy.isPrunable()) {
           deletions.put(
               text,
               VolumeClient.path(volume.name()).with("node", copy.nodeId()).with("setAside", "1"));
         } else {
-          session.warn(
+          context.warn(
               "kept until its node and the home's data are available and no task uses it: " + text);
         }
       }
@@ -108,47 +108,47 @@ final class VolumeDeletion {
         if (volume.problem().isEmpty()) {
           deletions.put(text, ApiPath.of("skep", "replaced-data", copy.id()));
         } else {
-          session.warn("kept until the home's data is available: " + text);
+          context.warn("kept until the home's data is available: " + text);
         }
       }
     }
     if (deletions.isEmpty()) {
-      session.line("nothing to delete");
+      context.line("nothing to delete");
       return Exit.OK;
     }
     if (arguments.isOn("--dry-run")) {
-      deletions.keySet().forEach(text -> session.line("would delete " + text));
+      deletions.keySet().forEach(text -> context.line("would delete " + text));
       return Exit.OK;
     }
     if (!arguments.isOn("--yes") && !arguments.isOn("--force")) {
-      confirm(session, deletions.keySet());
+      confirm(context, deletions.keySet());
     }
     return ForEachName.run(
-        session.console(),
+        context.console(),
         List.copyOf(deletions.keySet()),
         text -> {
-          delete(session, Objects.requireNonNull(deletions.get(text)));
-          session.line("deleted " + text);
+          delete(context, Objects.requireNonNull(deletions.get(text)));
+          context.line("deleted " + text);
         });
   }
 
   /// Repeats the request while nodes are deleting.
-  private static void delete(CommandContext session, ApiPath path) {
-    if (session.api().delete(path).isBlank()) {
+  private static void delete(CommandContext context, ApiPath path) {
+    if (context.api().delete(path).isBlank()) {
       return;
     }
     var hint = "the nodes go on deleting; repeat the command to finish";
     var exit =
-        new Wait(session.pacer(), TIMEOUT, POLL)
-            .until(session, "", () -> isDeleted(session, path), () -> Exit.TIMED_OUT);
+        new Wait(context.pacer(), TIMEOUT, POLL)
+            .until(context, "", () -> isDeleted(context, path), () -> Exit.TIMED_OUT);
     if (exit != Exit.OK) {
       throw new UserError(exit, "the data is not completely deleted yet", hint);
     }
   }
 
-  private static boolean isDeleted(CommandContext session, ApiPath path) {
+  private static boolean isDeleted(CommandContext context, ApiPath path) {
     try {
-      return session.api().delete(path).isBlank();
+      return context.api().delete(path).isBlank();
     } catch (ApiException e) {
       if (e.status() == 404) {
         return true;
@@ -157,10 +157,10 @@ final class VolumeDeletion {
     }
   }
 
-  private static void confirm(CommandContext session, Collection<String> copies) {
-    session.warn("This deletes for good:");
-    copies.forEach(text -> session.warn("    " + text));
-    var keyboard = session.console().keyboard();
+  private static void confirm(CommandContext context, Collection<String> copies) {
+    context.warn("This deletes for good:");
+    copies.forEach(text -> context.warn("    " + text));
+    var keyboard = context.console().keyboard();
     if (!keyboard.isAttended() || !keyboard.line("Type \"delete\" to go on: ").equals("delete")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,

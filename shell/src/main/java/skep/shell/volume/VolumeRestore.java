@@ -45,16 +45,16 @@ final class VolumeRestore {
   private static final int BUFFER_BYTES = 256 << 10;
   private static final String UNCHANGED = "nothing was changed";
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final Arguments arguments;
   private final BackupClient client;
   private final String volume;
 
-  VolumeRestore(CommandContext session, Arguments arguments) {
-    this.session = session;
+  VolumeRestore(CommandContext context, Arguments arguments) {
+    this.context = context;
     this.arguments = arguments;
     this.volume = arguments.positional(0);
-    this.client = new BackupClient(session, volume);
+    this.client = new BackupClient(context, volume);
   }
 
   /// The checked flags of the repository; empty: that of the plan.
@@ -69,7 +69,7 @@ final class VolumeRestore {
   /// The node that reads a repository for the client. Any can, unless it is a directory.
   static Node reader(BackupClient client, Arguments arguments, SortedMap<String, String> options) {
     if (arguments.has("--node")) {
-      return new VolumeClient(client.session()).node(arguments.text("--node"));
+      return new VolumeClient(client.context()).node(arguments.text("--node"));
     }
     boolean isDirectory =
         options.isEmpty()
@@ -121,7 +121,7 @@ final class VolumeRestore {
       node = target(new TreeMap<>(), false);
       confirm(node, sources, manifest.map(BackupManifest::takenAt));
       var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
-      try (var stream = session.api().transfer(request)) {
+      try (var stream = context.api().transfer(request)) {
         stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
         upload(in, stream);
         copy = stream.readText();
@@ -180,7 +180,7 @@ final class VolumeRestore {
   }
 
   private Exit dump(SortedMap<String, String> options) {
-    var download = new BackupDownload(session, arguments.text("--output"));
+    var download = new BackupDownload(context, arguments.text("--output"));
     var node = reader(client, arguments, options);
     var snapshot = snapshot(node, options);
     var id = BackupSnapshot.shortId(snapshot.id());
@@ -197,7 +197,7 @@ final class VolumeRestore {
     } catch (IOException e) {
       throw BackupClient.failed("cannot read snapshot " + id, e, "");
     }
-    session.warn("wrote the dump of " + time(snapshot.takenAt()));
+    context.warn("wrote the dump of " + time(snapshot.takenAt()));
     return Exit.OK;
   }
 
@@ -247,7 +247,7 @@ final class VolumeRestore {
 
   private Node target(SortedMap<String, String> options, boolean usesRepository) {
     if (arguments.has("--node")) {
-      return new VolumeClient(session).node(arguments.text("--node"));
+      return new VolumeClient(context).node(arguments.text("--node"));
     }
     var ready = client.readyNodes();
     boolean hasHome = client.info().filter(it -> !it.copies(CopyRole.HOME).isEmpty()).isPresent();
@@ -264,7 +264,7 @@ final class VolumeRestore {
 
   /// A restore that replaces nothing does not ask.
   private void confirm(Node node, SortedMap<String, String> sources, Optional<Instant> takenAt) {
-    session.warn(
+    context.warn(
         "Restoring %s on %s from %s."
             .formatted(
                 String.join(", ", sources.keySet()),
@@ -273,12 +273,12 @@ final class VolumeRestore {
                     .map(at -> "the backup of " + time(at))
                     .orElse("an archive without a checksum")));
     var replaced =
-        new VolumeClient(session)
+        new VolumeClient(context)
             .all().stream()
                 .filter(each -> sources.containsKey(each.name()) && !each.copies().isEmpty())
                 .toList();
     for (var each : replaced) {
-      session.warn(
+      context.warn(
           "The current data of %s (%s) is set aside%s."
               .formatted(
                   each.name(),
@@ -288,15 +288,15 @@ final class VolumeRestore {
                       : ", and " + String.join(", ", each.services()) + " restarted"));
     }
     if (!replaced.isEmpty()) {
-      Confirmation.severe(session, arguments, "volume", volume);
+      Confirmation.severe(context, arguments, "volume", volume);
     }
   }
 
   private String time(Instant at) {
     return "%s (%s)"
         .formatted(
-            ScheduleText.time(session.pacer().zone().getId(), at),
-            BackupText.ago(at, session.pacer().now()));
+            ScheduleText.time(context.pacer().zone().getId(), at),
+            BackupText.ago(at, context.pacer().now()));
   }
 
   private Exit install(Node node, SortedMap<String, String> sources, String copy) {
@@ -304,15 +304,15 @@ final class VolumeRestore {
     String begun;
     try {
       begun =
-          session.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
+          context.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
     } catch (ApiException e) {
       if (Failure.of(e).exit() != Exit.TIMED_OUT) {
         discard(node, copy);
       }
       throw e;
     }
-    var move = new MoveWait(session).follow(ModelJson.read(VolumeMove.class, begun));
-    session.line("restored %s on %s".formatted(move.name(), node.name()));
+    var move = new MoveWait(context).follow(ModelJson.read(VolumeMove.class, begun));
+    context.line("restored %s on %s".formatted(move.name(), node.name()));
     return Exit.OK;
   }
 
@@ -320,10 +320,10 @@ final class VolumeRestore {
   private void discard(Node node, String copy) {
     var request =
         new TransferRequest(node.id(), VolumeBackups.DISCARD, Map.of(VolumeBackups.COPY, copy));
-    try (var stream = session.api().transfer(request)) {
+    try (var stream = context.api().transfer(request)) {
       stream.readText();
     } catch (IOException | ApiException e) {
-      session.warn("warning: the unpacked backup stays on %s for a day".formatted(node.name()));
+      context.warn("warning: the unpacked backup stays on %s for a day".formatted(node.name()));
     }
   }
 }

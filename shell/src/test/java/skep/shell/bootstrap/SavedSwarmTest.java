@@ -54,16 +54,16 @@ class SavedSwarmTest {
     contexts.write(new Contexts.Context(name, List.of(manager)));
   }
 
-  private Run run(String context, String line) {
+  private Run run(String contextName, String line) {
     var flags = line.startsWith("rm ") ? "" : " --jar " + jar;
-    return Run.in(environment, new FakeApi().inContext(context), "bootstrap " + line + flags);
+    return Run.in(environment, new FakeApi().inContext(contextName), "bootstrap " + line + flags);
   }
 
   private Bootstrap bootstrap() {
-    var session = Run.session(environment);
+    var context = Run.context(environment);
     var flags = Map.of("--jar", List.of(jar.toString()));
     var arguments = new Arguments(BootstrapCommands.all().getFirst(), flags, List.of());
-    return Bootstrap.of(session, arguments, HostsOptions.inventory(session, arguments));
+    return Bootstrap.of(context, arguments, HostsOptions.inventory(context, arguments));
   }
 
   @Test
@@ -114,7 +114,7 @@ class SavedSwarmTest {
   void resume_leaves_out_a_forgotten_host() throws IOException {
     try (var bootstrap = bootstrap()) {
       var inventory = bootstrap.inventory();
-      new SavedSwarm(Run.session(environment), bootstrap)
+      new SavedSwarm(Run.context(environment), bootstrap)
           .shrinkTo(inventory.withHosts(inventory.managers()));
     }
 
@@ -125,7 +125,7 @@ class SavedSwarmTest {
   void a_run_without_changes_creates_a_missing_context() throws IOException {
     contexts.remove("skep");
     try (var bootstrap = bootstrap()) {
-      new SavedSwarm(Run.session(environment), bootstrap).refresh(bootstrap.inventory());
+      new SavedSwarm(Run.context(environment), bootstrap).refresh(bootstrap.inventory());
     }
 
     assertThat(contexts.inUse()).contains("skep");

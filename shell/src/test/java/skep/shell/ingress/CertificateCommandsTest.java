@@ -83,7 +83,7 @@ class CertificateCommandsTest {
   }
 
   @Test
-  void a_file_without_certificates_is_told() throws Exception {
+  void a_file_without_certificates_is_reported() throws Exception {
     Run.of(api, "certificate import " + file("acme.json", "{\"le\":{\"Certificates\":null}}"))
         .exits(1)
         .complains(

@@ -275,7 +275,7 @@ class LineShellTest {
   }
 
   @Test
-  void what_is_no_line_is_said_in_one() {
+  void a_syntax_error_is_reported_in_one_line() {
     new Lined().line("node ls 'x").exits(2).complains("error: unclosed quote '\n");
     new Lined()
         .line("node ls << x")

@@ -65,7 +65,7 @@ class ScriptRunnerTest {
   }
 
   @Test
-  void bytes_that_are_no_text_are_named() throws Exception {
+  void bytes_that_are_not_text_are_named() throws Exception {
     new Lined()
         .script("lines a\nlines \u00e9\n".getBytes(ISO_8859_1), false)
         .exits(2)

@@ -117,7 +117,7 @@ class NodeToolsTest {
                 "Detail":"availability active -> drain"},{"Action":"update","Kind":"task",\
                 "ID":"t1","Name":"web.1","Detail":"desired running -> shutdown"}],"Causes":[]}\
                 """);
-    // the first answer of the route is that of a real change
+    // the first response of the route is that of a real change
     api.post(ApiPath.of("nodes", "n3", "update"), "");
 
     Run.of(api, "node drain node3 --dry-run --wait")

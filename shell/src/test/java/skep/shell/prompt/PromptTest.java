@@ -32,11 +32,11 @@ class PromptTest {
   }
 
   /// What the prompt says when one view follows another.
-  private static List<String> said(SwarmView before, SwarmView after) {
+  private static List<String> messages(SwarmView before, SwarmView after) {
     var status = after.status().orElseThrow();
     var objects = new ArrayList<ClusterObject>();
     after.objects().byKind().values().forEach(kind -> objects.addAll(kind.values()));
-    return news(before, Views.heard(before, status, objects.toArray(ClusterObject[]::new)));
+    return news(before, Views.updated(before, status, objects.toArray(ClusterObject[]::new)));
   }
 
   private static List<String> news(SwarmView before, SwarmView after) {
@@ -83,15 +83,15 @@ class PromptTest {
   }
 
   @Test
-  void what_changed_is_said_once() {
-    assertThat(said(Views.managers(3), Views.managers(3))).isEmpty();
-    assertThat(said(Views.managers(3), Views.managers(2)))
+  void what_changed_is_reported_once() {
+    assertThat(messages(Views.managers(3), Views.managers(3))).isEmpty();
+    assertThat(messages(Views.managers(3), Views.managers(2)))
         .containsExactly("quorum DEGRADED 2/3, leader m1, m3 unreachable");
-    assertThat(said(Views.managers(2), Views.managers(1)))
+    assertThat(messages(Views.managers(2), Views.managers(1)))
         .containsExactly("quorum NO QUORUM 1/3, no leader, m2 unreachable, m3 unreachable");
-    assertThat(said(Views.managers(1), Views.managers(3)))
+    assertThat(messages(Views.managers(1), Views.managers(3)))
         .containsExactly("quorum HEALTHY 3/3, leader m1");
-    assertThat(said(SwarmView.UNKNOWN, Views.managers(2))).isEmpty();
+    assertThat(messages(SwarmView.UNKNOWN, Views.managers(2))).isEmpty();
   }
 
   @Test
@@ -103,7 +103,7 @@ class PromptTest {
             Views.node("n4", "down"),
             Views.node("n5", "ready"));
 
-    assertThat(said(Views.managers(3), down))
+    assertThat(messages(Views.managers(3), down))
         .containsExactly(
             "node n4 DOWN: heartbeat failure",
             "node n5 joined as a worker",
@@ -126,10 +126,10 @@ class PromptTest {
             Views.task("web", 2, "n4", "shutdown", "failed", "exit code 137"),
             Views.task("web", 2, "n4", "running", "preparing", ""));
 
-    assertThat(said(good, failing))
+    assertThat(messages(good, failing))
         .containsExactly("service web FAILING 1/2: web.2 on n4: exit code 137");
-    assertThat(said(failing, good)).containsExactly("service web running 2/2");
-    assertThat(said(failing, failing)).isEmpty();
+    assertThat(messages(failing, good)).containsExactly("service web running 2/2");
+    assertThat(messages(failing, failing)).isEmpty();
     assertThat(status(failing, 120)).contains("services 1: 1 FAILING");
   }
 
@@ -139,7 +139,7 @@ class PromptTest {
     var offline = lost(online, "refused", false);
 
     assertThat(news(online, offline)).containsExactly("connection lost: refused");
-    assertThat(said(offline, online)).containsExactly("connection is back via m1");
+    assertThat(messages(offline, online)).containsExactly("connection is back via m1");
   }
 
   @Test

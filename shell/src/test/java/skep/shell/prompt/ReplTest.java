@@ -107,7 +107,7 @@ class ReplTest {
   }
 
   @Test
-  void a_history_that_cannot_be_used_is_said_in_one_line() throws IOException {
+  void a_history_that_cannot_be_used_is_reported_in_one_line() throws IOException {
     Files.createDirectories(history());
 
     var typed = typed("echo fine", "history");

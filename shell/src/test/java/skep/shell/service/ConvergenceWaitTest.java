@@ -51,7 +51,7 @@ class ConvergenceWaitTest {
   }
 
   @Test
-  void plain_lines_when_nobody_looks() {
+  void plain_lines_without_a_terminal() {
     var api =
         api("[]", tasks("running", "preparing", "running"), tasks("running", "running", "running"));
 
@@ -170,7 +170,7 @@ class ConvergenceWaitTest {
   }
 
   @Test
-  void a_paused_update_fails_with_what_its_task_said_and_the_way_back() {
+  void a_paused_update_fails_with_its_task_s_log_and_the_way_back() {
     var status =
         """
         ,"UpdateStatus":{"State":"paused","Message":"task t0 failed"},"PreviousSpec":%s\

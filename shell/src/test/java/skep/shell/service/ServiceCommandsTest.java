@@ -289,7 +289,7 @@ public class ServiceCommandsTest {
   }
 
   @Test
-  void a_file_that_is_not_there_is_said_not_to_be() {
+  void a_missing_file_is_reported() {
     Run.of(new FakeApi(), "service create --env-file /no/such nginx")
         .exits(1)
         .complains("error: cannot read env file /no/such: no such file or directory\n");

@@ -178,7 +178,7 @@ class ServiceToolsTest {
   }
 
   @Test
-  void a_command_that_is_lost_is_no_success() {
+  void a_command_that_is_lost_is_not_success() {
     Run.of(exec(out("stdout", "one\n")), "service exec web ls")
         .exits(1)
         .complains(

@@ -51,7 +51,7 @@ class StackCommandsTest {
         .formatted(service);
   }
 
-  /// An answer to a deployment: `create service a`, with the id `id-a`.
+  /// A response to a deployment: `create service a`, with the id `id-a`.
   private static String changes(String... changes) {
     var list = new StringJoiner(",", "{\"Changes\":[", "]}");
     for (var change : changes) {
@@ -194,7 +194,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void faults_of_a_file_are_said_with_their_places() throws Exception {
+  void faults_of_a_file_are_reported_with_their_places() throws Exception {
     var file = file("services:\n  a: {image: x, hotsname: b}\n  c: {}\n");
 
     Run.of(api, "stack config -c " + file)

@@ -203,7 +203,7 @@ class RecoveryCommandsTest {
   }
 
   @Test
-  void a_leader_that_is_not_replaced_in_time_is_told() {
+  void a_leader_that_is_not_replaced_in_time_is_reported() {
     var api =
         new FakeApi()
             .on("POST /skep/transfer-leader", ModelJson.write(new LeaderTransferred("m1", "m2")))

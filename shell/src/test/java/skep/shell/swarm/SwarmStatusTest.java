@@ -71,7 +71,7 @@ class SwarmStatusTest {
   }
 
   @Test
-  void a_lost_quorum_exits_6_and_says_what_to_look_at() {
+  void a_lost_quorum_exits_6_and_says_what_to_check() {
     Run.of(new FakeApi().on("GET /skep/status", LOST), "swarm status")
         .exits(6)
         .complains("warning: m2 unreachable (last seen 41s ago)\n")
@@ -147,7 +147,7 @@ class SwarmStatusTest {
   }
 
   @Test
-  void an_answer_that_is_not_the_newest_comes_with_one_warning() {
+  void a_response_that_is_not_the_newest_comes_with_one_warning() {
     var warnings = new ArrayList<String>();
     var api =
         new DaemonApi(

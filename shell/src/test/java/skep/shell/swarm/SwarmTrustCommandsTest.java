@@ -128,7 +128,7 @@ class SwarmTrustCommandsTest {
     for (var wrong :
         List.of("9323", "0.0.0.0", "0.0.0.0:0", "0.0.0.0:99999", "host:9323", "::1:80")) {
       assertThat(Run.of(api, "swarm update --metrics-addr " + wrong).exits(2).err())
-          .contains("\"" + wrong + "\" is no IP address with a port, such as 0.0.0.0:9323");
+          .contains("\"" + wrong + "\" is not an IP address with a port, such as 0.0.0.0:9323");
     }
   }
 

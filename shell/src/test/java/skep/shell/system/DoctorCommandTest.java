@@ -49,7 +49,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void a_healthy_swarm_has_nothing_to_mend() {
+  void a_healthy_swarm_has_nothing_to_fix() {
     Run.of(swarm(3), "doctor")
         .exits(0)
         .complains("")
@@ -91,7 +91,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void each_problem_comes_with_what_mends_it() {
+  void each_problem_comes_with_its_fix() {
     var down = List.of(Views.node("m1", "ready"), Views.node("n4", "down"));
     var api =
         new FakeApi()

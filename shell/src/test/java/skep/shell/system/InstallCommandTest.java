@@ -118,7 +118,7 @@ class InstallCommandTest {
   }
 
   @Test
-  void what_cannot_be_is_said_in_two_lines() throws IOException {
+  void an_impossible_request_is_refused_in_two_lines() throws IOException {
     Run.of(new FakeApi(), "install --jar /no/such.jar")
         .exits(2)
         .complains("error: no such file: /no/such.jar\nhint:  name it with --jar PATH\n");

@@ -41,7 +41,7 @@ public final class FactsScript {
   }
 
   /// @param before this machine's time when the script was sent
-  /// @param after this machine's time when the answer arrived
+  /// @param after this machine's time when the response arrived
   /// @throws HostException when the script did not finish
   public static HostFacts read(String lines, Instant before, Instant after) throws HostException {
     var values = new TreeMap<String, List<String>>();

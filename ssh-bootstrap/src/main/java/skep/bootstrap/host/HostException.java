@@ -21,7 +21,7 @@ public final class HostException extends Exception {
     AUTHENTICATION,
     /// A command on the host failed.
     FAILED,
-    /// No answer within the time limit.
+    /// No response within the time limit.
     TIMED_OUT
   }
 

@@ -25,7 +25,7 @@ public final class HostWords {
 
   /// The first three hosts become managers; with fewer than three hosts, only the first.
   ///
-  /// @throws InventoryException for arguments that are no host, or name the same host twice
+  /// @throws InventoryException for arguments that are not hosts, or name the same host twice
   public static Inventory inventory(String cluster, List<String> words) throws InventoryException {
     var faults = new ArrayList<InventoryException.Fault>();
     var hosts = new ArrayList<HostEntry>();
@@ -74,7 +74,7 @@ public final class HostWords {
 
   /// Adds hosts to an inventory; hosts that are already listed are ignored.
   ///
-  /// @throws InventoryException for arguments that are no host, or name the same host twice
+  /// @throws InventoryException for arguments that are not hosts, or name the same host twice
   public static Inventory added(
       Inventory known, List<String> words, Role role, SortedMap<String, String> labels)
       throws InventoryException {

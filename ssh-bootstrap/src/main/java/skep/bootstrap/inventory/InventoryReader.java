@@ -178,7 +178,8 @@ public final class InventoryReader {
             network(map),
             hosts(map));
     if (!NAME.matcher(inventory.cluster()).matches()) {
-      map.fault("cluster", "`cluster: " + shown(inventory.cluster()) + "` is no name", NAME_FIX);
+      map.fault(
+          "cluster", "`cluster: " + shown(inventory.cluster()) + "` is not a valid name", NAME_FIX);
     }
     map.end();
     return inventory;
@@ -210,7 +211,7 @@ public final class InventoryReader {
     if (wish.matches()) {
       major = Integer.parseInt(wish.group(2));
     } else {
-      map.fault("version", "`version` is no version of Docker", "write it like \">=24\"");
+      map.fault("version", "`version` is not a Docker version", "write it like \">=24\"");
     }
     only(map, "source", "online");
     map.end();
@@ -222,7 +223,7 @@ public final class InventoryReader {
     var cidr = network.text("cidr", "");
     if (!cidr.isEmpty() && !Cidr.isValid(cidr)) {
       network.fault(
-          "cidr", "`cidr: " + shown(cidr) + "` is no network", "write it like 10.0.0.0/24");
+          "cidr", "`cidr: " + shown(cidr) + "` is not a network", "write it like 10.0.0.0/24");
     }
     var pool =
         new PoolSettings(
@@ -295,7 +296,7 @@ public final class InventoryReader {
     if (!address.isEmpty() && !ADDRESS.matcher(address).matches()) {
       map.fault(
           key,
-          "`%s: %s` is no address".formatted(key, shown(address)),
+          "`%s: %s` is not an address".formatted(key, shown(address)),
           "write a host's name or IP");
     }
   }
@@ -305,12 +306,14 @@ public final class InventoryReader {
     requireAddress(map, "address", address);
     var name = map.text("name", address);
     if (!name.isEmpty() && !NAME.matcher(name).matches()) {
-      map.fault("name", "`name: " + shown(name) + "` is no name", NAME_FIX);
+      map.fault("name", "`name: " + shown(name) + "` is not a valid name", NAME_FIX);
     }
     var hostKey = map.text("hostKey", "");
     if (!hostKey.isEmpty() && !FINGERPRINT.matcher(hostKey).matches()) {
       map.fault(
-          "hostKey", "`hostKey` is no fingerprint", "write it as `ssh-keygen -l` does: SHA256:...");
+          "hostKey",
+          "`hostKey` is not a fingerprint",
+          "write it as `ssh-keygen -l` does: SHA256:...");
     }
     var advertise = map.text("private", "");
     requireAddress(map, "private", advertise);

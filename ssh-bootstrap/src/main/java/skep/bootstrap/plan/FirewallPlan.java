@@ -40,7 +40,7 @@ public record FirewallPlan(
   /// @param flag `--open-firewall`; if absent, the swarm's hosts remember an earlier run's
   public static FirewallPlan of(
       List<HostReport> hosts, Set<String> chosen, Optional<Boolean> flag) {
-    // A file that another swarm has left on a new host is no consent for this one.
+    // A file that another swarm has left on a new host is not consent for this one.
     var members = hosts.stream().filter(FirewallPlan::isMember).toList();
     boolean isRemembered =
         members.isEmpty()

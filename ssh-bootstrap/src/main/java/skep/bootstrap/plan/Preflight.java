@@ -162,7 +162,7 @@ public final class Preflight {
   }
 
   /// A run can continue without an unreachable host. Exception: there is no swarm yet, and the
-  /// reachable managers are no majority, or a swarm may already exist on the missing ones.
+  /// reachable managers are not a majority, or a swarm may already exist on the missing ones.
   private boolean mayBeLeftOut(HostReport away, List<HostReport> sights) {
     if (chosen.equals(Set.of(away.name()))) {
       return false;

@@ -30,9 +30,9 @@ public final class Bootstrapper {
     this(context, WaitLimits.USUAL);
   }
 
-  public Bootstrapper(RunContext context, WaitLimits patience) {
+  public Bootstrapper(RunContext context, WaitLimits limits) {
     this.context = context;
-    this.runner = new StepRunner(context, patience);
+    this.runner = new StepRunner(context, limits);
   }
 
   /// Result of a run.

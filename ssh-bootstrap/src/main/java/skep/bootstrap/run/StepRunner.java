@@ -29,11 +29,11 @@ final class StepRunner {
   private static final int ALREADY = 77;
 
   private final RunContext context;
-  private final WaitLimits patience;
+  private final WaitLimits limits;
 
-  StepRunner(RunContext context, WaitLimits patience) {
+  StepRunner(RunContext context, WaitLimits limits) {
     this.context = context;
-    this.patience = patience;
+    this.limits = limits;
   }
 
   /// @return whether anything was changed
@@ -300,8 +300,8 @@ final class StepRunner {
   private void await(
       RemoteHost host, String what, java.util.function.Predicate<SwarmAdmin.Health> isGood)
       throws HostException {
-    long end = System.nanoTime() + patience.limit().toNanos();
-    long silentUntil = System.nanoTime() + patience.grace().toNanos();
+    long end = System.nanoTime() + limits.limit().toNanos();
+    long silentUntil = System.nanoTime() + limits.grace().toNanos();
     var last = "no answer";
     while (System.nanoTime() < end) {
       try {
@@ -320,13 +320,13 @@ final class StepRunner {
     }
     throw new HostException(
         Reason.TIMED_OUT,
-        "waited %d s until %s: %s".formatted(patience.limit().toSeconds(), what, last),
+        "waited %d s until %s: %s".formatted(limits.limit().toSeconds(), what, last),
         "see `skep swarm status` there, then resume");
   }
 
   private void pause() throws HostException {
     try {
-      Thread.sleep(patience.poll());
+      Thread.sleep(limits.poll());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new HostException(Reason.FAILED, "interrupted", "");

@@ -32,8 +32,8 @@ public interface SwarmAdmin {
 
   /// Announces a restart of a host's daemon, so that its tasks are not moved.
   ///
-  /// @param patience time after which the node counts as Down anyway
-  void announceRestart(RemoteHost host, Duration patience) throws HostException;
+  /// @param gracePeriod time after which the node counts as Down anyway
+  void announceRestart(RemoteHost host, Duration gracePeriod) throws HostException;
 
   /// Removes a host from its swarm, and its node from the list if another manager is reachable.
   void leave(RemoteHost host, List<RemoteHost> others) throws HostException;

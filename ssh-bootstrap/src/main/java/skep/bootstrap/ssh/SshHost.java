@@ -141,10 +141,10 @@ public final class SshHost implements RemoteHost {
   }
 
   private Root findRoot() throws HostException {
-    var look =
+    var probe =
         "if [ \"$(id -u)\" = 0 ]; then echo root; elif ! command -v sudo >/dev/null; then"
             + " echo none; elif sudo -n true 2>/dev/null; then echo free; else echo password; fi";
-    return switch (run(Script.asUser(look)).out().strip()) {
+    return switch (run(Script.asUser(probe)).out().strip()) {
       case "root" -> Root.AS_LOGIN;
       case "free" -> new Root("sudo -n ", "");
       case "none" ->

@@ -67,7 +67,7 @@ class FactsScriptTest {
   }
 
   @Test
-  void a_script_that_did_not_come_to_its_end_is_no_answer() {
+  void the_output_of_an_unfinished_script_is_refused() {
     assertThatThrownBy(() -> FactsScript.read("user=root\n", NOW, NOW))
         .isInstanceOf(HostException.class);
   }

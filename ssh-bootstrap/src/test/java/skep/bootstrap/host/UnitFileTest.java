@@ -29,13 +29,13 @@ class UnitFileTest {
         "no systemd-analyze here: the unit is not checked");
   }
 
-  private static String said(List<String> command) throws IOException, InterruptedException {
+  private static String output(List<String> command) throws IOException, InterruptedException {
     var process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
-    var said = new String(process.getInputStream().readAllBytes(), UTF_8);
+    var output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    assertThat(process.exitValue()).as(said).isZero();
-    return said;
+    assertThat(process.exitValue()).as(output).isZero();
+    return output;
   }
 
   private String analyzed(String... words) throws IOException, InterruptedException {
@@ -47,7 +47,7 @@ class UnitFileTest {
     var command = new ArrayList<>(List.of("systemd-analyze"));
     command.addAll(List.of(words));
     command.add(file.toString());
-    return said(command);
+    return output(command);
   }
 
   @Test
@@ -73,7 +73,7 @@ class UnitFileTest {
   @Test
   void it_may_do_little_but_what_it_needs() throws IOException, InterruptedException {
     assumeTrue(
-        said(List.of("systemd-analyze", "--help")).contains("--offline"),
+        output(List.of("systemd-analyze", "--help")).contains("--offline"),
         "this systemd-analyze rates no files");
 
     var exposure = EXPOSURE.matcher(analyzed("security", "--offline=yes", "--no-pager"));

@@ -99,7 +99,7 @@ class InventoryReaderTest {
   }
 
   @Test
-  void all_faults_of_a_file_are_said_at_once() {
+  void all_faults_of_a_file_are_reported_at_once() {
     assertThat(
             faults(
                 """
@@ -114,7 +114,7 @@ class InventoryReaderTest {
   }
 
   @Test
-  void what_is_no_yaml_is_named_with_its_place() {
+  void invalid_yaml_is_reported_with_its_place() {
     assertThat(faults("hosts: [\n"))
         .singleElement()
         .asString()

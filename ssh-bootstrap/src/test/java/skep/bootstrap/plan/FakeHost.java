@@ -202,7 +202,7 @@ final class FakeHost implements RemoteHost {
     return new Outcome(0, "", "");
   }
 
-  /// What the state comes to, for comparing two ends. A lock that a killed run has left is no part
+  /// What the state comes to, for comparing two ends. A lock that a killed run has left is not part
   /// of it: it is stale after 30 s.
   String state() {
     return name + " " + made + " " + version + " " + runningVersion;

@@ -117,7 +117,7 @@ final class FakeSwarm implements SwarmAdmin {
   }
 
   @Override
-  public void announceRestart(RemoteHost host, Duration patience) throws HostException {
+  public void announceRestart(RemoteHost host, Duration gracePeriod) throws HostException {
     fake(host).call(() -> announced.add(running(host).name()));
   }
 

@@ -376,7 +376,7 @@ class PreflightTest {
   }
 
   @Test
-  void hosts_that_cannot_be_looked_at_are_a_row_each_and_do_not_hide_the_others() {
+  void hosts_that_cannot_be_inspected_are_a_row_each_and_do_not_hide_the_others() {
     var inventory = inventory("h1", "h2", "h3");
     var troubles =
         List.of(

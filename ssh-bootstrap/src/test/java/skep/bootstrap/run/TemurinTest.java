@@ -128,9 +128,11 @@ class TemurinTest {
   void a_stalled_download_ends() throws IOException {
     index = index("/stall");
     var build = temurin(url()).latest("amd64", "musl");
-    var impatient = new Temurin(Map.of(Temurin.MIRROR, url()), cache, Duration.ofSeconds(1));
+    var shortTimeout = new Temurin(Map.of(Temurin.MIRROR, url()), cache, Duration.ofSeconds(1));
 
-    assertThatIOException().isThrownBy(() -> impatient.fetch(build)).withMessageEndingWith(" 1 s");
+    assertThatIOException()
+        .isThrownBy(() -> shortTimeout.fetch(build))
+        .withMessageEndingWith(" 1 s");
   }
 
   @ParameterizedTest

@@ -271,10 +271,10 @@ class OpenSshTest {
 
   @Test
   void a_host_with_a_new_key_is_sent_no_password() throws Exception {
-    var stranger = directory.resolve("stranger");
-    Sshd.generate("ed25519", "", stranger);
+    var unknownKey = directory.resolve("unknown");
+    Sshd.generate("ed25519", "", unknownKey);
 
-    assertThat(refusal(stranger, NEW_IS_SHOWN)).isEqualTo(Reason.KEY_UNCONFIRMED);
+    assertThat(refusal(unknownKey, NEW_IS_SHOWN)).isEqualTo(Reason.KEY_UNCONFIRMED);
     assertThat(asked).isEmpty();
   }
 

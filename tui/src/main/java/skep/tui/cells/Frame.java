@@ -9,7 +9,7 @@ import skep.tui.cells.Area.Size;
 import skep.view.DisplayWidth;
 
 /// The cells of one screen, while it is drawn and then as it is to be shown. What is drawn outside
-/// is dropped. Not thread-safe; whoever drew it must not change it any more once it is shown.
+/// is dropped. Not thread-safe; it must not be changed once it is shown.
 ///
 /// A cell holds one code point; the right half of a wide character holds [#RIGHT_HALF]. Box lines
 /// are kept as directions, so that lines that meet become the right corner or crossing.

@@ -2,8 +2,8 @@ package skep.tui.cells;
 
 import skep.view.Tone;
 
-/// Meaning of a piece of the screen; its look is up to the terminal's palette. Every meaning is
-/// also there as a word or a mark: colour only helps.
+/// Meaning of a piece of the screen; the terminal's palette decides its appearance. Every meaning
+/// is also there as a word or a mark: colour only helps.
 public enum Style {
   PLAIN,
   /// Of less interest, or of the past.
@@ -18,7 +18,7 @@ public enum Style {
   /// A key that can be pressed.
   KEY,
   GOOD,
-  /// Under way, or wanting a look.
+  /// Under way, or in need of attention.
   WARN,
   BAD,
   ACCENT,

@@ -19,7 +19,7 @@ public sealed interface Action {
     var all = new ArrayList<Action>();
     all.addAll(List.of(Move.values()));
     all.addAll(List.of(Go.values()));
-    all.addAll(List.of(Look.values()));
+    all.addAll(List.of(Inspect.values()));
     all.addAll(List.of(ListAct.values()));
     all.addAll(List.of(Do.values()));
     return all;
@@ -101,8 +101,8 @@ public sealed interface Action {
     }
   }
 
-  /// Looking closer at one thing.
-  enum Look implements Action {
+  /// Inspecting one object.
+  enum Inspect implements Action {
     DESCRIBE("describe", "describe"),
     YAML("yaml", "the object as YAML"),
     WHY("why", "why it is not running"),
@@ -114,7 +114,7 @@ public sealed interface Action {
     private final String word;
     private final String help;
 
-    Look(String word, String help) {
+    Inspect(String word, String help) {
       this.word = word;
       this.help = help;
     }

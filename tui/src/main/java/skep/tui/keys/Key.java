@@ -56,7 +56,7 @@ public record Key(String name) implements Comparable<Key> {
     return codePoint == ' ' ? new Key("Space") : new Key(Character.toString(codePoint));
   }
 
-  /// The key a person writes so; empty when there is none of that name.
+  /// The key with this name; empty when there is none.
   public static Optional<Key> parse(String text) {
     if (text.codePointCount(0, text.length()) == 1) {
       return Optional.of(of(text.codePointAt(0)));

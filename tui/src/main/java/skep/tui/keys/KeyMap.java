@@ -96,13 +96,13 @@ public record KeyMap(SortedMap<Key, Action> actions) {
       bind(map, views.get(number - 1), String.valueOf(number));
     }
     bind(map, Action.Go.VIEWS, "0");
-    bind(map, Action.Look.DESCRIBE, "d");
-    bind(map, Action.Look.YAML, "Y");
-    bind(map, Action.Look.WHY, "w");
-    bind(map, Action.Look.EVENTS_OF, "e");
-    bind(map, Action.Look.LOGS, "l");
-    bind(map, Action.Look.SERVICE_LOGS, "L");
-    bind(map, Action.Look.SHELL, "s");
+    bind(map, Action.Inspect.DESCRIBE, "d");
+    bind(map, Action.Inspect.YAML, "Y");
+    bind(map, Action.Inspect.WHY, "w");
+    bind(map, Action.Inspect.EVENTS_OF, "e");
+    bind(map, Action.Inspect.LOGS, "l");
+    bind(map, Action.Inspect.SERVICE_LOGS, "L");
+    bind(map, Action.Inspect.SHELL, "s");
     bind(map, Action.ListAct.FILTER, "/");
     bind(map, Action.ListAct.NEXT_MATCH, "n");
     bind(map, Action.ListAct.PREVIOUS_MATCH, "N");

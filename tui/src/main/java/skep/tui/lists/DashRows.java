@@ -31,7 +31,7 @@ public record DashRows(
   private static final DateTimeFormatter DAY_AND_TIME =
       DateTimeFormatter.ofPattern("MM-dd HH:mm:ss");
 
-  /// @param zone of the person who looks
+  /// @param zone of the user
   /// @param isAbsolute times of day instead of ages
   public record Clock(Instant now, ZoneId zone, boolean isAbsolute) {}
 

@@ -91,10 +91,10 @@ public final class RouteTables {
     }
     boolean isInTrouble =
         left.compareTo(ProblemList.EXPIRES_SOON) < 0 || !found.get().problem().isEmpty();
-    return new Cell(life(left), isInTrouble ? Style.WARN : Style.PLAIN);
+    return new Cell(validity(left), isInTrouble ? Style.WARN : Style.PLAIN);
   }
 
-  private static String life(Duration left) {
+  private static String validity(Duration left) {
     long days = left.toDays();
     return days == 0 ? left.toHours() + " hours" : days + (days == 1 ? " day" : " days");
   }

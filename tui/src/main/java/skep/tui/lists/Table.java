@@ -12,8 +12,7 @@ import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.view.NaturalOrder;
 
-/// Rows of one kind with their columns. Cells are made when they are looked at: most rows are not
-/// on the screen.
+/// Rows of one kind with their columns. Cells are made on demand: most rows are not on the screen.
 ///
 /// @param items in the order they come
 /// @param ref what a row stands for

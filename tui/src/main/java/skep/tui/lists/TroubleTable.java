@@ -76,7 +76,7 @@ public final class TroubleTable {
         problem.isFixedByRollback()
             ? new Hint(Action.Do.ROLL_BACK, "roll back")
             : failing.isPresent()
-                ? new Hint(Action.Look.SERVICE_LOGS, "logs")
+                ? new Hint(Action.Inspect.SERVICE_LOGS, "logs")
                 : hint(problem.subject());
     return new Trouble(
         ref(problem),
@@ -96,9 +96,9 @@ public final class TroubleTable {
 
   private static Hint hint(Subject subject) {
     return switch (subject) {
-      case SERVICE, ROUTE, CERTIFICATE, VOLUME, BACKUP, DATA -> new Hint(Action.Look.WHY, "why");
-      case NODE -> new Hint(Action.Look.EVENTS_OF, "events");
-      case MANAGER, DISK, PROXY, NETWORK -> new Hint(Action.Look.DESCRIBE, "describe");
+      case SERVICE, ROUTE, CERTIFICATE, VOLUME, BACKUP, DATA -> new Hint(Action.Inspect.WHY, "why");
+      case NODE -> new Hint(Action.Inspect.EVENTS_OF, "events");
+      case MANAGER, DISK, PROXY, NETWORK -> new Hint(Action.Inspect.DESCRIBE, "describe");
       case PORT -> new Hint(Action.Go.OPEN, "open");
     };
   }

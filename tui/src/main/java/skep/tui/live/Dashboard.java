@@ -30,8 +30,8 @@ import skep.tui.screens.DashView;
 import skep.tui.terminal.DashScreen;
 import skep.watch.SwarmWatch;
 
-/// The loop: takes what happened, lets it be decided what follows, carries that out, draws. Ends
-/// only when the person who looks leaves, or the terminal goes away.
+/// The loop: takes an event, updates the model, makes the resulting calls and draws. Ends only when
+/// the user leaves, or the terminal goes away.
 public final class Dashboard {
   /// Between two drawings that no key asked for.
   private static final Duration PACE = Duration.ofMillis(150);
@@ -43,7 +43,7 @@ public final class Dashboard {
   /// Settings of a dashboard.
   ///
   /// @param isPlain whether only ASCII may be drawn
-  /// @param notices what is to be said at the start, such as mistakes in the keymap
+  /// @param notices messages to show at the start, such as mistakes in the keymap
   /// @param context name of the swarm on this machine; empty: it has none
   /// @param demo the swarm's nodes, if it is the demo of this process
   public record Setup(
@@ -102,7 +102,8 @@ public final class Dashboard {
   private Dashboard(Setup setup, DashScreen screen) throws IOException {
     this.setup = setup;
     this.screen = screen;
-    this.watch = SwarmWatch.of(setup.client(), true, swarm -> post(new DashEvent.Heard(swarm)));
+    this.watch =
+        SwarmWatch.of(setup.client(), true, swarm -> post(new DashEvent.SwarmChanged(swarm)));
     this.logs = new LogFeed(setup.client(), this::post);
     this.poller = new DetailPoller(setup.client(), setup.desk(), this::post);
     var settings =
@@ -203,7 +204,7 @@ public final class Dashboard {
       case DashEvent.Polled _ -> true;
       case DashEvent.Explained _ -> true;
       // The watch has paced them.
-      case DashEvent.Heard _ -> true;
+      case DashEvent.SwarmChanged _ -> true;
       case DashEvent.Ticked _, DashEvent.Logged _, DashEvent.LogsEnded _, DashEvent.LastWords _ ->
           false;
     };
@@ -293,7 +294,7 @@ public final class Dashboard {
     post(new DashEvent.Ran(line, outcome.exit(), outcome.out(), outcome.err()));
   }
 
-  /// A line that ended with a defect has ended; the screen is no place for a stack trace.
+  /// A command that hit a bug counts as ended. Its stack trace is not shown on the screen.
   private void failed(Throwable bug) {
     post(new DashEvent.Ran("", 1, "", "this is a bug in skep: " + bug));
   }
@@ -304,8 +305,8 @@ public final class Dashboard {
 
   private void explain(Ref about, List<String> command) {
     var outcome = setup.desk().ask(command);
-    var said = outcome.exit() == 0 ? outcome.out() : outcome.err();
-    post(new DashEvent.Explained(about, said.strip().lines().toList()));
+    var output = outcome.exit() == 0 ? outcome.out() : outcome.err();
+    post(new DashEvent.Explained(about, output.strip().lines().toList()));
   }
 
   private void save(String name, List<String> lines) {

@@ -66,7 +66,7 @@ final class DetailPoller implements AutoCloseable {
     }
   }
 
-  /// By the command, because the scheduler is no part of the dashboard.
+  /// By the command, because the scheduler is not part of the dashboard.
   private Fetched rehearse(Fetched.Request.Rehearse request) {
     var words = new ArrayList<>(List.of("rehearse", "--format", "{{json .}}"));
     if (request.isDrain()) {

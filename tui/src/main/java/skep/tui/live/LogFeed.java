@@ -23,13 +23,13 @@ import skep.tui.model.LogBook;
 import skep.tui.model.LogBook.LogEntry;
 import skep.view.SafeText;
 
-/// Follows the logs that are looked at, merged by the daemon; lines go on in bunches. When the
-/// stream breaks it goes on from the last line, after a pause. A thread for each that is opened.
+/// Follows the logs that are shown, merged by the daemon; lines are passed on in batches. When the
+/// stream breaks it resumes from the last line, after a pause. A thread for each that is opened.
 final class LogFeed implements AutoCloseable {
   private static final int TAIL = 200;
   private static final int AT_ONCE = 500;
   private static final int QUEUE = 5000;
-  private static final Duration PATIENCE = Duration.ofSeconds(4);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
   private static final int BUNCH_MS = 50;
   private static final int RETRY_MS = 2000;
   private static final int NOT_FOUND = 404;
@@ -56,7 +56,7 @@ final class LogFeed implements AutoCloseable {
   }
 
   /// The last line that a task has logged; empty: there is none, or its node does not answer. Waits
-  /// for the answer.
+  /// for the response.
   String lastWords(String taskId) {
     var path =
         ApiPath.of("tasks", taskId, "logs")
@@ -66,11 +66,11 @@ final class LogFeed implements AutoCloseable {
             .with("tail", "1");
     try {
       return client
-          .withTimeout(PATIENCE)
+          .withTimeout(REQUEST_TIMEOUT)
           .get(path.toString())
           .body()
           .lines()
-          // The daemon keeps a slow answer alive with empty lines.
+          // The daemon keeps a slow response alive with empty lines.
           .filter(line -> !line.isBlank())
           .map(line -> ModelJson.read(LogLine.class, line))
           .filter(line -> line.isWritten())
@@ -105,7 +105,7 @@ final class LogFeed implements AutoCloseable {
         Thread.sleep(RETRY_MS);
       }
     } catch (InterruptedException _) {
-      // nobody looks any more
+      // the log is no longer shown
     }
   }
 

@@ -40,7 +40,7 @@ public sealed interface DashCall {
   /// To the terminal's clipboard.
   record Copy(String text) implements DashCall {}
 
-  /// Calls a person who looks elsewhere.
+  /// Alerts the user.
   record Alert(String text) implements DashCall {}
 
   /// Reads everything again, and tries at once when there is no daemon.

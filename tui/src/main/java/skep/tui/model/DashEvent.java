@@ -26,7 +26,7 @@ public sealed interface DashEvent {
   record Ticked(Instant now) implements DashEvent {}
 
   /// Something in the swarm changed, or is known now.
-  record Heard(SwarmView swarm) implements DashEvent {}
+  record SwarmChanged(SwarmView swarm) implements DashEvent {}
 
   /// Lines of the logs that are open.
   record Logged(Ref about, List<LogEntry> entries) implements DashEvent {
@@ -63,6 +63,6 @@ public sealed interface DashEvent {
     }
   }
 
-  /// Something to be said, such as what is wrong with the keymap.
+  /// A message to show, such as an error in the keymap.
   record Noticed(String text) implements DashEvent {}
 }

@@ -44,7 +44,7 @@ public record DashModel(
   /// @param text what came of it
   /// @param running commands that have not ended
   /// @param output what the last one printed, if that is more than a line
-  /// @param awaitedUntil until when somebody waits for the output; [Instant#EPOCH]: nobody does
+  /// @param awaitedUntil until when the user waits for the output; [Instant#EPOCH] if not at all
   public record Echo(
       String command,
       String text,
@@ -63,7 +63,7 @@ public record DashModel(
       return new Echo(command, text, style, running, output, until);
     }
 
-    /// The person who looks has moved on.
+    /// The user has moved on.
     Echo ignored() {
       return awaitedUntil.equals(Instant.EPOCH) ? this : awaited(Instant.EPOCH);
     }
@@ -73,7 +73,7 @@ public record DashModel(
   /// @param isAbsolute whether times of day are shown instead of ages
   /// @param isMouse whether the terminal sends mouse clicks
   /// @param isLeaving whether the next interrupt leaves the dashboard
-  /// @param zone of the person who looks
+  /// @param zone of the user
   /// @param context name of the swarm on this machine; empty: it has none
   public record Settings(
       boolean isReadOnly,
@@ -115,7 +115,7 @@ public record DashModel(
     history = List.copyOf(history);
   }
 
-  /// Before anything was heard.
+  /// Before the first response.
   public static DashModel start(Size size, KeyMap keys, Settings settings, Instant now) {
     return new DashModel(
         SwarmView.UNKNOWN,
@@ -215,7 +215,7 @@ public record DashModel(
     return with(echo.saying(text, style));
   }
 
-  /// Holds the screen still, or lets it go on.
+  /// Pauses or resumes the screen.
   public DashModel paused() {
     return new DashModel(
         swarm,
@@ -272,7 +272,7 @@ public record DashModel(
       return crumbs.getLast();
     }
 
-    /// The place shown, looked at another way.
+    /// The same place with other display settings.
     public Trail with(Place place) {
       var changed = new ArrayList<>(crumbs);
       changed.set(crumbs.size() - 1, place);

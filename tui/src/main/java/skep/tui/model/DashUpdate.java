@@ -44,9 +44,9 @@ public final class DashUpdate {
       case DashEvent.Scrolled(var isDown) -> scrolled(model, isDown ? Key.DOWN : Key.UP);
       case DashEvent.Resized(var size) -> DashStep.of(model.with(size), new DashCall.Redraw());
       case DashEvent.Ticked(var now) -> DashStep.of(model.at(now));
-      case DashEvent.Heard(var swarm) ->
+      case DashEvent.SwarmChanged(var swarm) ->
           withRedraw(model, withAlert(model, withLastWords(model.with(swarm))));
-      case DashEvent.LastWords(var task, var text) -> DashStep.of(said(model, task, text));
+      case DashEvent.LastWords(var task, var text) -> DashStep.of(withTaskLog(model, task, text));
       case DashEvent.Explained(var about, var lines) -> DashStep.of(explained(model, about, lines));
       case DashEvent.Logged(var about, var entries) ->
           DashStep.of(isOpen(model, about) ? model.with(model.logs().with(entries)) : model);
@@ -108,8 +108,8 @@ public final class DashUpdate {
     return new DashStep(model.with(words), calls);
   }
 
-  /// Calls somebody for the last thing that failed or was finished. What the first look at the
-  /// swarm finds is no news.
+  /// Alerts the user to the last thing that failed or finished, except when the swarm is first
+  /// loaded.
   private static DashStep withAlert(DashModel before, DashStep step) {
     var known = before.swarm().events();
     long number = known.isEmpty() ? 0 : known.getLast().number();
@@ -126,7 +126,7 @@ public final class DashUpdate {
     return new DashStep(step.model(), calls);
   }
 
-  private static DashModel said(DashModel model, String task, String text) {
+  private static DashModel withTaskLog(DashModel model, String task, String text) {
     if (!model.lastWords().containsKey(task)) {
       return model;
     }
@@ -181,7 +181,7 @@ public final class DashUpdate {
                 .isPresent());
   }
 
-  /// Logs are open exactly while they are looked at.
+  /// Logs are open exactly while they are shown.
   private static DashStep withLogs(DashStep step) {
     var here = step.model().here();
     Optional<Ref> wanted = showsLogs(step.model()) ? here.about() : Optional.empty();
@@ -280,12 +280,12 @@ public final class DashUpdate {
         lines.stream().<DashCall>map(DashCall.Run::new).toList());
   }
 
-  /// What a command printed. One line is said in the message line. More waits there for a key, and
+  /// What a command printed. One line is shown in the message line. More waits there for a key, and
   /// is opened at once only for a person who still waits for it.
   private static DashModel ran(DashModel model, DashEvent.Ran ran) {
     boolean isGood = ran.exit() == 0;
-    var said = (isGood || ran.err().isBlank() ? ran.out() : ran.err()).strip();
-    var first = said.lines().findFirst().orElse(isGood ? "done" : "no reason given");
+    var printed = (isGood || ran.err().isBlank() ? ran.out() : ran.err()).strip();
+    var first = printed.lines().findFirst().orElse(isGood ? "done" : "no reason given");
     var warning = ran.err().lines().filter(line -> line.startsWith("warning:")).findFirst();
     var all = (ran.out() + (ran.err().isBlank() ? "" : "\n" + ran.err())).strip().lines().toList();
     var output = all.size() > 1 ? new Place.Text("skep " + ran.line(), all) : Place.Text.NONE;

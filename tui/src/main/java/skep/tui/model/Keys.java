@@ -42,7 +42,7 @@ final class Keys {
     return switch (action) {
       case Action.Move move -> DashStep.of(Movement.moved(model, move));
       case Action.Go go -> DashStep.of(went(model, go));
-      case Action.Look look -> Navigation.look(model, look);
+      case Action.Inspect inspect -> Navigation.inspect(model, inspect);
       case Action.ListAct act -> list(model, act);
       case Action.Do act -> did(model, act);
     };
@@ -324,7 +324,7 @@ final class Keys {
         .findFirst();
   }
 
-  /// Opening things and looking at them closer.
+  /// Opening and inspecting objects.
   static final class Navigation {
     private Navigation() {}
 
@@ -337,7 +337,7 @@ final class Keys {
           .orElse(model);
     }
 
-    static DashStep look(DashModel model, Action.Look action) {
+    static DashStep inspect(DashModel model, Action.Inspect action) {
       var sight = model.sight();
       var chosen = Panes.chosen(sight, model.here()).or(() -> model.here().about());
       if (chosen.isEmpty()) {

@@ -11,7 +11,7 @@ import skep.tui.lists.Ref;
 /// @param about service or task; empty: none are open
 /// @param entries oldest first, a bounded number of them
 /// @param isFollowing whether the newest line is kept in sight
-/// @param isWrapped whether long lines go on below instead of being cut
+/// @param isWrapped whether long lines wrap instead of being cut
 /// @param state why no more come; empty: they do
 public record LogBook(
     Optional<Ref> about,
@@ -21,7 +21,7 @@ public record LogBook(
     String state) {
   private static final int KEPT = 5000;
 
-  /// How many of the last lines of each task a search looks at.
+  /// How many of the last lines of each task a search scans.
   public static final int SEARCHED = 2000;
 
   /// The most tasks whose logs a service's page follows without being asked.
@@ -58,7 +58,7 @@ public record LogBook(
 
   /// One line of the logs of a service or task.
   ///
-  /// @param task its name; empty for what is said of a node
+  /// @param task its name; empty for a note about a node
   /// @param node its name
   public record LogEntry(Instant time, Kind kind, String task, String node, String text) {
 

@@ -13,7 +13,7 @@ final class Movement {
   private Movement() {}
 
   /// The cursor on the object that it is shown at, so that it stays there when rows come, go or are
-  /// filtered. A list of events begins at the newest one until somebody moves in it.
+  /// filtered. A list of events begins at the newest one until the user moves in it.
   static DashModel pinned(DashModel model) {
     var here = model.here();
     boolean isTyping = model.popup() instanceof Popup.FilterPrompt;

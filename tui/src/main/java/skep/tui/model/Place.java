@@ -7,10 +7,10 @@ import skep.tui.lists.Fetched;
 import skep.tui.lists.ListState;
 import skep.tui.lists.Ref;
 
-/// A view, what it is of, and how it is being looked at.
+/// Navigation state: view, subject and display settings.
 ///
 /// @param about empty: of the whole swarm
-/// @param lists how each of the view's panes is looked at, in their order
+/// @param lists display settings of the view's panes, in order
 /// @param focus index of the pane that keys act on
 /// @param isZoomed whether only that pane is shown
 /// @param isSplit whether details of the cursor's row are shown beside the list
@@ -61,7 +61,7 @@ public record Place(
     return view.panes().stream().flatMap(pane -> pane.request(this).stream()).findFirst();
   }
 
-  /// How the pane with the focus is looked at.
+  /// Display settings of the focused pane.
   public ListState list() {
     return lists.get(focus);
   }

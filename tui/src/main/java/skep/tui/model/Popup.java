@@ -64,7 +64,7 @@ public sealed interface Popup {
     }
   }
 
-  /// Goes on only when told so: by `y`, or by typing the name.
+  /// Continues only after confirmation: by `y`, or by typing the name.
   record Confirm(ProposedAction proposal, EditLine line) implements Popup {}
 
   /// Before the dashboard is left.

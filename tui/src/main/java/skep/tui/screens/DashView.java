@@ -113,7 +113,7 @@ public final class DashView {
     }
   }
 
-  /// Before anything was heard.
+  /// Before the first response.
   static final class LoadingScreen {
     private LoadingScreen() {}
 

@@ -95,18 +95,23 @@ final class Footer {
       var command = Line.of("$ ", Style.DIM).plus(echo.command(), Style.STRONG);
       // A failure or a warning gets its room first: the hint to copy goes, then most of the
       // command.
-      int said =
+      int messageWidth =
           echo.style() == Style.BAD || echo.style() == Style.WARN
               ? DisplayWidth.of(echo.text())
               : 0;
-      if (said == 0
-          || 2 + command.width() + GAP + said + GAP + keys.width() + copy.width() <= limit) {
+      if (messageWidth == 0
+          || 2 + command.width() + GAP + messageWidth + GAP + keys.width() + copy.width()
+              <= limit) {
         keys = keys.plus(copy);
       }
       end = limit - keys.width() - GAP;
       keys.draw(frame, limit - keys.width(), y, limit);
       x =
-          command.draw(frame, x, y, Math.max(x + LEAST_COMMAND, said == 0 ? end : end - said - GAP))
+          command.draw(
+                  frame,
+                  x,
+                  y,
+                  Math.max(x + LEAST_COMMAND, messageWidth == 0 ? end : end - messageWidth - GAP))
               + GAP;
     }
     Line.of(echo.text(), echo.style()).draw(frame, x, y, end);
@@ -189,10 +194,10 @@ final class Footer {
         add(hints, model, Action.ListAct.TIME, "times");
       }
     } else {
-      add(hints, model, Action.Look.DESCRIBE, "describe");
-      add(hints, model, Action.Look.LOGS, "logs");
-      add(hints, model, Action.Look.SHELL, "shell");
-      add(hints, model, Action.Look.WHY, "why");
+      add(hints, model, Action.Inspect.DESCRIBE, "describe");
+      add(hints, model, Action.Inspect.LOGS, "logs");
+      add(hints, model, Action.Inspect.SHELL, "shell");
+      add(hints, model, Action.Inspect.WHY, "why");
       add(hints, model, Action.Do.ACTIONS, "actions");
       add(hints, model, Action.ListAct.FILTER, "filter");
     }

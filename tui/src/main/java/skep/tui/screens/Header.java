@@ -154,8 +154,8 @@ final class Header {
     return "%s term %d idx %d".formatted(leader, status.term(), status.commitIndex());
   }
 
-  /// When the newest word of the swarm is from: what the manager that answers had confirmed, or the
-  /// last that was heard of it.
+  /// When the newest word of the swarm is from: what the manager that answers had confirmed, or its
+  /// last known state.
   private static Instant asOf(DashRows sight) {
     var swarm = sight.swarm();
     return swarm.connection() instanceof DaemonConnection.Lost || swarm.isSilent(sight.now())

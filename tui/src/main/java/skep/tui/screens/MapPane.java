@@ -44,7 +44,7 @@ final class MapPane {
 
   /// A task on its node.
   ///
-  /// @param isQuiet whether nothing is to be said of it
+  /// @param isQuiet whether there is nothing to report about it
   private record Block(TaskHealth row, String mark, Style style, boolean isQuiet) {
 
     static Block of(TaskHealth row, boolean isFresh, Style ofService) {

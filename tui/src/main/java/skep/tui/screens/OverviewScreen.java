@@ -34,7 +34,7 @@ final class OverviewScreen {
 
   private static final int SAMPLES = 8;
 
-  /// Rows of a pane that are no rows of its list: its title and the headings.
+  /// Rows of a pane that are not rows of its list: its title and the headings.
   private static final int HEAD = 2;
 
   private OverviewScreen() {}
@@ -118,10 +118,10 @@ final class OverviewScreen {
 
   private static void sideBySide(Frame frame, Area area, DashModel model, DashRows sight) {
     // What the lists do not need is for events, and the other way round.
-    int said = sight.swarm().events().size() + HEAD;
-    int least = Math.clamp(said, 4, Math.clamp(area.height() / 4, 5, 12));
+    int eventRows = sight.swarm().events().size() + HEAD;
+    int least = Math.clamp(eventRows, 4, Math.clamp(area.height() / 4, 5, 12));
     int listed = Math.max(sight.services().size(), sight.nodes().size()) + HEAD + 1;
-    int events = Math.clamp((long) area.height() - listed, least, Math.max(least, said));
+    int events = Math.clamp((long) area.height() - listed, least, Math.max(least, eventRows));
     int upper = area.height() - events;
     int middle = area.width() * 55 / 100;
     var services = new Area(0, area.y(), middle + 1, upper + 1);

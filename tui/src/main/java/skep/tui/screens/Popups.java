@@ -201,7 +201,7 @@ final class Popups {
     return switch (action) {
       case Action.Move _ -> "Move";
       case Action.Go _ -> "Go";
-      case Action.Look _ -> "Look closer";
+      case Action.Inspect _ -> "Look closer";
       case Action.ListAct _ -> "Lists and texts";
       case Action.Do _ -> "Do";
     };

@@ -92,7 +92,7 @@ final class ServicePage {
 
   private static void log(Frame frame, Area area, DashModel model, DashRows rows) {
     frame.horizontal(0, area.width() - 1, area.y());
-    var key = model.keys().key(Action.Look.SERVICE_LOGS);
+    var key = model.keys().key(Action.Inspect.SERVICE_LOGS);
     var book = model.logs();
     Line.of(" Log ", Style.HEADING)
         .plus(key.isEmpty() ? "" : "(" + key + " opens it) ", Style.DIM)

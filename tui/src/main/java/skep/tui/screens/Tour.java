@@ -17,8 +17,8 @@ final class Tour {
             keys.key(Action.Go.OPEN),
             "opens what the cursor is on, %s goes back".formatted(keys.key(Action.Go.BACK))),
         line(
-            keys.key(Action.Look.WHY),
-            "says why it does not run, %s shows its log".formatted(keys.key(Action.Look.LOGS))),
+            keys.key(Action.Inspect.WHY),
+            "says why it does not run, %s shows its log".formatted(keys.key(Action.Inspect.LOGS))),
         line(keys.key(Action.Do.ACTIONS), "changes it, and asks before it does"),
         line("0-9", "all views; nodes, services, tasks, ports, map"),
         line(

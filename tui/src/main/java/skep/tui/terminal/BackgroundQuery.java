@@ -24,12 +24,12 @@ final class BackgroundQuery {
   private static final int EMPTY_READS = 3;
 
   /// @param isLight empty: the terminal does not tell
-  /// @param typed bytes that are no answer, but keys that were pressed meanwhile, one in a
+  /// @param typed bytes that are not the response, but keys that were pressed meanwhile, one in a
   ///   character
-  record Answer(Optional<Boolean> isLight, String typed) {
-    static final Answer NONE = new Answer(Optional.empty(), "");
+  record Response(Optional<Boolean> isLight, String typed) {
+    static final Response NONE = new Response(Optional.empty(), "");
 
-    static Answer of(String read) {
+    static Response of(String read) {
       var colour = COLOUR.matcher(read);
       Optional<Boolean> isLight =
           colour.find()
@@ -40,7 +40,7 @@ final class BackgroundQuery {
                       > 0.5)
               : Optional.empty();
       var rest = ATTRIBUTES.matcher(COLOUR.matcher(read).replaceAll("")).replaceAll("");
-      return new Answer(isLight, rest);
+      return new Response(isLight, rest);
     }
 
     /// `ffff`, `ff` and `f` are all of it.
@@ -51,17 +51,18 @@ final class BackgroundQuery {
 
   private BackgroundQuery() {}
 
-  /// Asks only where the answer is needed and the question does no harm.
-  static Answer answer(TerminalDevice device, Map<String, String> environment) throws IOException {
+  /// Asks only where the response is needed and the question does no harm.
+  static Response response(TerminalDevice device, Map<String, String> environment)
+      throws IOException {
     boolean isConsole = environment.getOrDefault("TERM", "").equals("linux");
     return isConsole
             || Colours.of(environment) == Colours.NONE
             || Theme.isLight(environment).isPresent()
-        ? Answer.NONE
+        ? Response.NONE
         : ask(device);
   }
 
-  private static Answer ask(TerminalDevice device) throws IOException {
+  private static Response ask(TerminalDevice device) throws IOException {
     device.raw();
     try {
       device.out().write(QUESTION.getBytes(ISO_8859_1));
@@ -74,7 +75,7 @@ final class BackgroundQuery {
         empty = count > 0 ? 0 : empty + 1;
         read.write(chunk, 0, Math.max(0, count));
       }
-      return Answer.of(read.toString(ISO_8859_1));
+      return Response.of(read.toString(ISO_8859_1));
     } finally {
       device.restore();
     }

@@ -57,10 +57,10 @@ public final class DashScreen implements AutoCloseable {
   /// Takes the terminal over, in the colours that it has.
   public static DashScreen open(TerminalDevice device, Map<String, String> environment)
       throws IOException {
-    var answer = BackgroundQuery.answer(device, environment);
-    boolean isLight = Theme.isLight(environment).or(answer::isLight).orElse(false);
+    var response = BackgroundQuery.response(device, environment);
+    boolean isLight = Theme.isLight(environment).or(response::isLight).orElse(false);
     var theme = new Theme(Colours.of(environment), isLight);
-    var screen = new DashScreen(device, environment, theme, answer.typed(), device.size());
+    var screen = new DashScreen(device, environment, theme, response.typed(), device.size());
     Runtime.getRuntime().addShutdownHook(screen.hook);
     screen.enter();
     return screen;
@@ -139,7 +139,7 @@ public final class DashScreen implements AutoCloseable {
     out.flush();
   }
 
-  /// Calls a person who looks elsewhere.
+  /// Alerts the user.
   public synchronized void alert(String text) throws IOException {
     out.write(TerminalAlert.of(text, environment).getBytes(UTF_8));
     out.flush();
@@ -152,7 +152,7 @@ public final class DashScreen implements AutoCloseable {
     out.flush();
   }
 
-  /// Gives the terminal back, stops the process, and takes the terminal again when it goes on.
+  /// Gives the terminal back, stops the process, and takes the terminal again when it is resumed.
   public void suspend() throws IOException {
     leave();
     device.suspend();
@@ -255,7 +255,7 @@ public final class DashScreen implements AutoCloseable {
   static final class KeyNames {
     private KeyNames() {}
 
-    /// Empty for what is no key: mouse, positions, the end of input.
+    /// Empty for what is not a key: mouse, positions, the end of input.
     static Optional<Key> of(KeyStroke stroke) {
       return switch (stroke.getKeyType()) {
         case Character -> Optional.of(character(stroke));

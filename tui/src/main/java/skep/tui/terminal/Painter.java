@@ -56,22 +56,23 @@ final class Painter {
   }
 
   private static boolean isSame(Frame before, Frame now, int x, int y) {
-    return before.point(x, y) == now.point(x, y) && hasLook(before, x, y, now, x, y);
+    return before.point(x, y) == now.point(x, y) && isSameAppearance(before, x, y, now, x, y);
   }
 
-  private static boolean hasLook(Frame one, int x, int y, Frame other, int otherX, int otherY) {
+  private static boolean isSameAppearance(
+      Frame one, int x, int y, Frame other, int otherX, int otherY) {
     return one.style(x, y) == other.style(otherX, otherY)
         && one.isChosen(x, y) == other.isChosen(otherX, otherY)
         && one.isFaded(x, y) == other.isFaded(otherX, otherY);
   }
 
-  /// Neighbouring cells with one look, which are written together.
+  /// Neighbouring cells with the same appearance, which are written together.
   private final class Run {
     private final Terminal terminal;
     private final Frame frame;
     private final StringBuilder text = new StringBuilder();
 
-    /// The first cell. Its look is the terminal's until the next run.
+    /// The first cell. The terminal keeps its appearance until the next run.
     private int x = -1;
 
     private int y = -1;
@@ -82,10 +83,10 @@ final class Painter {
     }
 
     void add(int column, int row) throws IOException {
-      boolean hasLook = y >= 0 && hasLook(frame, x, y, frame, column, row);
-      if (!hasLook) {
+      boolean isSameAppearance = y >= 0 && isSameAppearance(frame, x, y, frame, column, row);
+      if (!isSameAppearance) {
         end();
-        look(column, row);
+        appearance(column, row);
       }
       if (text.isEmpty()) {
         terminal.setCursorPosition(column, row);
@@ -106,16 +107,16 @@ final class Painter {
       }
     }
 
-    private void look(int column, int row) throws IOException {
-      var look =
-          palette.look(
+    private void appearance(int column, int row) throws IOException {
+      var appearance =
+          palette.appearance(
               frame.style(column, row), frame.isChosen(column, row), frame.isFaded(column, row));
       terminal.resetColorAndSGR();
-      for (var mark : look.marks()) {
+      for (var mark : appearance.marks()) {
         terminal.enableSGR(mark);
       }
-      terminal.setForegroundColor(look.front());
-      terminal.setBackgroundColor(look.back());
+      terminal.setForegroundColor(appearance.front());
+      terminal.setBackgroundColor(appearance.back());
     }
   }
 }

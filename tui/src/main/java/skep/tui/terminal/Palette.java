@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import skep.tui.cells.Style;
 
-/// Look of each style on a terminal. Text has the terminal's own background, except for blocks,
-/// alarms and the row with the cursor. `ContrastTest` holds that everything can be read.
+/// Appearance of each style on a terminal. Text has the terminal's own background, except for
+/// blocks, alarms and the row with the cursor. `ContrastTest` holds that everything can be read.
 public final class Palette {
   private static final TextColor OWN = ANSI.DEFAULT;
 
@@ -27,46 +27,49 @@ public final class Palette {
 
   /// @param front colour of the text
   /// @param back colour behind it
-  record Look(TextColor front, TextColor back, EnumSet<SGR> marks) {}
+  record Appearance(TextColor front, TextColor back, EnumSet<SGR> marks) {}
 
   /// @param isChosen whether it is where keys act
   /// @param isFaded whether it may be out of date
-  Look look(Style style, boolean isChosen, boolean isFaded) {
-    var look = theme.colours() == Colours.NONE ? plain(style) : coloured(style);
-    look = isFaded ? faded(look, style) : look;
-    return isChosen ? chosen(look) : look;
+  Appearance appearance(Style style, boolean isChosen, boolean isFaded) {
+    var appearance = theme.colours() == Colours.NONE ? plain(style) : coloured(style);
+    appearance = isFaded ? faded(appearance, style) : appearance;
+    return isChosen ? chosen(appearance) : appearance;
   }
 
-  private Look faded(Look look, Style style) {
+  private Appearance faded(Appearance appearance, Style style) {
     boolean stays =
-        !look.back().equals(OWN) || style == Style.BAD || style == Style.KEY || style == Style.LINE;
+        !appearance.back().equals(OWN)
+            || style == Style.BAD
+            || style == Style.KEY
+            || style == Style.LINE;
     return stays || theme.colours() == Colours.NONE
-        ? look
-        : new Look(coloured(Style.DIM).front(), OWN, look.marks());
+        ? appearance
+        : new Appearance(coloured(Style.DIM).front(), OWN, appearance.marks());
   }
 
   /// One colour for the whole row: several would make it a patchwork.
-  private Look chosen(Look look) {
-    var marks = EnumSet.copyOf(look.marks());
-    if (!look.back().equals(OWN)) {
-      return look;
+  private Appearance chosen(Appearance appearance) {
+    var marks = EnumSet.copyOf(appearance.marks());
+    if (!appearance.back().equals(OWN)) {
+      return appearance;
     }
     if (theme.colours() == Colours.INDEXED) {
       return theme.isLight()
-          ? new Look(BLACK, new TextColor.Indexed(153), marks)
-          : new Look(WHITE, new TextColor.Indexed(24), marks);
+          ? new Appearance(BLACK, new TextColor.Indexed(153), marks)
+          : new Appearance(WHITE, new TextColor.Indexed(24), marks);
     }
     marks.add(SGR.REVERSE);
-    return new Look(OWN, OWN, marks);
+    return new Appearance(OWN, OWN, marks);
   }
 
-  private static Look plain(Style style) {
+  private static Appearance plain(Style style) {
     return switch (style) {
-      case PLAIN, LINE, ACCENT, GOOD, DIM, BLOCK_OVER, BLOCK_WAIT -> look(OWN);
-      case STRONG, TITLE, KEY, WARN -> look(OWN, SGR.BOLD);
-      case BAD, ALARM, BLOCK_BAD -> look(OWN, SGR.BOLD, SGR.REVERSE);
-      case HEADING, INPUT -> look(OWN, SGR.UNDERLINE);
-      case MATCH -> look(OWN, SGR.BOLD, SGR.UNDERLINE);
+      case PLAIN, LINE, ACCENT, GOOD, DIM, BLOCK_OVER, BLOCK_WAIT -> appearance(OWN);
+      case STRONG, TITLE, KEY, WARN -> appearance(OWN, SGR.BOLD);
+      case BAD, ALARM, BLOCK_BAD -> appearance(OWN, SGR.BOLD, SGR.REVERSE);
+      case HEADING, INPUT -> appearance(OWN, SGR.UNDERLINE);
+      case MATCH -> appearance(OWN, SGR.BOLD, SGR.UNDERLINE);
       case BLOCK_1,
           BLOCK_2,
           BLOCK_3,
@@ -80,23 +83,23 @@ public final class Palette {
           BLOCK_11,
           BLOCK_12,
           BLOCK_REST ->
-          look(OWN, SGR.REVERSE);
+          appearance(OWN, SGR.REVERSE);
     };
   }
 
-  private Look coloured(Style style) {
+  private Appearance coloured(Style style) {
     return switch (style) {
-      case PLAIN, INPUT -> look(OWN);
-      case DIM -> look(front(ANSI.WHITE, 247, OWN, 240));
-      case STRONG -> look(OWN, SGR.BOLD);
-      case LINE -> look(front(ANSI.BLACK_BRIGHT, 240, ANSI.BLACK_BRIGHT, 250));
-      case TITLE -> look(front(ANSI.CYAN, 80, ANSI.BLUE, 23), SGR.BOLD);
-      case HEADING -> look(front(ANSI.CYAN, 73, ANSI.BLUE, 23));
-      case KEY -> look(front(ANSI.YELLOW_BRIGHT, 179, ANSI.BLUE, 25), SGR.BOLD);
-      case GOOD -> look(front(ANSI.GREEN, 114, OWN, 22));
-      case WARN -> look(front(ANSI.YELLOW_BRIGHT, 221, ANSI.MAGENTA, 94));
-      case BAD -> look(front(ANSI.RED_BRIGHT, 203, ANSI.RED, 160), SGR.BOLD);
-      case ACCENT -> look(front(ANSI.CYAN, 117, ANSI.BLUE, 25));
+      case PLAIN, INPUT -> appearance(OWN);
+      case DIM -> appearance(front(ANSI.WHITE, 247, OWN, 240));
+      case STRONG -> appearance(OWN, SGR.BOLD);
+      case LINE -> appearance(front(ANSI.BLACK_BRIGHT, 240, ANSI.BLACK_BRIGHT, 250));
+      case TITLE -> appearance(front(ANSI.CYAN, 80, ANSI.BLUE, 23), SGR.BOLD);
+      case HEADING -> appearance(front(ANSI.CYAN, 73, ANSI.BLUE, 23));
+      case KEY -> appearance(front(ANSI.YELLOW_BRIGHT, 179, ANSI.BLUE, 25), SGR.BOLD);
+      case GOOD -> appearance(front(ANSI.GREEN, 114, OWN, 22));
+      case WARN -> appearance(front(ANSI.YELLOW_BRIGHT, 221, ANSI.MAGENTA, 94));
+      case BAD -> appearance(front(ANSI.RED_BRIGHT, 203, ANSI.RED, 160), SGR.BOLD);
+      case ACCENT -> appearance(front(ANSI.CYAN, 117, ANSI.BLUE, 25));
       case ALARM, BLOCK_BAD -> block(ANSI.RED, 160, WHITE);
       case MATCH, BLOCK_WAIT -> block(ANSI.YELLOW_BRIGHT, 221, BLACK);
       case BLOCK_1 -> block(ANSI.BLUE, 67, theme.colours() == Colours.BASIC ? WHITE : BLACK);
@@ -112,7 +115,7 @@ public final class Palette {
       case BLOCK_11 -> block(ANSI.WHITE_BRIGHT, 101, BLACK);
       case BLOCK_12 -> block(ANSI.WHITE_BRIGHT, 225, BLACK);
       case BLOCK_REST -> block(ANSI.WHITE_BRIGHT, 245, BLACK);
-      case BLOCK_OVER -> look(coloured(Style.DIM).front());
+      case BLOCK_OVER -> appearance(coloured(Style.DIM).front());
     };
   }
 
@@ -125,17 +128,17 @@ public final class Palette {
     return theme.isLight() ? light : dark;
   }
 
-  private static Look look(TextColor front, SGR... marks) {
+  private static Appearance appearance(TextColor front, SGR... marks) {
     var set = EnumSet.noneOf(SGR.class);
     set.addAll(List.of(marks));
-    return new Look(front, OWN, set);
+    return new Appearance(front, OWN, set);
   }
 
-  private Look block(TextColor basic, int index, TextColor text) {
+  private Appearance block(TextColor basic, int index, TextColor text) {
     var marks = EnumSet.noneOf(SGR.class);
     return theme.colours() == Colours.INDEXED
-        ? new Look(text, new TextColor.Indexed(index), marks)
-        : new Look(text.equals(BLACK) ? ANSI.BLACK : ANSI.WHITE_BRIGHT, basic, marks);
+        ? new Appearance(text, new TextColor.Indexed(index), marks)
+        : new Appearance(text.equals(BLACK) ? ANSI.BLACK : ANSI.WHITE_BRIGHT, basic, marks);
   }
 
   /// Colours that a terminal has, and whether they stand on a light background.

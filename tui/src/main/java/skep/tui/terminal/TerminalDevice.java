@@ -23,10 +23,10 @@ public interface TerminalDevice {
   /// Its settings are again what they were before [#raw].
   void restore() throws IOException;
 
-  /// `changed` is called, on any thread, when its size may have changed, and when this process goes
-  /// on after it was stopped.
+  /// `changed` is called, on any thread, when its size may have changed, and when this process is
+  /// resumed after a stop.
   void watch(Runnable changed);
 
-  /// Stops this process, as Ctrl-Z does; comes back when it is told to go on.
+  /// Stops this process, as Ctrl-Z does; returns when it is resumed.
   void suspend() throws IOException;
 }

@@ -2,7 +2,7 @@
 /// knows Lanterna, `stty` and escape sequences.
 ///
 /// What belongs here: what is about terminals in general. What does not: what is on the screen.
-/// [skep.tui.live] and whoever opens the dashboard import it.
+/// [skep.tui.live] and the code that opens the dashboard import it.
 @NullMarked
 package skep.tui.terminal;
 

@@ -16,7 +16,7 @@ final class KeysFileTest {
   void an_action_gets_the_keys_of_its_line_and_loses_its_own() {
     var map = KeysFile.read("describe: [i, F3]   # as elsewhere\nquit: 'Q'\n").map();
 
-    assertThat(map.keys(Action.Look.DESCRIBE)).containsExactly(new Key("i"), new Key("F3"));
+    assertThat(map.keys(Action.Inspect.DESCRIBE)).containsExactly(new Key("i"), new Key("F3"));
     assertThat(map.keys(Action.Do.QUIT)).containsExactly(new Key("Q"));
     assertThat(map.action(new Key("d"))).isEmpty();
     assertThat(map.action(new Key("q"))).isEmpty();
@@ -26,12 +26,12 @@ final class KeysFileTest {
   void a_key_taken_from_a_default_is_gone_from_there() {
     var map = KeysFile.read("describe: y\n").map();
 
-    assertThat(map.action(new Key("y"))).contains(Action.Look.DESCRIBE);
+    assertThat(map.action(new Key("y"))).contains(Action.Inspect.DESCRIBE);
     assertThat(map.keys(Action.Do.COPY_COMMAND)).isEmpty();
   }
 
   @Test
-  void an_unknown_action_a_key_bound_twice_and_no_key_are_said_with_their_lines() {
+  void an_unknown_action_a_key_bound_twice_and_no_key_are_reported_with_their_lines() {
     var loaded =
         KeysFile.read(
             """

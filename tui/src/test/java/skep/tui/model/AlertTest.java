@@ -9,7 +9,7 @@ import skep.tui.cells.Area.Size;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.SwarmNews;
 
-/// Who looks elsewhere is called for what fails, and not for what the first look finds.
+/// New failures alert the user; those found at the first load do not.
 final class AlertTest {
   private final DashModel model = SampleSwarm.dashboard(new Size(80, 24));
 
@@ -23,12 +23,12 @@ final class AlertTest {
   }
 
   @Test
-  void the_first_look_calls_nobody() {
+  void the_first_load_causes_no_alert() {
     assertThat(alerts(model.with(SwarmView.UNKNOWN), model.swarm())).isEmpty();
   }
 
-  private static List<DashCall> alerts(DashModel before, SwarmView heard) {
-    return DashUpdate.update(before, new DashEvent.Heard(heard)).calls().stream()
+  private static List<DashCall> alerts(DashModel before, SwarmView after) {
+    return DashUpdate.update(before, new DashEvent.SwarmChanged(after)).calls().stream()
         .filter(DashCall.Alert.class::isInstance)
         .toList();
   }

@@ -177,7 +177,7 @@ final class NothingWritesByAccidentTest {
         "node ls > /etc/passwd",
         "!reboot status"
       })
-  void read_only_looks_at_every_command_of_a_line(String line) {
+  void read_only_checks_every_command_of_a_line(String line) {
     var locked = SampleSwarm.dashboard(SIZE);
     locked = locked.with(locked.settings().readOnly(true));
 
@@ -190,7 +190,7 @@ final class NothingWritesByAccidentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"node ls", "service why web", "events --since 10m", "node wait m1"})
-  void read_only_lets_people_look(String line) {
+  void read_only_allows_reading(String line) {
     var locked = SampleSwarm.dashboard(SIZE);
     locked = locked.with(locked.settings().readOnly(true));
 

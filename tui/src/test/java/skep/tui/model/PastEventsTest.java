@@ -16,17 +16,17 @@ import skep.view.EventLine;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView.SwarmNews;
 
-/// What is said of changes that were made before the dashboard was opened: it does not know what
-/// was before.
+/// The text for changes that were made before the dashboard was opened: it does not know what was
+/// before.
 final class PastEventsTest {
   @Test
-  void a_service_is_said_to_be_created_once() {
+  void the_creation_of_a_service_is_reported_once() {
     var model = SampleSwarm.dashboard(new Size(100, 30));
     var web = model.swarm().objects().service("s-web").orElseThrow();
     var later = web.withUpdatedAt(web.createdAt().plusSeconds(60));
 
-    assertThat(said(model, web)).isEqualTo("created");
-    assertThat(said(model, later)).isEqualTo("changed");
+    assertThat(eventText(model, web)).isEqualTo("created");
+    assertThat(eventText(model, later)).isEqualTo("changed");
   }
 
   @Test
@@ -40,13 +40,13 @@ final class PastEventsTest {
             .withUpdatedAt(ready.createdAt());
 
     var after =
-        SampleSwarm.heard(
+        SampleSwarm.withNews(
             model,
             new SwarmNews.Past(change(joined), Optional.empty()),
             new SwarmNews.Past(change(ready), Optional.of(joined)));
 
-    var said = after.swarm().events();
-    assertThat(said.subList(said.size() - 2, said.size()))
+    var events = after.swarm().events();
+    assertThat(events.subList(events.size() - 2, events.size()))
         .extracting(line -> line.subject() + " " + line.text() + " " + line.tone())
         .containsExactly("m1 joined as a manager GOOD", "m1 ready GOOD");
   }
@@ -55,9 +55,9 @@ final class PastEventsTest {
     return new ObjectChange(1, Instant.EPOCH, false, node, "");
   }
 
-  private static String said(DashModel model, Service service) {
+  private static String eventText(DashModel model, Service service) {
     var change = new ObjectChange(1, Instant.EPOCH, false, service, "");
-    var after = SampleSwarm.heard(model, new SwarmNews.Past(change, Optional.empty()));
+    var after = SampleSwarm.withNews(model, new SwarmNews.Past(change, Optional.empty()));
     return after.swarm().events().stream()
         .filter(line -> line.subject().equals("web"))
         .map(EventLine::text)

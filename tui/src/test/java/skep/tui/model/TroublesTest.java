@@ -119,7 +119,7 @@ final class TroublesTest {
         Certificate.of("c1", SampleSwarm.NOW, "shop.example.com", CertificateSource.ACME)
             .withProblem("the name leads to 192.0.2.99, not to the swarm");
     var model =
-        SampleSwarm.heard(
+        SampleSwarm.withNews(
             SwarmOfSize.of3(SMALL),
             new SwarmNews.Observed(
                 SampleSwarm.status(),
@@ -141,8 +141,8 @@ final class TroublesTest {
     var model = SampleSwarm.dashboard(SMALL);
     var failing = SampleSwarm.failing(SMALL).swarm();
 
-    var first = DashUpdate.update(model, new DashEvent.Heard(failing));
-    var again = DashUpdate.update(first.model(), new DashEvent.Heard(failing));
+    var first = DashUpdate.update(model, new DashEvent.SwarmChanged(failing));
+    var again = DashUpdate.update(first.model(), new DashEvent.SwarmChanged(failing));
 
     assertThat(first.calls())
         .containsExactly(
@@ -158,9 +158,9 @@ final class TroublesTest {
 
     assertThat(asked.calls())
         .containsExactly(new DashCall.Explain(about, List.of("service", "why", "pay")));
-    var told =
+    var notified =
         SampleSwarm.after(asked.model(), new DashEvent.Explained(about, List.of("pay: 0 of 2")));
-    assertThat(Texts.lines(told)).containsExactly("pay: 0 of 2");
+    assertThat(Texts.lines(notified)).containsExactly("pay: 0 of 2");
     var left =
         SampleSwarm.after(
             pressed(asked.model(), "Esc"), new DashEvent.Explained(about, List.of("late")));

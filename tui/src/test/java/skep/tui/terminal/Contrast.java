@@ -79,7 +79,7 @@ final class Contrast {
   }
 
   private static double of(Palette palette, Combination text, Terminal terminal) {
-    var shown = palette.look(text.style(), text.isChosen(), text.isFaded());
+    var shown = palette.appearance(text.style(), text.isChosen(), text.isFaded());
     double front = luminance(rgb(shown.front(), terminal.front(), terminal));
     double back = luminance(rgb(shown.back(), terminal.back(), terminal));
     return (Math.max(front, back) + 0.05) / (Math.min(front, back) + 0.05);

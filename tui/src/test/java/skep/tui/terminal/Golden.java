@@ -39,11 +39,11 @@ final class Golden {
         "== 16 colours\n"
             + rows(unicode, DARK)
             + "-- looks\n"
-            + looks(unicode, DARK)
+            + appearances(unicode, DARK)
             + "== 16 colours on a light background: looks\n"
-            + looks(unicode, LIGHT)
+            + appearances(unicode, LIGHT)
             + "== NO_COLOR: looks\n"
-            + looks(unicode, PLAIN)
+            + appearances(unicode, PLAIN)
             + "== ASCII\n"
             + rows(plain, PLAIN);
     assertThat(rows(unicode, PLAIN)).isEqualTo(rows(unicode, DARK));
@@ -81,8 +81,8 @@ final class Golden {
     return text.toString();
   }
 
-  /// `row: from-to look`, for everything that does not look like plain text.
-  private static String looks(Frame frame, Theme theme) {
+  /// `row: from-to appearance`, for everything that does not look like plain text.
+  private static String appearances(Frame frame, Theme theme) {
     var terminal = shown(frame, theme);
     var text = new StringBuilder();
     for (int y = 0; y < frame.size().height(); y++) {
@@ -90,13 +90,13 @@ final class Golden {
       int from = 0;
       var before = "";
       for (int x = 0; x <= frame.size().width(); x++) {
-        var look = x == frame.size().width() ? "" : look(terminal.getCharacter(x, y));
-        if (!look.equals(before)) {
+        var appearance = x == frame.size().width() ? "" : appearance(terminal.getCharacter(x, y));
+        if (!appearance.equals(before)) {
           if (!before.isEmpty()) {
             row.append(" %d-%d %s".formatted(from, x - 1, before));
           }
           from = x;
-          before = look;
+          before = appearance;
         }
       }
       if (!row.isEmpty()) {
@@ -106,21 +106,25 @@ final class Golden {
     return text.toString();
   }
 
-  private static String look(TextCharacter character) {
-    var look = new StringBuilder();
+  private static String appearance(TextCharacter character) {
+    var appearance = new StringBuilder();
     if (character.getForegroundColor() != TextColor.ANSI.DEFAULT) {
-      look.append(character.getForegroundColor().toString().toLowerCase(Locale.ROOT));
+      appearance.append(character.getForegroundColor().toString().toLowerCase(Locale.ROOT));
     }
     if (character.getBackgroundColor() != TextColor.ANSI.DEFAULT) {
-      look.append("/").append(character.getBackgroundColor().toString().toLowerCase(Locale.ROOT));
+      appearance
+          .append("/")
+          .append(character.getBackgroundColor().toString().toLowerCase(Locale.ROOT));
     }
     for (var mark : SGR.values()) {
       if (character.getModifiers().contains(mark)) {
-        look.append("+").append(mark.name().toLowerCase(Locale.ROOT).charAt(0));
+        appearance.append("+").append(mark.name().toLowerCase(Locale.ROOT).charAt(0));
       }
     }
     // Lines of boxes are everywhere and always the same.
-    return look.toString().equals("black_bright") && isLine(character) ? "" : look.toString();
+    return appearance.toString().equals("black_bright") && isLine(character)
+        ? ""
+        : appearance.toString();
   }
 
   private static boolean isLine(TextCharacter character) {

@@ -129,7 +129,7 @@ final class ListScreensTest {
     var full = SampleSwarm.dashboard(SMALL);
     var live = new DaemonConnection.Live("m1", Duration.ZERO, "");
     var model =
-        SampleSwarm.heard(
+        SampleSwarm.withNews(
             DashModel.start(SMALL, full.keys(), full.settings(), SampleSwarm.NOW),
             new SwarmNews.Observed(SampleSwarm.status(), List.of(), List.of(), List.of(), live));
 
@@ -171,7 +171,7 @@ final class ListScreensTest {
           new SwarmNews.Observed(SampleSwarm.status(), List.of(), List.of(), List.of(), live);
       var step =
           DashUpdate.update(
-              model, new DashEvent.Heard(model.swarm().after(List.of(news), model.now())));
+              model, new DashEvent.SwarmChanged(model.swarm().after(List.of(news), model.now())));
 
       assertThat(step.calls().contains(new DashCall.Redraw())).isEqualTo(via.equals("m3"));
     }

@@ -49,13 +49,13 @@ class RehearsalScreenTest {
 
   @Test
   void no_result_is_shown_after_an_error_or_for_another_question() {
-    var answer = Fetched.of(FAILURE, report(SERVICES));
-    var page = polled(opened("2 Down Down", "Enter", FAILURE), answer);
+    var response = Fetched.of(FAILURE, report(SERVICES));
+    var page = polled(opened("2 Down Down", "Enter", FAILURE), response);
 
     assertThat(page.fetched().rehearsal()).isPresent();
     assertThat(polled(page, Fetched.failed(FAILURE, "no manager")).fetched().rehearsal()).isEmpty();
     assertThat(pressed(page, "Esc Enter").fetched().rehearsal()).isEmpty();
-    assertThat(polled(pressed(page, "Esc a d"), answer).fetched().rehearsal()).isEmpty();
+    assertThat(polled(pressed(page, "Esc a d"), response).fetched().rehearsal()).isEmpty();
   }
 
   private static DashModel opened(String keys, String last, Rehearse expected) {

@@ -65,7 +65,7 @@ final class RouteScreenTest {
 
   private static DashModel shown(Size size) {
     var model =
-        SampleSwarm.heard(
+        SampleSwarm.withNews(
             SampleSwarm.dashboard(size),
             new SwarmNews.Observed(
                 SampleSwarm.status(),

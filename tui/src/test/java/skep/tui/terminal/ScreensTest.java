@@ -124,7 +124,7 @@ final class ScreensTest {
             3,
             SampleSwarm.NOW,
             SampleSwarm.NOW.plusSeconds(16));
-    var model = SampleSwarm.heard(SampleSwarm.dashboard(size), new SwarmNews.Disconnected(lost));
+    var model = SampleSwarm.withNews(SampleSwarm.dashboard(size), new SwarmNews.Disconnected(lost));
 
     model = SampleSwarm.after(model, new DashEvent.Ticked(SampleSwarm.NOW.plusSeconds(12)));
 
@@ -163,7 +163,7 @@ final class ScreensTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
-  void nothing_was_heard_yet(Size size) {
+  void before_the_first_response(Size size) {
     var full = SampleSwarm.dashboard(size);
     var model = DashModel.start(size, full.keys(), full.settings(), SampleSwarm.NOW);
     var lost =
@@ -174,7 +174,8 @@ final class ScreensTest {
             SampleSwarm.NOW,
             SampleSwarm.NOW.plus(Duration.ofSeconds(2)));
 
-    Golden.check(name("opening", size), SampleSwarm.heard(model, new SwarmNews.Disconnected(lost)));
+    Golden.check(
+        name("opening", size), SampleSwarm.withNews(model, new SwarmNews.Disconnected(lost)));
   }
 
   @ParameterizedTest

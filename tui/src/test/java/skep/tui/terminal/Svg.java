@@ -84,28 +84,29 @@ final class Svg {
     int x = 0;
     while (x < frame.size().width()) {
       int from = x;
-      var look = look(frame, x, y);
+      var appearance = appearance(frame, x, y);
       var text = new StringBuilder();
-      while (x < frame.size().width() && look(frame, x, y).equals(look)) {
+      while (x < frame.size().width() && appearance(frame, x, y).equals(appearance)) {
         int point = frame.point(x, y);
         if (point != Frame.RIGHT_HALF) {
           text.appendCodePoint(point);
         }
         x++;
       }
-      piece(svg, from, x - from, y, text.toString(), look);
+      piece(svg, from, x - from, y, text.toString(), appearance);
     }
   }
 
-  private record Look(String front, String back, boolean isBold) {}
+  private record Appearance(String front, String back, boolean isBold) {}
 
-  private void piece(StringBuilder svg, int x, int cells, int y, String text, Look look) {
+  private void piece(
+      StringBuilder svg, int x, int cells, int y, String text, Appearance appearance) {
     int left = 8 + x * CELL;
     int top = 8 + y * ROW;
-    if (!look.back().equals(back)) {
+    if (!appearance.back().equals(back)) {
       svg.append(
           "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>%n"
-              .formatted(left, top, cells * CELL, ROW, look.back()));
+              .formatted(left, top, cells * CELL, ROW, appearance.back()));
     }
     if (text.isBlank()) {
       return;
@@ -116,22 +117,22 @@ final class Svg {
             .formatted(
                 left,
                 top + 13,
-                look.front(),
-                look.isBold() ? " font-weight=\"bold\"" : "",
+                appearance.front(),
+                appearance.isBold() ? " font-weight=\"bold\"" : "",
                 DisplayWidth.of(text) * CELL,
                 escaped));
   }
 
-  private Look look(Frame frame, int x, int y) {
+  private Appearance appearance(Frame frame, int x, int y) {
     var palette = new Palette(new Theme(Colours.INDEXED, isLight));
     Style style = frame.style(x, y);
-    var look = palette.look(style, frame.isChosen(x, y), frame.isFaded(x, y));
-    var text = colour(look.front(), front);
-    var ground = colour(look.back(), back);
-    boolean isBold = look.marks().contains(SGR.BOLD);
-    return look.marks().contains(SGR.REVERSE)
-        ? new Look(ground, text, isBold)
-        : new Look(text, ground, isBold);
+    var appearance = palette.appearance(style, frame.isChosen(x, y), frame.isFaded(x, y));
+    var text = colour(appearance.front(), front);
+    var ground = colour(appearance.back(), back);
+    boolean isBold = appearance.marks().contains(SGR.BOLD);
+    return appearance.marks().contains(SGR.REVERSE)
+        ? new Appearance(ground, text, isBold)
+        : new Appearance(text, ground, isBold);
   }
 
   private static String colour(TextColor colour, String own) {

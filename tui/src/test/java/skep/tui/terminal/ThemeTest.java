@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.tui.terminal.BackgroundQuery.Answer;
+import skep.tui.terminal.BackgroundQuery.Response;
 import skep.tui.terminal.Palette.Theme;
 
 /// Whether a terminal's background is light.
@@ -45,17 +45,17 @@ final class ThemeTest {
           rgb:0/0/0,          false
           """)
   void a_terminal_answers(String colour, boolean isLight) {
-    var answer = Answer.of("\u001b]11;" + colour + "\u001b\\\u001b[?62;4c");
+    var response = Response.of("\u001b]11;" + colour + "\u001b\\\u001b[?62;4c");
 
-    assertThat(answer.isLight()).contains(isLight);
-    assertThat(answer.typed()).isEmpty();
+    assertThat(response.isLight()).contains(isLight);
+    assertThat(response.typed()).isEmpty();
   }
 
   @Test
   void keys_that_are_typed_meanwhile_are_kept() {
-    var answer = Answer.of("j\u001b[?62;4cq");
+    var response = Response.of("j\u001b[?62;4cq");
 
-    assertThat(answer.isLight()).isEqualTo(Optional.empty());
-    assertThat(answer.typed()).isEqualTo("jq");
+    assertThat(response.isLight()).isEqualTo(Optional.empty());
+    assertThat(response.typed()).isEqualTo("jq");
   }
 }

@@ -77,7 +77,7 @@ final class VolumeScreenTest {
 
   private static DashModel after(SwarmData data, String keys) {
     var model =
-        SampleSwarm.heard(SampleSwarm.dashboard(new Size(80, 24)), new SwarmNews.DataRead(data));
+        SampleSwarm.withNews(SampleSwarm.dashboard(new Size(80, 24)), new SwarmNews.DataRead(data));
     for (var key : keys.split(" ", -1)) {
       model = SampleSwarm.after(model, new DashEvent.Pressed(new Key(key)));
     }

@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Let's Encrypt's authority for tests, on host 1 of three. In its DNS all names lead to one node.
-/// Each host has the authority's root in `/tmp/root.pem`.
-record LabAuthority(Skep skep) {
+/// Let's Encrypt's CA for tests, on host 1 of three. In its DNS all names lead to one node. Each
+/// host has the CA's root in `/tmp/root.pem`.
+record LabCa(Skep skep) {
   static final int PORT = 14_000;
 
   /// @param node the host to which names lead
-  /// @param life of certificates
+  /// @param validity of certificates
   /// @param names that the hosts resolve, too
-  static LabAuthority start(Skep skep, int node, Duration life, List<String> names) {
+  static LabCa start(Skep skep, int node, Duration validity, List<String> names) {
     assumeTrue(Files.exists(Path.of("/usr/bin/pebble")), "apt install pebble");
     var address = skep.host(node).address();
     var config =
@@ -25,7 +25,7 @@ record LabAuthority(Skep skep) {
           "tlsPort": 443, "ocspResponderURL": "", "externalAccountBindingRequired": false,
           "certificateValidityPeriod": %d}}
         """
-            .formatted(PORT, life.toSeconds());
+            .formatted(PORT, validity.toSeconds());
     skep.shell(
             1,
             """
@@ -52,10 +52,10 @@ record LabAuthority(Skep skep) {
               skep.shell(host, "curl -sfk https://acme.test:15000/roots/0 >/tmp/root.pem").exit()
                   == 0);
     }
-    return new LabAuthority(skep);
+    return new LabCa(skep);
   }
 
-  /// Makes it the swarm's authority.
+  /// Makes it the swarm's CA.
   ///
   /// @param port {@link #PORT}, or that of a proxy for it
   void useAt(int port) {
@@ -63,7 +63,7 @@ record LabAuthority(Skep skep) {
     skep.ok(1, "swarm", "update", "--acme-url", url, "--acme-ca", "/tmp/pebble.pem");
   }
 
-  /// What a client that trusts the authority gets from a node.
+  /// What a client that trusts the CA gets from a node.
   Result https(int host, String name) {
     return skep.shell(
         1,

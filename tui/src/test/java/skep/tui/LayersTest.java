@@ -11,15 +11,15 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/// The dashboard's floors: what decides and draws is pure, Lanterna is behind the terminal, nobody
+/// The dashboard's layers: what decides and draws is pure, Lanterna is behind the terminal, nobody
 /// knows the shell or the inside of a daemon.
-final class FloorsTest {
+final class LayersTest {
   private static final String[] PURE = {
     "skep.tui.cells", "skep.tui.lists", "skep.tui.keys", "skep.tui.model", "skep.tui.screens"
   };
 
   private static final String TESTS =
-      FloorsTest.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+      LayersTest.class.getProtectionDomain().getCodeSource().getLocation().getPath();
 
   private static final JavaClasses CLASSES =
       new ClassFileImporter()

@@ -14,9 +14,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/// The floors of this module: it knows hosts and nothing of clusters, one package knows SSH, and
-/// what is to be done is decided without looking.
-class BootstrapFloorsTest {
+/// The layers of this module: it knows hosts and nothing of clusters, one package knows SSH, and
+/// plans are made without input or output.
+class BootstrapLayersTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -26,7 +26,7 @@ class BootstrapFloorsTest {
   private static final String[] PURE = {"skep.bootstrap.inventory", "skep.bootstrap.plan"};
 
   @Test
-  void floors_depend_only_on_lower_floors() {
+  void layers_depend_only_on_lower_layers() {
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()
         .layer("ssh")
@@ -51,7 +51,7 @@ class BootstrapFloorsTest {
   }
 
   @Test
-  void every_class_is_on_a_floor_and_packages_have_no_cycles() {
+  void every_class_is_in_a_layer_and_packages_have_no_cycles() {
     classes()
         .that()
         .resideOutsideOfPackage("skep.bootstrap")
