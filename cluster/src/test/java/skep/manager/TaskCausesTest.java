@@ -2,6 +2,7 @@ package skep.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.api.json.DockerJson;
@@ -102,6 +103,22 @@ class TaskCausesTest {
     report(TaskReason.of(Kind.EXITED, "reworded").in(running.withState(TaskState.FAILED)));
     assertThat(data.world.state().task(id).flatMap(task -> task.status().storedCause()))
         .isEqualTo(Optional.of(TaskCause.of(Kind.EXITED)));
+  }
+
+  /// Every pass of a `World` is repeated with other wording, and must decide the same.
+  @Test
+  void an_update_that_waits_for_a_volume_stops_no_second_replica_whatever_the_wording() {
+    for (var node : List.of("n1", "n2")) {
+      data.disk(node).put("d1", DataWorld.UNMARKED);
+      data.disk(node).put("d2", DataWorld.UNMARKED);
+    }
+    data.deploy(DataWorld.spec("app", 2));
+    data.deploy(DataWorld.spec("app", 2, "d{{.Task.Slot}}"));
+    data.run();
+
+    assertThat(data.live("app"))
+        .extracting(task -> task.state() + " " + task.status().cause().kind())
+        .containsExactlyInAnyOrder("PENDING VOLUME_BLOCKED", "RUNNING NONE");
   }
 
   @Test
