@@ -106,7 +106,8 @@ public record VolumeBackup(
 
   /// A backup in progress.
   ///
-  /// @param isPlanned whether it follows the stored plan; retention removes only such backups
+  /// @param isPlanned whether it follows the stored plan; on request, without schedule and
+  ///   retention
   /// @param step what the node is doing, for people
   @Json
   @RecordBuilder

@@ -167,6 +167,21 @@ class BackupPlansTest {
   }
 
   @Test
+  void only_a_scheduled_run_applies_retention() {
+    var options = new TreeMap<>(HOURLY);
+    options.put("keep", "daily=7");
+    ask("data", new BackupChange.StorePlan(options));
+
+    ask("data", new BackupChange.StartRun(new TreeMap<>()));
+    assertThat(run("data").plan().keep()).isEmpty();
+    assertThat(run("data").plan().schedule()).isEmpty();
+    succeed("data");
+
+    passUntil(next("data"));
+    assertThat(run("data").plan().keep()).isEqualTo(Map.of("daily", "7"));
+  }
+
+  @Test
   void a_backup_fails_with_its_node_and_missed_times_give_one_run_when_it_is_back() {
     schedule("data");
     passUntil(next("data"));

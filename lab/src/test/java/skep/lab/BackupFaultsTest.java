@@ -77,7 +77,7 @@ final class BackupFaultsTest {
     long before = swarm.postgresRows();
     // Once in this hour, in the next minute that is at least 5 s away.
     var minute = "\"$(date -d '+65 seconds' +%-M) * * * *\"";
-    swarm.typed("volume backup pgdata --keep last=2 --schedule " + minute + " " + sftp(swarm)).ok();
+    swarm.typed("volume backup pgdata --keep last=1 --schedule " + minute + " " + sftp(swarm)).ok();
     awaitOnHome(swarm, "pgrep -f '^[^ ]*restic .*unlock' >/dev/null");
     assertThat(swarm.sh(2, "cat /proc/*/cmdline 2>/dev/null | tr '\\0' ' '").stdout())
         .doesNotContain(BackupSwarm.PASSWORD);
@@ -103,8 +103,18 @@ final class BackupFaultsTest {
     swarm.startPgbench();
 
     swarm.typed("volume backup pgdata").ok();
-    swarm.typed("volume backup pgdata").ok();
-    assertThat(snapshots(swarm)).as("retention").hasSize(2);
+    var earlier = snapshots(swarm);
+    assertThat(earlier).as("a backup on request removes nothing").hasSize(2);
+    swarm.typed("volume backup pgdata --keep last=1 --schedule " + minute + " " + sftp(swarm)).ok();
+    Await.within(
+        TIMEOUT,
+        "retention has removed the first scheduled snapshot",
+        () -> !swarm.sh(3, "skep volume snapshots -q pgdata").ok().contains(earlier.getFirst()));
+    Await.within(
+        TIMEOUT,
+        "the backup has ended",
+        () -> !swarm.typed("volume inspect --pretty pgdata").ok().contains("one began"));
+    assertThat(snapshots(swarm)).hasSize(2).contains(earlier.getLast());
     assertThat(swarm.typed("doctor").stdout()).doesNotContain("the backup of volume");
     swarm.sh(3, LIST + "check").ok();
     var plain = "restore latest --target /var/tmp/plain && cat /var/tmp/plain/pgdata/PG_VERSION";

@@ -122,7 +122,8 @@ final class Restic {
     if (!run.plan().command().isEmpty()) {
       words.add("--tag=" + DUMP_TAG);
     }
-    if (run.isPlanned()) {
+    // Retention keeps the last snapshot of a day. One on request must not take that place.
+    if (run.isPlanned() && run.plan().schedule().isPresent()) {
       words.add("--tag=" + PLAN_TAG + order.volume());
     }
     words.add(".");

@@ -3,6 +3,7 @@ package skep.manager.requests;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.data.volumes.BackupLabels;
@@ -158,7 +159,9 @@ public final class BackupRequests {
           "volume %s has no backup plan".formatted(backup.id()),
           "name a FILE, or a repository with --repo");
     }
-    var run = runs.run(backup.id(), plan.get(), options.isEmpty());
+    // A backup on request often follows an accident, so it must not cost a snapshot.
+    var once = plan.get().withSchedule(Optional.empty()).withKeep(new TreeMap<>());
+    var run = runs.run(backup.id(), once, options.isEmpty());
     for (var other : draft.state().all(VolumeBackup.KIND).values()) {
       if (other
           .run()

@@ -286,6 +286,20 @@ class NodeBackupsTest {
 
   @Test
   @Tag("slow")
+  void a_run_of_the_plan_on_request_displaces_no_scheduled_snapshot() throws Exception {
+    var plan = Map.of("schedule", "@daily", "keep", "last=2");
+    var good = run(order("first", "swarm", plan));
+    var once = order("requested", "swarm", Map.of()).run().withIsPlanned(true);
+    var requested = run(new BackupOrder("data", once, access("hush"), "swarm", false));
+    var next = run(order("next", "swarm", plan));
+
+    assertThat(snapshots())
+        .extracting(each -> BackupSnapshot.shortId(each.id()))
+        .containsExactlyInAnyOrder(good.snapshot(), requested.snapshot(), next.snapshot());
+  }
+
+  @Test
+  @Tag("slow")
   void only_a_good_dump_becomes_a_snapshot() throws Exception {
     var failed = run(order("first", "swarm", Map.of("command", "echo half; exit 3")));
     var slow = run(order("slow", "swarm", Map.of("command", "exec sleep 600", "timeout", "8s")));
