@@ -20,10 +20,10 @@ import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.VolumeBackups;
-import skep.client.VolumeBackups.BackupManifest;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.client.VolumeChanges.InstallOrder;
+import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.VolumeInfo.CopyRole;
@@ -119,7 +119,7 @@ final class VolumeRestore {
       sources = manifest.map(it -> sources(it.volumes())).orElse(new TreeMap<>(Map.of(volume, "")));
       client.stored();
       node = target(new TreeMap<>(), false);
-      confirm(node, sources, manifest.map(BackupManifest::takenAt));
+      confirm(node, sources, manifest.map(it -> time(it.takenAt())));
       var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
       try (var stream = context.api().transfer(request)) {
         stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
@@ -168,7 +168,7 @@ final class VolumeRestore {
           "write it to a file or a pipe with --output FILE|-");
     }
     var sources = sources(snapshot.volumes());
-    confirm(node, sources, Optional.of(snapshot.takenAt()));
+    confirm(node, sources, Optional.of(describe(snapshot)));
     String copy;
     try (var stream = client.open(VolumeBackups.RESTORE, node, options)) {
       stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources)));
@@ -197,7 +197,7 @@ final class VolumeRestore {
     } catch (IOException e) {
       throw BackupClient.failed("cannot read snapshot " + id, e, "");
     }
-    context.warn("wrote the dump of " + time(snapshot.takenAt()));
+    context.warn("wrote the dump of " + describe(snapshot));
     return Exit.OK;
   }
 
@@ -207,24 +207,19 @@ final class VolumeRestore {
   }
 
   private BackupSnapshot snapshot(Node node, SortedMap<String, String> options) {
-    var id = arguments.text("--snapshot");
-    boolean isNewest = !arguments.has("--snapshot") || id.equals("latest");
-    var found =
-        client.snapshots(node, options).stream()
-            .filter(each -> each.volumes().contains(source()))
-            .filter(each -> isNewest || (!id.isEmpty() && each.id().startsWith(id)))
-            .toList();
-    if (found.isEmpty() || (!isNewest && found.size() > 1)) {
-      throw new UserError(
-          Exit.NOT_FOUND,
-          "the repository has %s of volume %s%s"
-              .formatted(
-                  found.isEmpty() ? "no snapshot" : "several snapshots",
-                  source(),
-                  isNewest ? "" : " whose ID begins with \"" + id + "\""),
-          "see `skep volume snapshots --all %s`".formatted(source()));
-    }
-    return found.getLast();
+    var wanted = Optional.of(arguments.text("--snapshot")).filter(_ -> arguments.has("--snapshot"));
+    return new SnapshotChoice(source(), context.console(), this::describe)
+        .among(client.snapshots(node, options), wanted);
+  }
+
+  private String describe(BackupSnapshot snapshot) {
+    boolean isOwn = context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm());
+    return "%s, made by %s"
+        .formatted(
+            time(snapshot.takenAt()),
+            isOwn
+                ? "this swarm"
+                : "another swarm (%s)".formatted(BackupSnapshot.shortId(snapshot.swarm())));
   }
 
   /// By the name of each volume to restore: its name in the backup.
@@ -263,14 +258,14 @@ final class VolumeRestore {
   }
 
   /// A restore that replaces nothing does not ask.
-  private void confirm(Node node, SortedMap<String, String> sources, Optional<Instant> takenAt) {
+  private void confirm(Node node, SortedMap<String, String> sources, Optional<String> origin) {
     context.warn(
         "Restoring %s on %s from %s."
             .formatted(
                 String.join(", ", sources.keySet()),
                 node.name(),
-                takenAt
-                    .map(at -> "the backup of " + time(at))
+                origin
+                    .map(text -> "the backup of " + text)
                     .orElse("an archive without a checksum")));
     var replaced =
         new VolumeClient(context)
