@@ -71,7 +71,7 @@ public final class BackupFile {
     }
   }
 
-  /// @throws BackupException when the file is no backup, is damaged, or was sealed with another
+  /// @throws BackupException when the file is not a backup, is damaged, or was sealed with another
   ///   secret
   public static Backup open(byte[] file, BackupSecret secret) throws BackupException {
     refuseForeign(file);

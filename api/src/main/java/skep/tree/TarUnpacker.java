@@ -108,7 +108,7 @@ public final class TarUnpacker implements AutoCloseable {
 
   /// Never follows a link in the target.
   ///
-  /// @param isMoving false: only looks for conflicts
+  /// @param isMoving false: only checks for conflicts
   private static void merge(Path from, Path to, boolean isMoving) throws IOException {
     boolean isDirectory = Files.isDirectory(from, NOFOLLOW_LINKS);
     boolean exists = Files.exists(to, NOFOLLOW_LINKS);

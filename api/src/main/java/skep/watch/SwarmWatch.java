@@ -33,11 +33,11 @@ import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
 
 /// Watcher that keeps a [SwarmView] up to date. It reads all objects, follows the daemon's stream
-/// of changes, and polls what causes no events. Without an answer it retries after growing pauses.
+/// of changes, and polls what causes no events. Without a response it retries after growing pauses.
 /// One thread sends the requests, another one calls the listener.
 public final class SwarmWatch implements AutoCloseable {
   private static final Duration SAMPLE = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
@@ -69,7 +69,7 @@ public final class SwarmWatch implements AutoCloseable {
   private final Thread telling;
   private int failures;
   private boolean hasPast;
-  private Instant heard = Instant.EPOCH;
+  private Instant lastResponse = Instant.EPOCH;
 
   /// Reason for waking the thread that sends the requests.
   ///
@@ -81,7 +81,7 @@ public final class SwarmWatch implements AutoCloseable {
   }
 
   private SwarmWatch(ApiClient client, boolean isDetailed, Consumer<SwarmView> listener) {
-    this.client = client.withTimeout(PATIENCE);
+    this.client = client.withTimeout(REQUEST_TIMEOUT);
     this.volumePoller = new VolumePoller(this.client, isDetailed);
     this.isDetailed = isDetailed;
     this.listener = listener;
@@ -119,7 +119,7 @@ public final class SwarmWatch implements AutoCloseable {
     return ModelJson.read(SwarmStatus.class, client.get("/skep/status").body());
   }
 
-  /// All objects that users may see, with the revision of the oldest answer: changes in between
+  /// All objects that users may see, with the revision of the oldest response: changes in between
   /// arrive again, which does no harm.
   public static SwarmObjects objects(ApiClient client) {
     var objects = new ArrayList<ClusterObject>();
@@ -127,12 +127,12 @@ public final class SwarmWatch implements AutoCloseable {
     for (var kind : ObjectKind.all()) {
       if (kind.isReadable()) {
         // `/networks` is in Docker's own form, without versions.
-        var answer = client.get(kind.equals(Network.KIND) ? "/skep/networks" : kind.path());
+        var response = client.get(kind.equals(Network.KIND) ? "/skep/networks" : kind.path());
         // Tasks are the last kind.
         var known = SwarmObjects.of(revision, objects);
-        objects.addAll(ModelJson.readList(kind.type(), answer.bytes(), known::sharing));
+        objects.addAll(ModelJson.readList(kind.type(), response.bytes(), known::sharing));
         revision =
-            Math.min(revision, answer.header("Skep-Revision").map(Long::parseLong).orElse(1L));
+            Math.min(revision, response.header("Skep-Revision").map(Long::parseLong).orElse(1L));
       }
     }
     objects.addAll(volumes(client));
@@ -162,7 +162,7 @@ public final class SwarmWatch implements AutoCloseable {
     var view = SwarmView.UNKNOWN;
     try {
       while (true) {
-        var heardNow = new ArrayList<SwarmNews>();
+        var batch = new ArrayList<SwarmNews>();
         var first = news.poll(SAMPLE.toMillis(), TimeUnit.MILLISECONDS);
         if (first == null) {
           if (view.isSilent(Instant.now())) {
@@ -170,9 +170,9 @@ public final class SwarmWatch implements AutoCloseable {
           }
           continue;
         }
-        heardNow.add(first);
-        news.drainTo(heardNow, AT_ONCE);
-        view = view.after(heardNow, Instant.now());
+        batch.add(first);
+        news.drainTo(batch, AT_ONCE);
+        view = view.after(batch, Instant.now());
         listener.accept(view);
         Thread.sleep(PACE);
       }
@@ -259,7 +259,7 @@ public final class SwarmWatch implements AutoCloseable {
             ofLeader(RouteInfo.class, "/skep/routes", status),
             ofLeader(NetworkProblem.class, "/skep/networks/problems", status),
             new DaemonConnection.Live(via, latency, withheld)));
-    heard = Instant.now();
+    lastResponse = Instant.now();
   }
 
   /// What only the leader knows: counters of ports, problems of networks.
@@ -302,7 +302,7 @@ public final class SwarmWatch implements AutoCloseable {
     failures++;
     var length = Backoff.delay(FIRST_PAUSE, LONGEST_PAUSE, failures - 1);
     var now = Instant.now();
-    var since = heard.equals(Instant.EPOCH) ? now : heard;
+    var since = lastResponse.equals(Instant.EPOCH) ? now : lastResponse;
     news.put(
         new SwarmNews.Disconnected(
             new DaemonConnection.Lost(why, isAnswered, failures, since, now.plus(length))));

@@ -91,9 +91,9 @@ final class TraefikTest {
   private static Map<String, List<String>> responses(Skep skep, int host) throws IOException {
     var responses = new LinkedHashMap<String, List<String>>();
     for (var request : Files.readAllLines(FILES.resolve("traefik-requests.txt"))) {
-      var answer = response(skep, host, request);
-      assertThat(answer).as(request).isNotEmpty();
-      responses.put(request, answer);
+      var response = response(skep, host, request);
+      assertThat(response).as(request).isNotEmpty();
+      responses.put(request, response);
     }
     return responses;
   }

@@ -87,7 +87,7 @@ final class SharedToolsTest {
   private static List<String> sourcesWith(String regex) throws IOException {
     var pattern = Pattern.compile(regex);
     var names = new ArrayList<String>();
-    for (var file : ShellFloorsTest.sources()) {
+    for (var file : ShellLayersTest.sources()) {
       if (pattern.matcher(Files.readString(file)).find()) {
         names.add(file.getFileName().toString());
       }

@@ -20,12 +20,12 @@ import skep.model.CertificateChoice;
 import skep.model.RouteSpec;
 import skep.pem.CaException;
 
-/// The certificates by which this node serves HTTPS, and its answers for certificate authorities. A
-/// change takes effect with the next connection. Thread-safe.
+/// The certificates by which this node serves HTTPS, and its responses for CAs. A change takes
+/// effect with the next connection. Thread-safe.
 public final class HostCertificates {
   private static final System.Logger LOG = System.getLogger(HostCertificates.class.getName());
 
-  /// Under this path an authority asks for proof that a host is ours (RFC 8555).
+  /// Under this path a CA asks for proof that a host is ours (RFC 8555).
   private static final String ACME_PATH = "/.well-known/acme-challenge/";
 
   /// Under this path the leader asks whether a host leads to the swarm.
@@ -161,7 +161,7 @@ public final class HostCertificates {
     return library().accept(usable.loaded(library()), PROTOCOLS, hello.isVersion13());
   }
 
-  /// Made for this connection: an authority asks a few times in all.
+  /// Made for this connection: a CA asks a few times in all.
   private TlsCertificate proofOf(String host) throws TlsException {
     for (var challenge : known.challenges()) {
       if (challenge.type().equals(Challenge.ALPN) && challenge.host().equals(host)) {

@@ -35,7 +35,7 @@ final class KeptConnection {
   private static final int SOCKET_BYTES_MAX = 107;
 
   private static final int OPENING_SECONDS = 20;
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Context context;
   private final Path directory;
@@ -58,7 +58,7 @@ final class KeptConnection {
         return Optional.empty();
       }
       var dialer = DaemonDialer.unix(socket);
-      var info = ApiClient.over("", "", dialer).withTimeout(PATIENCE).get("/info").body();
+      var info = ApiClient.over("", "", dialer).withTimeout(PROBE_TIMEOUT).get("/info").body();
       var state = JsonText.read(info).at("Swarm.LocalNodeState").text();
       return Optional.of(dialer).filter(_ -> state.equals("active"));
     } catch (ApiException | UnreachableException | IOException _) {
@@ -76,13 +76,13 @@ final class KeptConnection {
       boolean isDone = process.waitFor(OPENING_SECONDS, TimeUnit.SECONDS);
       if (!isDone || process.exitValue() != 0) {
         process.destroy();
-        var said = Files.readString(errors, UTF_8).strip();
+        var stderr = Files.readString(errors, UTF_8).strip();
         throw new UserError(
             Exit.UNREACHABLE,
             "ssh cannot keep a connection to %s: %s"
                 .formatted(
                     context.managers().getFirst().url(),
-                    said.isEmpty() ? "no answer within " + OPENING_SECONDS + " s" : said),
+                    stderr.isEmpty() ? "no answer within " + OPENING_SECONDS + " s" : stderr),
             "it has to log in without a question; or leave --keep-connection out");
       }
     } catch (InterruptedException e) {
@@ -98,7 +98,7 @@ final class KeptConnection {
     try {
       start(Redirect.DISCARD);
     } catch (IOException _) {
-      // no ssh, or no directory: `context create` has told
+      // no ssh, or no directory: `context create` has reported it
     }
   }
 

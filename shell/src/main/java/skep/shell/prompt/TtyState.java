@@ -10,7 +10,7 @@ import skep.base.Subprocess;
 /// The terminal's settings as they were, to be put back at the end. JLine puts back what it knows,
 /// but its native part leaves garbage in the speed and the line discipline.
 final class TtyState {
-  private static final long PATIENCE_MS = 500;
+  private static final long TIMEOUT_MS = 500;
 
   private final CompletableFuture<String> saved;
 
@@ -39,7 +39,7 @@ final class TtyState {
   /// Empty when they are not known.
   private String settings() {
     try {
-      return saved.get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+      return saved.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException _) {
       return "";
     } catch (InterruptedException _) {

@@ -84,8 +84,8 @@ public final class RegistryAuth {
             .findFirst()
             .orElseThrow(() -> failed(helper, registry, "it is not on the PATH"));
     try {
-      var answer = JsonText.read(ask(program, registry));
-      return login(answer.get("Username").text(), answer.get("Secret").text());
+      var response = JsonText.read(ask(program, registry));
+      return login(response.get("Username").text(), response.get("Secret").text());
     } catch (IOException e) {
       throw failed(helper, registry, String.valueOf(e.getMessage()));
     } catch (IllegalArgumentException _) {
@@ -96,7 +96,7 @@ public final class RegistryAuth {
     }
   }
 
-  /// The answer of a helper; an empty document when it has no login.
+  /// The response of a helper; an empty document when it has no login.
   private static String ask(Path program, String registry)
       throws IOException, InterruptedException {
     var result =
@@ -108,14 +108,14 @@ public final class RegistryAuth {
     if (result.ending() == Ending.TIMED_OUT) {
       throw new IOException("it does not answer within %d s".formatted(HELPER_LIMIT.toSeconds()));
     }
-    var answer = result.requireExit().stdout();
+    var response = result.requireExit().stdout();
     if (result.isOk()) {
-      return answer;
+      return response;
     }
-    if (answer.startsWith("credentials not found")) {
+    if (response.startsWith("credentials not found")) {
       return "{}";
     }
-    var reason = answer.lines().findFirst().orElse("it ends with code " + result.code());
+    var reason = response.lines().findFirst().orElse("it ends with code " + result.code());
     throw new IOException(Limits.shortened(reason));
   }
 

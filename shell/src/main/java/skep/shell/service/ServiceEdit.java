@@ -36,33 +36,33 @@ final class ServiceEdit {
         .runs(ServiceEdit::run);
   }
 
-  private static Exit run(CommandContext session, Arguments arguments) {
+  private static Exit run(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
-    if (!session.console().keyboard().isAttended()) {
+    if (!context.console().keyboard().isAttended()) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "an editor needs a terminal; nothing was changed",
           "in scripts: skep service update " + name);
     }
-    var service = session.get("services", name);
+    var service = context.get("services", name);
     var before = JsonText.writeIndented(service.get("Spec")) + "\n";
     try {
       var file = Files.createTempFile("skep-service-", ".json");
       Files.writeString(file, before);
-      edit(file, session.console().environment());
+      edit(file, context.console().environment());
       var after = Files.readString(file, UTF_8);
       if (after.equals(before)) {
         Files.delete(file);
-        session.line("nothing was changed");
+        context.line("nothing was changed");
         return Exit.OK;
       }
-      update(session, service, spec(after, file), name, file);
+      update(context, service, spec(after, file), name, file);
       Files.delete(file);
     } catch (IOException e) {
       throw new UserError(
           Exit.FAILED, "the editor's file: " + FileTrouble.reason(e), "nothing was changed");
     }
-    return ServiceCommands.await(session, arguments, service.get("ID").text(), name);
+    return ServiceCommands.await(context, arguments, service.get("ID").text(), name);
   }
 
   private static void edit(Path file, Map<String, String> environment) throws IOException {
@@ -97,27 +97,27 @@ final class ServiceEdit {
     } catch (IllegalArgumentException e) {
       throw new UserError(
           Exit.USAGE,
-          "this is no service: " + e.getMessage() + "; nothing was changed",
+          "invalid service spec: " + e.getMessage() + "; nothing was changed",
           "your text is in " + file);
     }
   }
 
   private static void update(
-      CommandContext session, Value service, Value spec, String name, Path file) {
+      CommandContext context, Value service, Value spec, String name, Path file) {
     var before = ModelJson.read(ServiceSpec.class, JsonText.write(service.get("Spec")));
     var after = ModelJson.read(ServiceSpec.class, JsonText.write(spec));
-    SpecDifference.of(before, after, id -> id).forEach(session::line);
+    SpecDifference.of(before, after, id -> id).forEach(context::line);
     DryRunFlag.show(
-        session,
-        session
+        context,
+        context
             .api()
             .post(ServiceCommands.updatePath(service).with("dryRun", "1"), JsonText.write(spec)));
-    session.console().out().flush();
-    if (!session.console().keyboard().line("Update " + name + "? [y/N] ").equals("y")) {
+    context.console().out().flush();
+    if (!context.console().keyboard().line("Update " + name + "? [y/N] ").equals("y")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "nothing was changed", "your text is in " + file);
     }
-    ServiceCommands.post(session, service, spec, "registryAuthFrom", "spec");
-    session.line(name);
+    ServiceCommands.post(context, service, spec, "registryAuthFrom", "spec");
+    context.line(name);
   }
 }

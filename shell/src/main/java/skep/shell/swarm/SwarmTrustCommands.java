@@ -56,7 +56,7 @@ public final class SwarmTrustCommands {
 
   private static final Duration TUNNELS_POLL = Duration.ofMillis(200);
 
-  /// More is no certificate and no key.
+  /// A larger file cannot be a certificate or a key.
   private static final long MAX_FILE_BYTES = 64 * 1024;
 
   /// The setting's name in the spec.
@@ -154,7 +154,7 @@ public final class SwarmTrustCommands {
             .runs(SwarmTrustCommands::runUpdate));
   }
 
-  private static Exit runCa(CommandContext session, Arguments arguments) {
+  private static Exit runCa(CommandContext context, Arguments arguments) {
     if (!arguments.isOn("--rotate")) {
       for (var other : List.of("--ca-cert", "--ca-key", "--cert-expiry", "--detach", "--quiet")) {
         if (arguments.has(other)) {
@@ -162,48 +162,48 @@ public final class SwarmTrustCommands {
               "`%s` flag requires the `--rotate` flag to update the CA".formatted(other), "");
         }
       }
-      return printRoot(session);
+      return printRoot(context);
     }
-    var swarm = swarm(session);
+    var swarm = swarm(context);
     var spec =
         swarm
             .get("Spec")
             .with("CAConfig.SigningCACert", file(arguments, "--ca-cert"))
             .with("CAConfig.SigningCAKey", file(arguments, "--ca-key"))
             .with("CAConfig.ForceRotate", swarm.at("Spec.CAConfig.ForceRotate").number() + 1);
-    post(session, swarm, settings(spec, arguments), List.of());
+    post(context, swarm, settings(spec, arguments), List.of());
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }
     boolean isQuiet = arguments.isOn("--quiet");
     var timeout = arguments.duration("--timeout").orElse(DEFAULT_TIMEOUT);
-    var exit = new RootRotationWait(session, isQuiet, timeout).run();
-    return exit == Exit.OK && !isQuiet ? printRoot(session) : exit;
+    var exit = new RootRotationWait(context, isQuiet, timeout).run();
+    return exit == Exit.OK && !isQuiet ? printRoot(context) : exit;
   }
 
-  private static Exit printRoot(CommandContext session) {
-    var root = swarm(session).at("TLSInfo.TrustRoot").text();
+  private static Exit printRoot(CommandContext context) {
+    var root = swarm(context).at("TLSInfo.TrustRoot").text();
     if (root.isEmpty()) {
       throw new UserError(Exit.FAILED, "no CA information available", "");
     }
-    session.line(root.strip());
+    context.line(root.strip());
     return Exit.OK;
   }
 
-  private static Exit runUnlock(CommandContext session, Arguments arguments) {
-    var state = session.get("info").at("Swarm.LocalNodeState").text();
+  private static Exit runUnlock(CommandContext context, Arguments arguments) {
+    var state = context.get("info").at("Swarm.LocalNodeState").text();
     if (state.isEmpty() || state.equals("inactive") || state.equals("error")) {
       throw new UserError(Exit.FAILED, "this node is not part of a swarm", "");
     }
     if (!state.equals("locked")) {
       throw new UserError(Exit.FAILED, "swarm is not locked", "");
     }
-    var key = secret(session.console().keyboard(), "unlock key");
+    var key = secret(context.console().keyboard(), "unlock key");
     if (key.isEmpty()) {
       throw new UserError(
           Exit.FAILED, "no unlock key was given", "type it, or: skep swarm unlock <key-file");
     }
-    session
+    context
         .api()
         .post(
             ApiPath.of("swarm", "unlock"), JsonText.write(Value.noFields().with("UnlockKey", key)));
@@ -216,93 +216,93 @@ public final class SwarmTrustCommands {
     return (keyboard.isAttended() ? new String(keyboard.secret(prompt)) : keyboard.piped()).strip();
   }
 
-  private static Exit runUnlockKey(CommandContext session, Arguments arguments) {
+  private static Exit runUnlockKey(CommandContext context, Arguments arguments) {
     boolean isQuiet = arguments.isOn("--quiet");
     if (arguments.isOn("--rotate")) {
-      var swarm = swarm(session);
+      var swarm = swarm(context);
       if (!swarm.at("Spec.EncryptionConfig.AutoLockManagers").isTrue()) {
         throw new UserError(
             Exit.CONFLICT,
             "cannot rotate because autolock is not turned on",
             "turn it on with: skep swarm update --autolock");
       }
-      post(session, swarm, swarm.get("Spec"), List.of("rotateManagerUnlockKey"));
+      post(context, swarm, swarm.get("Spec"), List.of("rotateManagerUnlockKey"));
       if (!isQuiet) {
-        session.line("Successfully rotated manager unlock key.\n");
+        context.line("Successfully rotated manager unlock key.\n");
       }
     }
-    var key = unlockKey(session);
+    var key = unlockKey(context);
     if (key.isEmpty()) {
       throw new UserError(
           Exit.FAILED, "no unlock key is set", "autolock is off; see `skep swarm update --help`");
     }
     if (isQuiet) {
-      session.line(key);
+      context.line(key);
     } else {
-      printUnlock(session, key);
+      printUnlock(context, key);
     }
     return Exit.OK;
   }
 
-  private static Exit runUpdate(CommandContext session, Arguments arguments) {
+  private static Exit runUpdate(CommandContext context, Arguments arguments) {
     if (arguments.values().isEmpty()) {
-      session.console().out().print(HelpText.of(arguments.command()));
+      context.console().out().print(HelpText.of(arguments.command()));
       return Exit.OK;
     }
     if (arguments.isOn(ENCRYPT_PORTS)) {
-      var exit = buildTunnels(session);
+      var exit = buildTunnels(context);
       if (exit != Exit.OK) {
         return exit;
       }
     }
-    var swarm = swarm(session);
+    var swarm = swarm(context);
     boolean wasLocking = swarm.at("Spec.EncryptionConfig.AutoLockManagers").isTrue();
     var spec = settings(swarm.get("Spec"), arguments);
-    spec = ExternalAccountFlags.edit(session, spec, arguments);
+    spec = ExternalAccountFlags.edit(context, spec, arguments);
     if (arguments.has(WEBHOOK)) {
       var url = arguments.text(WEBHOOK);
       spec =
           spec.with(
-              "SkepWebhook", url.equals("-") ? secret(session.console().keyboard(), "URL") : url);
+              "SkepWebhook", url.equals("-") ? secret(context.console().keyboard(), "URL") : url);
     }
-    session.api().post(PoolFlags.addTo(updatePath(swarm), arguments), JsonText.write(spec));
-    PoolFlags.verify(session, arguments);
-    ExternalAccountFlags.verify(session, arguments);
-    session.line("Swarm updated.");
+    context.api().post(PoolFlags.addTo(updatePath(swarm), arguments), JsonText.write(spec));
+    PoolFlags.verify(context, arguments);
+    ExternalAccountFlags.verify(context, arguments);
+    context.line("Swarm updated.");
     if (!spec.get("SkepWebhook").text().isEmpty() && arguments.has(WEBHOOK)) {
-      session.line("It gets a first notice now; `skep swarm status` says if that fails.");
+      context.line("It gets a first notice now; `skep swarm status` says if that fails.");
     }
     if (arguments.has(SOCKET_ACCESS)) {
-      tellOfRunning(session, swarm.at("Spec.SkepSocketAccess").text(), arguments);
+      reportRunning(context, swarm.at("Spec.SkepSocketAccess").text(), arguments);
     }
     if (arguments.isOn("--autolock") && !wasLocking) {
-      printUnlock(session, unlockKey(session));
+      printUnlock(context, unlockKey(context));
     }
     return Exit.OK;
   }
 
   /// Builds the tunnels before connections go through them, so that none is lost.
-  private static Exit buildTunnels(CommandContext session) {
-    var swarm = swarm(session);
+  private static Exit buildTunnels(CommandContext context) {
+    var swarm = swarm(context);
     if (!swarm.at("Spec." + PORTS).isPresent()) {
-      post(session, swarm, swarm.get("Spec").with(PORTS, false), List.of());
+      post(context, swarm, swarm.get("Spec").with(PORTS, false), List.of());
     }
-    return new Wait(session.pacer(), TUNNELS_TIMEOUT, TUNNELS_POLL)
+    return new Wait(context.pacer(), TUNNELS_TIMEOUT, TUNNELS_POLL)
         .until(
-            session,
+            context,
             "",
-            () -> withoutTunnel(session).isEmpty(),
+            () -> withoutTunnel(context).isEmpty(),
             () -> {
               throw new UserError(
                   Exit.TIMED_OUT,
                   "published ports are not encrypted: no tunnel yet on "
-                      + String.join(", ", withoutTunnel(session)),
+                      + String.join(", ", withoutTunnel(context)),
                   "the daemon's log on these nodes says why; then run this again");
             });
   }
 
-  private static List<String> withoutTunnel(CommandContext session) {
-    return session.list(Node.class, ApiPath.of("nodes")).stream()
+  private static List<String> withoutTunnel(CommandContext context) {
+    return context.list(Node.class, ApiPath.of("nodes")).stream()
         .filter(node -> node.status().state() != NodeState.DOWN)
         .filter(node -> !node.description().hasPortTunnel())
         .map(Node::name)
@@ -310,18 +310,18 @@ public final class SwarmTrustCommands {
   }
 
   /// Names the services whose containers were made with the setting before.
-  private static void tellOfRunning(CommandContext session, String before, Arguments arguments) {
+  private static void reportRunning(CommandContext context, String before, Arguments arguments) {
     var was = before.isEmpty() ? SocketAccess.READ.wire() : before;
     if (was.equals(arguments.text(SOCKET_ACCESS))) {
       return;
     }
-    session.list(Service.class, ApiPath.of("services")).stream()
+    context.list(Service.class, ApiPath.of("services")).stream()
         .map(Service::spec)
         .filter(SocketAccess::isAskedBy)
         .filter(service -> !service.labels().containsKey(SocketAccess.LABEL))
         .forEach(
             service ->
-                session.warn(
+                context.warn(
                     "The containers of %s keep '%s' until: skep service update --force %s"
                         .formatted(service.name(), was, service.name())));
   }
@@ -392,8 +392,8 @@ public final class SwarmTrustCommands {
         .orElseThrow(() -> new IllegalArgumentException("use none, read or full"));
   }
 
-  static void printUnlock(CommandContext session, String key) {
-    session.line(
+  static void printUnlock(CommandContext context, String key) {
+    context.line(
         "To unlock a swarm manager after it restarts, run the `skep swarm unlock`\n"
             + "command and provide the following key:\n\n    "
             + key
@@ -401,24 +401,24 @@ public final class SwarmTrustCommands {
             + "will not be able to restart the manager.");
   }
 
-  static String unlockKey(CommandContext session) {
-    return session.get("swarm", "unlockkey").get("UnlockKey").text();
+  static String unlockKey(CommandContext context) {
+    return context.get("swarm", "unlockkey").get("UnlockKey").text();
   }
 
-  private static Value swarm(CommandContext session) {
-    return session.get("swarm");
+  private static Value swarm(CommandContext context) {
+    return context.get("swarm");
   }
 
   private static ApiPath updatePath(Value swarm) {
     return ApiPath.of("swarm", "update").with("version", swarm.at("Version.Index").text());
   }
 
-  private static void post(CommandContext session, Value swarm, Value spec, List<String> switches) {
+  private static void post(CommandContext context, Value swarm, Value spec, List<String> switches) {
     var path = updatePath(swarm);
     for (var name : switches) {
       path = path.with(name, "true");
     }
-    session.api().post(path, JsonText.write(spec));
+    context.api().post(path, JsonText.write(spec));
   }
 
   static String file(Arguments arguments, String flag) {
@@ -445,25 +445,25 @@ public final class SwarmTrustCommands {
         "Operation continuing in background.\nUse `skep swarm ca` to see the root CA,"
             + " `skep info` whether its rotation is in progress.";
 
-    private final CommandContext session;
+    private final CommandContext context;
     private final boolean isQuiet;
     private final Duration timeout;
     private List<String> shown = List.of();
     private List<String> awaited = List.of();
 
-    RootRotationWait(CommandContext session, boolean isQuiet, Duration timeout) {
-      this.session = session;
+    RootRotationWait(CommandContext context, boolean isQuiet, Duration timeout) {
+      this.context = context;
       this.isQuiet = isQuiet;
       this.timeout = timeout;
     }
 
     /// @throws UserError when the time is up
     Exit run() {
-      return new Wait(session.pacer(), timeout, POLL)
+      return new Wait(context.pacer(), timeout, POLL)
           .until(
-              session,
+              context,
               FAREWELL,
-              this::look,
+              this::poll,
               () -> {
                 throw new UserError(
                     Exit.TIMED_OUT,
@@ -474,10 +474,10 @@ public final class SwarmTrustCommands {
               });
     }
 
-    private boolean look() {
-      var swarm = session.get("swarm");
+    private boolean poll() {
+      var swarm = context.get("swarm");
       var wanted = swarm.get("TLSInfo");
-      var nodes = session.get("nodes").items();
+      var nodes = context.get("nodes").items();
       boolean isGoingOn = swarm.get("RootRotationInProgress").isTrue();
       int certificates = 0;
       int roots = 0;
@@ -512,8 +512,8 @@ public final class SwarmTrustCommands {
 
     private void show(List<String> lines) {
       if (!isQuiet) {
-        lines.stream().filter(line -> !shown.contains(line)).forEach(session::line);
-        session.console().out().flush();
+        lines.stream().filter(line -> !shown.contains(line)).forEach(context::line);
+        context.console().out().flush();
       }
       shown = lines;
     }

@@ -27,7 +27,7 @@ import skep.shell.kit.Wait;
 /// own, so that neither the terminal's interrupt nor its end reaches it.
 public final class DetachedDaemon implements DaemonStarter {
   /// At 15 % of a core a daemon takes up to a minute to answer.
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Path SETSID = Path.of("/usr/bin/setsid");
@@ -104,7 +104,9 @@ public final class DetachedDaemon implements DaemonStarter {
         this::isAnswering,
         () ->
             new UserError(
-                Exit.TIMED_OUT, "no answer within " + PATIENCE.toSeconds() + " s", "skep info"));
+                Exit.TIMED_OUT,
+                "no answer within " + START_TIMEOUT.toSeconds() + " s",
+                "skep info"));
   }
 
   private void await(Process daemon, Path log) throws InterruptedException {
@@ -122,15 +124,16 @@ public final class DetachedDaemon implements DaemonStarter {
         () ->
             new UserError(
                 Exit.TIMED_OUT,
-                "skep daemon did not answer within " + PATIENCE.toSeconds() + "s" + tail(log),
+                "skep daemon did not answer within " + START_TIMEOUT.toSeconds() + "s" + tail(log),
                 "see " + log + "; look again with: skep info"));
   }
 
-  private void await(BooleanSupplier look, Supplier<UserError> late) throws InterruptedException {
+  private void await(BooleanSupplier condition, Supplier<UserError> late)
+      throws InterruptedException {
     var _ =
-        new Wait(pacer, PATIENCE, POLL)
+        new Wait(pacer, START_TIMEOUT, POLL)
             .found(
-                () -> Optional.of(look.getAsBoolean()).filter(Boolean::booleanValue),
+                () -> Optional.of(condition.getAsBoolean()).filter(Boolean::booleanValue),
                 () -> {
                   throw late.get();
                 });
@@ -156,7 +159,7 @@ public final class DetachedDaemon implements DaemonStarter {
       }
       return false;
     } catch (ApiException _) {
-      // whoever refuses is there
+      // a daemon that refuses is running
       return true;
     }
   }

@@ -54,11 +54,11 @@ final class InstallCommand {
             "skep install --service",
             "skep install --prefix ~/.local",
             "skep install --dry-run")
-        .runs((session, arguments) -> run(session, arguments, table));
+        .runs((context, arguments) -> run(context, arguments, table));
   }
 
   private static Exit run(
-      CommandContext session, Arguments arguments, Supplier<CommandTable> table) {
+      CommandContext context, Arguments arguments, Supplier<CommandTable> table) {
     var given = arguments.text("--prefix");
     var prefix = Path.of(given.isEmpty() ? DEFAULT_PREFIX : given).toAbsolutePath().normalize();
     var texts = texts(prefix, table.get());
@@ -72,25 +72,25 @@ final class InstallCommand {
       throw UserError.usage(
           "--with-java needs jlink, and " + javaHome() + " has none", "set JAVA_HOME to a JDK 25");
     }
-    withJava |= needsRuntime(prefix, javaHome(), session.console().environment());
+    withJava |= needsRuntime(prefix, javaHome(), context.console().environment());
     if (arguments.isOn("--dry-run")) {
-      texts.keySet().forEach(file -> session.line(prefix.resolve(file).toString()));
-      session.line(prefix.resolve(JAR).toString());
+      texts.keySet().forEach(file -> context.line(prefix.resolve(file).toString()));
+      context.line(prefix.resolve(JAR).toString());
       if (withJava) {
-        session.line(prefix.resolve(RUNTIME).toString());
+        context.line(prefix.resolve(RUNTIME).toString());
       }
       return Exit.OK;
     }
     installProgram(prefix, arguments.text("--jar"), withJava);
     write(prefix, texts);
-    session.line("skep is " + prefix.resolve("bin/skep"));
-    var path = session.console().environment().getOrDefault("PATH", "");
+    context.line("skep is " + prefix.resolve("bin/skep"));
+    var path = context.console().environment().getOrDefault("PATH", "");
     if (!List.of(path.split(File.pathSeparator)).contains(prefix.resolve("bin").toString())) {
-      session.warn("warning: " + prefix.resolve("bin") + " is not in the PATH");
+      context.warn("warning: " + prefix.resolve("bin") + " is not in the PATH");
     }
     if (isService) {
-      session.daemonStarter().ensureRunning();
-      session.daemonStarter().startAtBoot(true);
+      context.daemonStarter().ensureRunning();
+      context.daemonStarter().startAtBoot(true);
     }
     return Exit.OK;
   }

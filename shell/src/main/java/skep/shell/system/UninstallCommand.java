@@ -41,47 +41,47 @@ final class UninstallCommand {
             Confirmation.YES)
         .examples("skep uninstall", "skep uninstall --purge", "skep uninstall --dry-run")
         .runs(
-            (session, arguments) ->
-                run(session, arguments, plan(session, arguments, host.get(), program.get())));
+            (context, arguments) ->
+                run(context, arguments, plan(context, arguments, host.get(), program.get())));
   }
 
-  private static Exit run(CommandContext session, Arguments arguments, UninstallPlan plan) {
+  private static Exit run(CommandContext context, Arguments arguments, UninstallPlan plan) {
     boolean isDryRun = arguments.isOn("--dry-run");
     if (plan.groups().isEmpty()) {
-      session.line("nothing to delete");
+      context.line("nothing to delete");
     } else {
-      session.line(isDryRun ? "This would remove:" : "This removes:");
-      plan.groups().forEach(group -> session.line("  " + describe(group)));
+      context.line(isDryRun ? "This would remove:" : "This removes:");
+      plan.groups().forEach(group -> context.line("  " + describe(group)));
       if (!plan.connections().isEmpty()) {
-        session.line("  kept SSH connections: " + plan.connections().size());
+        context.line("  kept SSH connections: " + plan.connections().size());
       }
     }
-    plan.notes().forEach(note -> session.line("note: " + note));
+    plan.notes().forEach(note -> context.line("note: " + note));
     if (isDryRun || plan.groups().isEmpty()) {
       return Exit.OK;
     }
     requireWritable(plan);
     if (!arguments.isOn("--yes")) {
-      confirm(session);
+      confirm(context);
     }
-    plan.connections().forEach(socket -> close(session, socket));
+    plan.connections().forEach(socket -> close(context, socket));
     plan.groups().forEach(group -> group.paths().forEach(UninstallCommand::delete));
     plan.directories().stream()
         .filter(directory -> Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS))
         .forEach(directory -> directory.toFile().delete());
-    session.line("removed");
+    context.line("removed");
     return Exit.OK;
   }
 
   private static UninstallPlan plan(
-      CommandContext session, Arguments arguments, BootUnit host, Path program) {
+      CommandContext context, Arguments arguments, BootUnit host, Path program) {
     try {
       var prefix =
           Optional.of(arguments.text("--prefix"))
               .filter(given -> !given.isEmpty())
               .map(given -> Path.of(given).toAbsolutePath().normalize());
       return UninstallPlan.of(
-          session.console().environment(), host, program, prefix, arguments.isOn("--purge"));
+          context.console().environment(), host, program, prefix, arguments.isOn("--purge"));
     } catch (InvalidPathException e) {
       throw UserError.usage("invalid path: " + e.getReason(), "check --prefix");
     } catch (IOException e) {
@@ -109,9 +109,9 @@ final class UninstallCommand {
     }
   }
 
-  private static void confirm(CommandContext session) {
-    var keyboard = session.console().keyboard();
-    session.console().out().flush();
+  private static void confirm(CommandContext context) {
+    var keyboard = context.console().keyboard();
+    context.console().out().flush();
     if (!keyboard.isAttended() || !keyboard.line("Go on? [y/N] ").matches("(?i)y(es)?")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
@@ -121,7 +121,7 @@ final class UninstallCommand {
   }
 
   /// The exit code does not matter: ssh also fails if the connection has ended already.
-  private static void close(CommandContext session, Path socket) {
+  private static void close(CommandContext context, Path socket) {
     var ssh =
         Subprocess.of("ssh", "-F/dev/null", "-S", socket.toString(), "-O", "exit", "skep")
             .timeout(Duration.ofSeconds(SSH_TIMEOUT_SECONDS))
@@ -129,9 +129,9 @@ final class UninstallCommand {
     switch (ssh.ending()) {
       case EXITED -> {}
       case TIMED_OUT ->
-          session.warn("warning: the SSH connection at " + socket + " does not respond");
+          context.warn("warning: the SSH connection at " + socket + " does not respond");
       case NOT_RUN ->
-          session.warn("warning: cannot end the SSH connection at " + socket + ": " + ssh.why());
+          context.warn("warning: cannot end the SSH connection at " + socket + ": " + ssh.why());
       case INTERRUPTED -> throw UserError.interrupted("interrupted; no file was removed", "");
     }
   }

@@ -68,7 +68,7 @@ final class ServiceEditTest {
   void a_mistake_in_the_text_is_reported_and_the_text_is_kept() throws IOException {
     var run = Run.edited(api, "service edit web", "sed -i 1d", "y").exits(2);
 
-    assertThat(run.err()).contains("this is no service: ");
+    assertThat(run.err()).contains("invalid service spec: ");
     assertThat(kept(run)).contains("nginx:1");
   }
 

@@ -18,7 +18,7 @@ public final class TtyDevice implements TerminalDevice {
   private static final File TTY = new File("/dev/tty");
 
   /// Reads give up after a tenth of a second: a read that waits forever could not be ended, and
-  /// would take the first key from whoever has the terminal next.
+  /// would take the first key from the next program on the terminal.
   private static final String RAW =
       "stty -icanon -echo -isig -iexten -ixon icrnl -inlcr min 0 time 1";
 
@@ -75,7 +75,7 @@ public final class TtyDevice implements TerminalDevice {
   }
 
   /// The whole process group, as the terminal would: a launcher that waits for this process stops
-  /// with it. The child that sends the signal is stopped too, so its end is the sign to go on.
+  /// with it. The child that sends the signal is stopped too, so its end is the sign to resume.
   @Override
   public void suspend() throws IOException {
     Subprocess.of("/bin/sh", "-c", "kill -TSTP 0").inheritStreams().noTimeout().run();

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 
 /// The packages of the command line: nouns stand on the kit, nothing imports in a circle, and each
 /// library stays in one package.
-final class ShellFloorsTest {
+final class ShellLayersTest {
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package ([\\w.]+);");
   private static final Pattern IMPORT =
       Pattern.compile("(?m)^import (skep\\.[\\w.]*\\.([A-Z]\\w*));");
 
   private static final String TESTS =
-      ShellFloorsTest.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+      ShellLayersTest.class.getProtectionDomain().getCodeSource().getLocation().getPath();
 
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
