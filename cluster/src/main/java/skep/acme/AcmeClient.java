@@ -28,12 +28,11 @@ import skep.outgoing.RetryAfter;
 import skep.text.JsonText;
 import skep.text.Value;
 
-/// The protocol of one authority: signed requests, each with a nonce of the last answer. For one
-/// thread; blocks.
+/// ACME client for one CA: signed requests, each with the last nonce. Blocks; not thread-safe.
 final class AcmeClient implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
-  /// Authorities forget nonces, and Let's Encrypt's test server refuses some on purpose.
+  /// CAs forget nonces, and Let's Encrypt's test server refuses some on purpose.
   private static final int NONCE_TRIES = 12;
 
   private static final int NUMBER_BYTES = 32;
@@ -47,28 +46,28 @@ final class AcmeClient implements AutoCloseable {
   private String account = "";
   private String nonce = "";
 
-  /// An answer of the authority.
+  /// A response from the CA.
   ///
   /// @param location of a new object
   /// @param retryAfter how long to wait before asking again
   /// @param nextPage URL of the rest of a list; empty: none
-  record Answer(String location, String body, Optional<Duration> retryAfter, String nextPage) {
+  record Response(String location, String body, Optional<Duration> retryAfter, String nextPage) {
     Value json() throws IOException {
       return parsed(body);
     }
   }
 
-  /// @param directoryUrl of the authority
+  /// @param directoryUrl of the CA
   /// @param caPem to trust instead of the usual roots; empty: those
   /// @param key of the account
   AcmeClient(String directoryUrl, String caPem, KeyPair key)
       throws IOException, InterruptedException {
     this.key = key;
-    this.http = new OutgoingHttp(System.getenv(), PATIENCE, caPem);
+    this.http = new OutgoingHttp(System.getenv(), REQUEST_TIMEOUT, caPem);
     try {
       this.directory = parsed(get(directoryUrl).body());
       if (!directory.get("newOrder").isTrue()) {
-        throw new IOException(directoryUrl + " is no directory of an ACME authority");
+        throw new IOException(directoryUrl + " is not an ACME directory");
       }
     } catch (IOException | InterruptedException | RuntimeException e) {
       http.close();
@@ -134,19 +133,19 @@ final class AcmeClient implements AutoCloseable {
     return Value.ofTexts(email.isEmpty() ? List.of() : List.of("mailto:" + email));
   }
 
-  /// URLs of the account's orders (RFC 8555, 7.1.2.1); empty if the authority has no such list.
+  /// URLs of the account's orders (RFC 8555, 7.1.2.1); empty if the CA has no such list.
   List<String> orders() throws IOException, InterruptedException {
     var orders = new ArrayList<String>();
     var page = read(account).json().get("orders").text();
     for (int i = 0; i < PAGES_MAX && !page.isEmpty(); i++) {
-      var answer = read(page);
-      orders.addAll(answer.json().get("orders").texts());
-      page = answer.nextPage();
+      var response = read(page);
+      orders.addAll(response.json().get("orders").texts());
+      page = response.nextPage();
     }
     return orders;
   }
 
-  /// The address of one of the authority's resources; empty if it has none.
+  /// The address of one of the CA's resources; empty if it has none.
   String url(String resource) {
     return directory.get(resource).text();
   }
@@ -157,22 +156,22 @@ final class AcmeClient implements AutoCloseable {
   }
 
   /// Sends `payload`.
-  Answer post(String url, Value payload) throws IOException, InterruptedException {
+  Response post(String url, Value payload) throws IOException, InterruptedException {
     return signed(url, JsonText.write(payload));
   }
 
   /// Reads an object of the account.
-  Answer read(String url) throws IOException, InterruptedException {
+  Response read(String url) throws IOException, InterruptedException {
     return signed(url, "");
   }
 
   /// Reads what needs no account.
-  Answer get(String url) throws IOException, InterruptedException {
+  Response get(String url) throws IOException, InterruptedException {
     var request = HttpRequest.newBuilder(uri(url)).build();
     return answer(http.send(request, BodyHandlers.ofString()));
   }
 
-  private Answer signed(String url, String payload) throws IOException, InterruptedException {
+  private Response signed(String url, String payload) throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
         var request =
@@ -189,7 +188,7 @@ final class AcmeClient implements AutoCloseable {
     }
   }
 
-  private Answer answer(HttpResponse<String> response) throws IOException {
+  private Response answer(HttpResponse<String> response) throws IOException {
     nonce = response.headers().firstValue("Replay-Nonce").orElse("");
     var retryAfter = RetryAfter.of(response.headers());
     if (response.statusCode() >= 400) {
@@ -204,7 +203,7 @@ final class AcmeClient implements AutoCloseable {
     }
     var location = response.headers().firstValue("Location").orElse("");
     var next = NEXT_PAGE.matcher(String.join(",", response.headers().allValues("Link")));
-    return new Answer(location, response.body(), retryAfter, next.find() ? next.group(1) : "");
+    return new Response(location, response.body(), retryAfter, next.find() ? next.group(1) : "");
   }
 
   private static Value problem(String body) {
@@ -219,7 +218,7 @@ final class AcmeClient implements AutoCloseable {
     try {
       return JsonText.read(json);
     } catch (IllegalArgumentException e) {
-      throw new IOException("the authority answered no JSON", e);
+      throw new IOException("the CA's response is not JSON", e);
     }
   }
 
@@ -227,7 +226,7 @@ final class AcmeClient implements AutoCloseable {
     try {
       return URI.create(url);
     } catch (IllegalArgumentException e) {
-      throw new IOException("'" + url + "' is no URL", e);
+      throw new IOException("invalid URL \"" + url + "\"", e);
     }
   }
 
@@ -263,8 +262,8 @@ final class AcmeClient implements AutoCloseable {
     }
   }
 
-  /// The answer to the question `token`: proof that who answers has to do with the account.
-  String answerTo(String token) {
+  /// The key authorization for a challenge's `token`, which proves control of the account.
+  String keyAuthorization(String token) {
     return token + "." + base64(Hashes.sha256(JsonText.write(publicKey())));
   }
 

@@ -293,7 +293,7 @@ public final class AcmeWorker implements CertificateWorker {
       return Optional.empty();
     }
 
-    private AcmeClient.Answer newOrder(AcmeClient client, Value wanted)
+    private AcmeClient.Response newOrder(AcmeClient client, Value wanted)
         throws IOException, InterruptedException {
       try {
         return client.post(client.url("newOrder"), wanted);
@@ -312,7 +312,7 @@ public final class AcmeWorker implements CertificateWorker {
         if (offered.get("type").text().equals(type)) {
           var token = offered.get("token").text();
           return new Challenge(
-              type, host, offered.get("url").text(), token, client.answerTo(token));
+              type, host, offered.get("url").text(), token, client.keyAuthorization(token));
         }
       }
       throw new AcmeException(

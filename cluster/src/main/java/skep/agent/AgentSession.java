@@ -30,7 +30,7 @@ public final class AgentSession {
 
   /// Time limit for a manager to answer, and again to send its welcome. It is shorter than the time
   /// after which a leader marks a node Down, so one dead manager does not cause that.
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /// Number of heartbeats that a manager may leave unanswered.
   private static final int MAX_SILENT_PERIODS = 3;
@@ -141,7 +141,7 @@ public final class AgentSession {
     silent = Optional.empty();
     var attempt = new Attempt(address);
     current = Optional.of(attempt);
-    later(PATIENCE, () -> attempt.abandon("no answer from " + address));
+    later(CONNECT_TIMEOUT, () -> attempt.abandon("no answer from " + address));
     var _ =
         connector
             .connect(address, attempt)
@@ -188,7 +188,7 @@ public final class AgentSession {
     private long lastAssignments;
     private long lastHomes;
     private long lastJobs;
-    private long heardNanos;
+    private long lastReceivedNanos;
     private Epoch epoch = Epoch.FIRST;
     private boolean isManagerBeating;
 
@@ -222,7 +222,7 @@ public final class AgentSession {
         return;
       }
       link = Optional.of(opened);
-      later(PATIENCE, () -> abandon(address + " does not greet"));
+      later(CONNECT_TIMEOUT, () -> abandon(address + " does not greet"));
       if (!newest.isFirst()) {
         opened.send(new AgentMessage.AgentEpoch(newest));
       }
@@ -239,9 +239,9 @@ public final class AgentSession {
       if (!isCurrent()) {
         return;
       }
-      heardNanos = loop.nanoTime();
-      if (message instanceof AgentMessage.ManagerEpoch(var said)) {
-        epoch = said;
+      lastReceivedNanos = loop.nanoTime();
+      if (message instanceof AgentMessage.ManagerEpoch(var announced)) {
+        epoch = announced;
       } else if (isOutdated()) {
         abandon(address + " is of epoch " + epoch + " of the swarm, which is in " + newest);
       } else if (message instanceof AgentMessage.FromManager known) {
@@ -337,7 +337,7 @@ public final class AgentSession {
 
     private void beat() {
       boolean isSilent =
-          loop.nanoTime() - heardNanos > period.multipliedBy(MAX_SILENT_PERIODS).toNanos();
+          loop.nanoTime() - lastReceivedNanos > period.multipliedBy(MAX_SILENT_PERIODS).toNanos();
       if (isManagerBeating && isSilent) {
         silent = Optional.of(address);
         abandon("nothing heard from " + address + " for " + MAX_SILENT_PERIODS + " heartbeats");

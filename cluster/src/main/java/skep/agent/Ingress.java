@@ -84,7 +84,7 @@ public interface Ingress {
   default void leave() {}
 
   /// Hosts that were blocked recently. Callable from any thread; never blocks.
-  default List<Stranger> strangers() {
+  default List<Stranger> blockedSources() {
     return List.of();
   }
 

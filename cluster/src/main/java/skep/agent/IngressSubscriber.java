@@ -232,7 +232,8 @@ final class IngressSubscriber {
       return;
     }
     var now =
-        new AgentMessage.IngressTraffic(ingress.traffic(), ingress.strangers(), ingress.routes());
+        new AgentMessage.IngressTraffic(
+            ingress.traffic(), ingress.blockedSources(), ingress.routes());
     if (!now.equals(lastTraffic)) {
       lastTraffic = now;
       sender.accept(now);

@@ -54,7 +54,7 @@ public final class NodeIdentity {
     this.self = self;
   }
 
-  /// Combines a key with the authority's answer, which is untrusted input.
+  /// Combines a key with the CA's response, which is untrusted input.
   ///
   /// @throws CaException when the certificate is for another key, or leads to none of its roots
   public static NodeIdentity of(NodeKey key, NodeCertificate certificate) throws CaException {
@@ -182,9 +182,9 @@ public final class NodeIdentity {
   public Instant renewAfter(RandomGenerator random) {
     // Counted from creation: for a one-hour certificate, the backdating alone is half of the
     // lifetime.
-    var life = Duration.between(certificate.issuedAt(), expiry());
+    var validity = Duration.between(certificate.issuedAt(), expiry());
     double fraction = random.nextDouble(EARLIEST_RENEWAL, LATEST_RENEWAL);
-    return certificate.issuedAt().plusMillis((long) (life.toMillis() * fraction));
+    return certificate.issuedAt().plusMillis((long) (validity.toMillis() * fraction));
   }
 
   @Override

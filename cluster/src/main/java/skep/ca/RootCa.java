@@ -94,7 +94,7 @@ public final class RootCa {
     }
     var certificate = certificates.getFirst();
     if (certificate.getBasicConstraints() < 0) {
-      throw new CaException("the root certificate is not that of an authority");
+      throw new CaException("the root certificate is not a CA certificate");
     }
     return new RootCa(certificate, NodeKey.fromPem(keyPem, certificate));
   }

@@ -208,7 +208,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     private List<String> awaited = List.of();
     private List<PortCounters> counters = List.of();
     private TreeMap<PublishedPort, Double> rates = new TreeMap<>();
-    private List<Stranger> strangers = List.of();
+    private List<Stranger> blockedSources = List.of();
     private List<RouteCounters> routes = List.of();
     private RecentRequests recent = RecentRequests.NONE;
     private long countedNanos;
@@ -280,7 +280,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
 
     void counted(AgentMessage.IngressTraffic traffic, long nowNanos) {
       var ports = traffic.ports();
-      strangers = traffic.strangers();
+      blockedSources = traffic.blockedSources();
       recent = new RecentRequests(seconds(nowNanos), since(routes, traffic.routes()));
       routes = traffic.routes();
       double seconds = seconds(nowNanos);
@@ -315,7 +315,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
           faults,
           counters,
           isFresh ? rates : new TreeMap<>(),
-          strangers,
+          blockedSources,
           routes,
           isFresh ? recent : RecentRequests.NONE);
     }

@@ -35,7 +35,7 @@ public final class Daemon implements AutoCloseable {
   /// Below `NodeStatus.LONGEST_AWAITED`, because the next leader's clock may be behind.
   private static final int MAX_DOWNTIME_SECONDS = 110;
 
-  private final ExecutorService answers = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService requestThreads = Executors.newVirtualThreadPerTaskExecutor();
   private final SwarmNode node;
   private final Forwarding forwarding;
   private final UnixApiServer server;
@@ -43,31 +43,33 @@ public final class Daemon implements AutoCloseable {
   private final Closeable lock;
   private final Duration startTime;
 
-  /// Takes up the node's life where its state directory says it was, and answers on its socket.
+  /// Resumes the node from its state directory, and serves its socket.
   ///
   /// @throws IOException naming the file or the address that is in the way, and what to do
   public Daemon(NodeSettings settings) throws IOException {
     this(settings, why -> LOG.log(Level.ERROR, () -> why + ": restart the daemon"));
   }
 
-  /// @param onUnstoppable told why only a new process can help this node, perhaps again and again
+  /// @param onUnstoppable receives the reason why the process must restart, perhaps repeatedly
   Daemon(NodeSettings settings, Consumer<String> onUnstoppable) throws IOException {
     long begun = System.nanoTime();
     lock = new StateDirectory(settings.state()).lock();
     node = new SwarmNode(settings, onUnstoppable);
     forwarding = new Forwarding(node);
-    api = new SwarmApi(node, forwarding, InstantSource.system(), answers, settings.version());
+    api =
+        new SwarmApi(node, forwarding, InstantSource.system(), requestThreads, settings.version());
     try {
       // /run is empty after each boot.
       Files.createDirectories(settings.socket().toAbsolutePath().getParent());
       node.start(api);
       server =
           new UnixApiServer(
-              settings.socket(), new NodeApi(api, settings.dialer(), answers, settings.commands()));
+              settings.socket(),
+              new NodeApi(api, settings.dialer(), requestThreads, settings.commands()));
     } catch (IOException | RuntimeException e) {
       node.close();
       forwarding.close();
-      answers.close();
+      requestThreads.close();
       lock.close();
       throw e;
     }
@@ -109,7 +111,7 @@ public final class Daemon implements AutoCloseable {
     server.close();
     node.close();
     forwarding.close();
-    answers.close();
+    requestThreads.close();
     lock.close();
   }
 

@@ -39,7 +39,7 @@ import skep.overlay.Overlay;
 import skep.overlay.linux.LinuxOverlay;
 import skep.transport.WebSocketConnector;
 
-/// The `skep daemon` command: runs until it is told to stop.
+/// The `skep daemon` command: runs until it gets a signal.
 public final class DaemonMain {
   /// How long a stop waits for a daemon that is still starting; systemd allows 90 s in all.
   private static final int START_SECONDS = 45;
@@ -76,7 +76,7 @@ public final class DaemonMain {
     return Optional.of(new ProxyProcess(directory, supervisor, environment));
   }
 
-  /// Returns after SIGTERM or SIGINT, when everything has stopped. Containers go on.
+  /// Returns after SIGTERM or SIGINT, when everything has stopped. Containers keep running.
   ///
   /// @param commands runs the command lines of operators on this host
   /// @param launcher the text of `launch.sh`, which starts the proxy process
@@ -149,9 +149,9 @@ public final class DaemonMain {
     }
   }
 
-  /// Loads what the start of every node needs, for a JVM that writes an archive of classes at its
-  /// end. All of an archive stays in memory, so it has nothing that only managers need. Reads from
-  /// the Docker Engine and leaves nothing behind.
+  /// Loads what the start of every node needs, for a JVM that writes an AOT cache at its end. The
+  /// whole cache stays in memory, so it has nothing that only managers need. Reads from the Docker
+  /// Engine and leaves nothing behind.
   ///
   /// @throws IOException when no daemon can start, or the Engine does not answer
   public static void train(Map<String, String> environment, String version) throws IOException {

@@ -191,7 +191,7 @@ public final class Demo implements AutoCloseable {
         isDocker
             ? clusterId -> DockerEngine.ofEnvironment(clusterId + "-" + name)
             : _ -> simulatedEngine(name, version);
-    // All nodes share this machine's ports: the first answers them for all.
+    // All nodes share this machine's ports: the first serves them for all.
     Function<String, Ingress> ingress = number == 1 ? IngressRuntime::portable : _ -> Ingress.NONE;
     settings.add(
         new NodeSettings(

@@ -142,7 +142,7 @@ final class Membership {
     }
   }
 
-  /// @param onUnstoppable told why only a new process can help this node
+  /// @param onUnstoppable receives the reason why the process must restart
   Membership(
       NodeSettings settings,
       StateDirectory directory,
@@ -202,7 +202,7 @@ final class Membership {
     return !lostRaftId.isEmpty();
   }
 
-  /// Of this node's disk; of a member only.
+  /// The keys of this node's disk. Only a member has them.
   KeyFile keys() {
     return Objects.requireNonNull(keys);
   }
@@ -338,7 +338,7 @@ final class Membership {
             keys(),
             () -> tls.identity().role(),
             _ -> onUnstoppable.accept("the keeper of this node's trust has failed"));
-    var use = directory.isUnfinished() ? LogUse.BEGIN : LogUse.GO_ON;
+    var use = directory.isUnfinished() ? LogUse.BEGIN : LogUse.RESUME;
     agentPause.end();
     managerPause.end();
     // They open the published ports. Clients have waited for these since the last daemon ended.
@@ -526,12 +526,12 @@ final class Membership {
     metrics.listen(address);
   }
 
-  void role(AgentMessage.Role said) {
-    var message = said.message();
+  void role(AgentMessage.Role assigned) {
+    var message = assigned.message();
     if (!message.isEmpty() && !role.map(AgentMessage.Role::message).orElse("").equals(message)) {
       LOG.log(Level.WARNING, () -> "this manager has no vote: " + message);
     }
-    role = Optional.of(said);
+    role = Optional.of(assigned);
     newRole.set(role);
     thread.later(this::followPlan);
   }
@@ -703,7 +703,9 @@ final class Membership {
             epochs().newest(),
             isRemoved,
             newRole.get(),
-            granted.map(Issued::answer).map(a -> new AgentMessage.Role(a.role(), a.raftId(), ""))));
+            granted
+                .map(Issued::response)
+                .map(a -> new AgentMessage.Role(a.role(), a.raftId(), ""))));
   }
 
   private Part managerPart(Parts now) {
@@ -742,9 +744,9 @@ final class Membership {
       case ASK_LEADER -> {
         var asked = newRole.get();
         var issued = now.renewal().issue();
-        epochs().saw(issued.answer().epoch());
+        epochs().saw(issued.response().epoch());
         granted = Optional.of(issued);
-        // Unless a manager has said something else meanwhile.
+        // Unless a manager has assigned another role meanwhile.
         newRole.compareAndSet(asked, Optional.empty());
       }
       case KEEP_CERTIFICATE -> now.renewal().keep(granted().identity());
@@ -777,7 +779,7 @@ final class Membership {
         }
         throw new IOException("a thread of its last run has not ended yet");
       }
-      var started = manager(now.saved(), now.tls(), now.trust(), LogUse.GO_ON);
+      var started = manager(now.saved(), now.tls(), now.trust(), LogUse.RESUME);
       lastManager = Optional.empty();
       managerPause.end();
       parts = Optional.of(now.with(now.saved(), started));
@@ -788,13 +790,13 @@ final class Membership {
   }
 
   private void becomeManager(Parts now, Issued issued) throws IOException {
-    var answer = issued.answer();
+    var response = issued.response();
     var saved = now.saved();
     stopManager(now, saved);
     setCondition(LocalState.ACTIVE, "");
-    if (!saved.isManager() || !saved.raftId().equals(answer.raftId())) {
+    if (!saved.isManager() || !saved.raftId().equals(response.raftId())) {
       dropLog();
-      saved = saved.asManager(answer);
+      saved = saved.asManager(response);
       saved.save(directory.path());
     }
     // Its peers must see a manager from the first connection on; the certificate is kept once the
@@ -804,7 +806,7 @@ final class Membership {
     if (started.isPresent()) {
       parts = Optional.of(now.with(saved, started));
       now.renewal().keep(issued.identity());
-      LOG.log(Level.INFO, () -> "this node is a manager now, raft id " + answer.raftId());
+      LOG.log(Level.INFO, () -> "this node is a manager now, raft id " + response.raftId());
     }
   }
 

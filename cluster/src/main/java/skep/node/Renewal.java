@@ -73,13 +73,13 @@ final class Renewal implements AutoCloseable {
     void certified(NodeIdentity identity, boolean hasNewKey);
 
     /// Receives the node's role from the leader that signed its certificate.
-    void answered(JoinAnswer answer);
+    void answered(JoinAnswer response);
   }
 
   /// A new identity, not in use yet.
   ///
-  /// @param answer what came with it
-  record Issued(NodeIdentity identity, JoinAnswer answer) {}
+  /// @param response the leader's response that carried it
+  record Issued(NodeIdentity identity, JoinAnswer response) {}
 
   /// @param directory where the identity is kept, its key sealed with `dataKey`
   /// @param onFailure called when a bug has stopped this; then call `close`
@@ -142,7 +142,7 @@ final class Renewal implements AutoCloseable {
   void renew() throws IOException, InterruptedException {
     var issued = issue();
     keepInSameRole(issued.identity());
-    listener.answered(issued.answer());
+    listener.answered(issued.response());
   }
 
   /// Another role is more than another certificate: see {@link NodePlan}.
@@ -157,19 +157,19 @@ final class Renewal implements AutoCloseable {
   /// @throws IOException when no manager gives one that can be used
   Issued issue() throws IOException, InterruptedException {
     var key = NodeKey.generate(RANDOM);
-    var answer = signer.renew(key.csrPem(RANDOM));
+    var response = signer.renew(key.csrPem(RANDOM));
     try {
       var next =
-          NodeIdentity.of(key, NodeCertificate.fromPem(answer.chainPem(), answer.rootsPem()));
+          NodeIdentity.of(key, NodeCertificate.fromPem(response.chainPem(), response.rootsPem()));
       var self = tls.identity();
       boolean isOurs =
           next.nodeId().equals(self.nodeId())
               && next.clusterId().equals(self.clusterId())
-              && next.role() == answer.role();
+              && next.role() == response.role();
       if (!isOurs) {
         throw new IOException("the new certificate is for " + next.self());
       }
-      return new Issued(next, answer);
+      return new Issued(next, response);
     } catch (CaException e) {
       throw new IOException("the new certificate cannot be used: " + e.getMessage(), e);
     }

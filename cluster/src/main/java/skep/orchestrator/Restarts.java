@@ -16,8 +16,8 @@ import skep.model.Task.TaskState;
 /// start; a task that never started has none.
 final class Restarts {
   static final Duration MAX_DELAY = Duration.ofMinutes(5);
-  private static final Duration LONG_LIFE = Duration.ofMinutes(1);
-  private static final int LONG_LIFE_DELAYS = 10;
+  private static final Duration LONG_UPTIME = Duration.ofMinutes(1);
+  private static final int LONG_UPTIME_DELAYS = 10;
 
   /// Number of nodes that one slot can try within a minute, at the default delay.
   private static final int MAX_TRIES_PER_DELAY = 12;
@@ -93,8 +93,8 @@ final class Restarts {
   /// delay.
   private static boolean hasLivedLong(Task task, Instant now) {
     boolean started = task.state() == TaskState.RUNNING || task.state() == TaskState.FAILED;
-    var base = task.spec().restartPolicy().delayOrDefault().multipliedBy(LONG_LIFE_DELAYS);
-    var enough = base.compareTo(LONG_LIFE) > 0 ? base : LONG_LIFE;
+    var base = task.spec().restartPolicy().delayOrDefault().multipliedBy(LONG_UPTIME_DELAYS);
+    var enough = base.compareTo(LONG_UPTIME) > 0 ? base : LONG_UPTIME;
     var start = task.startAfter().orElse(task.createdAt());
     return started
         && task.desiredState() != TaskState.READY

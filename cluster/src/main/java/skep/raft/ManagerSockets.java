@@ -21,8 +21,8 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.util.DefaultSocketFactory;
 import org.jgroups.util.TLS;
-import skep.ca.StrangerLimit;
 import skep.ca.SwarmTls;
+import skep.ca.UnauthenticatedLimit;
 
 /// Mutual TLS 1.3 for JGroups. The trust manager in the caller's context decides who may connect;
 /// it must check the role too, because JGroups accepts any certificate.
@@ -143,7 +143,8 @@ final class ManagerSockets extends TLS {
     }
 
     private final Handshake handshake;
-    private final StrangerLimit<Socket> handshakes = new StrangerLimit<>(System::nanoTime);
+    private final UnauthenticatedLimit<Socket> handshakes =
+        new UnauthenticatedLimit<>(System::nanoTime);
     private final BlockingQueue<Socket> ready = new ArrayBlockingQueue<>(MAX_WAITING);
 
     HandshakingServerSocket(Handshake handshake) throws IOException {

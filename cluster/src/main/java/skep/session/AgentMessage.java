@@ -124,18 +124,18 @@ public sealed interface AgentMessage {
 
   /// Traffic counters of the node's ingress; sent from time to time after a change.
   ///
-  /// @param strangers hosts that were blocked from the host ports of the node's tasks
+  /// @param blockedSources hosts that were blocked from the host ports of the node's tasks
   /// @param routes the same for HTTP routes
   @Json
   record IngressTraffic(
       @Json.Property("Ports") List<PortCounters> ports,
-      @Json.Property("Strangers") List<Stranger> strangers,
+      @Json.Property("Strangers") List<Stranger> blockedSources,
       @Json.Property("Routes") List<RouteCounters> routes)
       implements FromAgent {
     public IngressTraffic {
       routes = Fields.list(routes);
       ports = Fields.list(ports);
-      strangers = Fields.list(strangers);
+      blockedSources = Fields.list(blockedSources);
     }
   }
 

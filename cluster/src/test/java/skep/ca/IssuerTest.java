@@ -67,7 +67,7 @@ class IssuerTest {
     assertRefused(given.certificatePem(), other.keyPem(), "does not belong to its certificate");
     assertRefused("hello", given.keyPem(), "no PEM block \"CERTIFICATE\" found");
     assertRefused(given.certificatePem(), "hello", "no PEM block \"PRIVATE KEY\" found");
-    assertRefused(leaf.certificate().chainPem(), leaf.key().toPem(), "not that of an authority");
+    assertRefused(leaf.certificate().chainPem(), leaf.key().toPem(), "not a CA certificate");
     assertRefused(old.certificatePem(), old.keyPem(), "is the swarm's root already");
     var expired = RootCa.create("elsewhere", NOW.minus(Duration.ofDays(30 * 365)), RANDOM);
     assertRefused(expired.certificatePem(), expired.keyPem(), "is not valid now");

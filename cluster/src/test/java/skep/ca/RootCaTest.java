@@ -58,7 +58,7 @@ class RootCaTest {
 
     assertThatThrownBy(() -> RootCa.fromPem(node.certificate().chainPem(), node.key().toPem()))
         .isInstanceOf(CaException.class)
-        .hasMessage("the root certificate is not that of an authority");
+        .hasMessage("the root certificate is not a CA certificate");
   }
 
   @Test

@@ -11,7 +11,7 @@ import skep.model.Limits;
 class UnauthenticatedLimitTest {
   private long now;
   private final List<String> ended = new ArrayList<>();
-  private final StrangerLimit<String> limit = new StrangerLimit<>(() -> now);
+  private final UnauthenticatedLimit<String> limit = new UnauthenticatedLimit<>(() -> now);
 
   private boolean open(String name, String address) {
     return limit.opened(name, address, () -> ended.add(name));
@@ -55,8 +55,8 @@ class UnauthenticatedLimitTest {
 
   @Test
   void addresses_of_one_ipv6_network_are_one() {
-    assertThat(StrangerLimit.network("2001:db8::1"))
-        .isEqualTo(StrangerLimit.network("2001:db8::ffff:2"))
-        .isNotEqualTo(StrangerLimit.network("2001:db8:1::1"));
+    assertThat(UnauthenticatedLimit.network("2001:db8::1"))
+        .isEqualTo(UnauthenticatedLimit.network("2001:db8::ffff:2"))
+        .isNotEqualTo(UnauthenticatedLimit.network("2001:db8:1::1"));
   }
 }

@@ -37,7 +37,7 @@ class SimSchedulerTest {
   }
 
   @Test
-  void a_crashed_process_runs_nothing_more_and_others_go_on() {
+  void a_crashed_process_runs_nothing_more_and_others_continue() {
     var crashed = world.process("n1");
     crashed.schedule(Duration.ofMillis(1), () -> seen.add("n1"));
     world.process("n2").schedule(Duration.ofMillis(1), () -> seen.add("n2"));

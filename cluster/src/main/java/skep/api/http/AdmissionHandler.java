@@ -11,7 +11,7 @@ import skep.api.Admission;
 import skep.api.Admission.JoinAsk;
 import skep.api.Admission.RenewAsk;
 import skep.api.ApiResponse;
-import skep.ca.StrangerLimit;
+import skep.ca.UnauthenticatedLimit;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.ModelJson;
@@ -27,7 +27,7 @@ final class AdmissionHandler extends ResponseHandler {
   /// Header: address of the joining host, when a manager forwards its request to the leader.
   static final String CLIENT = "Skep-Client";
 
-  private static final long PATIENCE_SECONDS = 25;
+  private static final long TIMEOUT_SECONDS = 25;
 
   private final Admission admission;
   private final PeerRoles roles;
@@ -73,11 +73,11 @@ final class AdmissionHandler extends ResponseHandler {
       return ApiResponse.error(429, "too many failed attempts to join, try again in a minute");
     }
     boolean isRefused = true;
-    try (var body = BodyLimit.STRANGER.read(request)) {
+    try (var body = BodyLimit.UNAUTHENTICATED.read(request)) {
       var ask = parsed(JoinAsk.class, body.text(), "not a request to join");
-      var answer = admission.join(ask, client.orElse(""));
+      var result = admission.join(ask, client.orElse(""));
       var response =
-          await(answer.thenApply(joined -> ApiResponse.json(200, joined)), PATIENCE_SECONDS);
+          await(result.thenApply(joined -> ApiResponse.json(200, joined)), TIMEOUT_SECONDS);
       isRefused = response.status() >= 400 && response.status() < 500;
       return response;
     } catch (ControlException e) {
@@ -95,10 +95,10 @@ final class AdmissionHandler extends ResponseHandler {
     if (peer.isEmpty()) {
       return ApiResponse.error(401, "the certificate of a node of this swarm is needed");
     }
-    try (var body = BodyLimit.STRANGER.read(request)) {
+    try (var body = BodyLimit.UNAUTHENTICATED.read(request)) {
       var ask = parsed(RenewAsk.class, body.text(), "not a request for a certificate");
-      var answer = admission.renew(peer.get().nodeId(), ask);
-      return await(answer.thenApply(renewed -> ApiResponse.json(200, renewed)), PATIENCE_SECONDS);
+      var result = admission.renew(peer.get().nodeId(), ask);
+      return await(result.thenApply(renewed -> ApiResponse.json(200, renewed)), TIMEOUT_SECONDS);
     }
   }
 
@@ -126,11 +126,11 @@ final class AdmissionHandler extends ResponseHandler {
     }
 
     synchronized boolean isExceeded(String address) {
-      return current(StrangerLimit.network(address)).failures() >= FAILURES_MAX;
+      return current(UnauthenticatedLimit.network(address)).failures() >= FAILURES_MAX;
     }
 
     synchronized void failed(String address) {
-      var network = StrangerLimit.network(address);
+      var network = UnauthenticatedLimit.network(address);
       var window = current(network);
       windows.putLast(network, new Window(window.start(), window.failures() + 1));
       if (windows.size() > ADDRESSES_MAX) {

@@ -17,7 +17,7 @@ final class BodyLimit {
   private static final int PIECE_BYTES = 8 << 10;
 
   /// For hosts without a certificate.
-  static final BodyLimit STRANGER =
+  static final BodyLimit UNAUTHENTICATED =
       new BodyLimit(Limits.STRANGER_BODY_BYTES_MAX, Limits.STRANGERS_BODIES_BYTES_MAX);
 
   /// For nodes of the swarm and operators.

@@ -73,8 +73,9 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
   }
 
   private static ControlException translated(String address, Throwable failure) {
-    return PeerAnswers.isNotSent(failure)
-        ? new ControlException(Kind.NO_MANAGER, address + ": " + reason(PeerAnswers.cause(failure)))
+    return PeerResponses.isNotSent(failure)
+        ? new ControlException(
+            Kind.NO_MANAGER, address + ": " + reason(PeerResponses.cause(failure)))
         : lost(address, failure);
   }
 
@@ -87,7 +88,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
     return new ControlException(
         Kind.OUTCOME_UNKNOWN,
         "rpc error: code = Unavailable desc = lost manager %s while it was asked: %s"
-            .formatted(address, reason(PeerAnswers.cause(failure))));
+            .formatted(address, reason(PeerResponses.cause(failure))));
   }
 
   private static HttpRequest http(String address, ApiRequest request, Duration limit) {
@@ -110,7 +111,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
     return http.build();
   }
 
-  /// @param limit for the rest of the answer, unless it is a stream
+  /// @param limit for the rest of the response, unless it is a stream
   private static ApiResponse response(HttpResponse<InputStream> from, Duration limit) {
     var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
     from.headers()
@@ -125,11 +126,11 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
         from.statusCode() == 200 && from.headers().firstValue("Content-Length").isEmpty();
     if (!endless) {
       CompletableFuture.delayedExecutor(limit.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> PeerAnswers.close(from.body()));
+          .execute(() -> PeerResponses.close(from.body()));
     }
     return endless
         ? with(ApiResponse.lines(new RemoteLines(from.body())), headers)
-        : with(ApiResponse.rawJson(from.statusCode(), PeerAnswers.text(from.body())), headers);
+        : with(ApiResponse.rawJson(from.statusCode(), PeerResponses.text(from.body())), headers);
   }
 
   private static ApiResponse with(ApiResponse response, SortedMap<String, String> headers) {

@@ -13,13 +13,13 @@ import skep.model.ModelJson;
 
 /// Asks other managers for their state. Thread-safe.
 public final class GroupClient implements AutoCloseable {
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   private final PeerHttp client;
 
   /// @param tls as for {@link ForwardClient}
   public GroupClient(Supplier<SSLContext> tls) {
-    client = new PeerHttp(tls, ANSWER_TIMEOUT);
+    client = new PeerHttp(tls, RESPONSE_TIMEOUT);
   }
 
   /// Fails with {@link java.io.IOException} or {@link skep.manager.requests.ControlException} when
@@ -31,13 +31,13 @@ public final class GroupClient implements AutoCloseable {
     var uri =
         "https://%s%s?number=%d&id=%s"
             .formatted(address, GroupHandler.PATH, own.number(), own.id());
-    var request = HttpRequest.newBuilder(URI.create(uri)).timeout(ANSWER_TIMEOUT).GET().build();
+    var request = HttpRequest.newBuilder(URI.create(uri)).timeout(RESPONSE_TIMEOUT).GET().build();
     return client
         .sendAsync(request, BodyHandlers.ofString())
         .thenApply(
             response -> {
               if (response.statusCode() != 200) {
-                throw PeerAnswers.refusal(response.statusCode(), response.body());
+                throw PeerResponses.refusal(response.statusCode(), response.body());
               }
               return ModelJson.read(PeerReport.class, response.body());
             });

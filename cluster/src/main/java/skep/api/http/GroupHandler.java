@@ -16,7 +16,7 @@ import skep.model.Node.NodeRole;
 /// is ignored.
 final class GroupHandler extends ResponseHandler {
   static final String PATH = "/group";
-  private static final int PATIENCE_SECONDS = 2;
+  private static final int TIMEOUT_SECONDS = 2;
 
   private final GroupReporter desk;
   private final PeerRoles roles;
@@ -40,7 +40,7 @@ final class GroupHandler extends ResponseHandler {
     }
     var epoch = roles.isDemoted(peer.get()) ? Epoch.FIRST : epoch(request);
     return await(
-        desk.report(epoch).thenApply(report -> ApiResponse.json(200, report)), PATIENCE_SECONDS);
+        desk.report(epoch).thenApply(report -> ApiResponse.json(200, report)), TIMEOUT_SECONDS);
   }
 
   private static Epoch epoch(Request request) {

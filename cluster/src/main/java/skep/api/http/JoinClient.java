@@ -13,14 +13,14 @@ import skep.api.Admission.RenewAsk;
 import skep.api.Admission.Standing;
 import skep.model.ModelJson;
 
-/// Client for joining a swarm and renewing certificates. Whether an answer can be trusted depends
+/// Client for joining a swarm and renewing certificates. Whether a response can be trusted depends
 /// on the TLS context: with one that accepts any server, only the root may be fetched. Thread-safe.
 ///
 /// Futures fail with {@link skep.manager.requests.ControlException} when the manager refuses, and
 /// with {@link java.io.IOException} when it cannot be reached.
 public final class JoinClient implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
   private final PeerHttp client;
 
@@ -69,7 +69,8 @@ public final class JoinClient implements AutoCloseable {
   }
 
   private static HttpRequest.Builder request(String address, String path) {
-    return HttpRequest.newBuilder(URI.create("https://" + address + path)).timeout(ANSWER_TIMEOUT);
+    return HttpRequest.newBuilder(URI.create("https://" + address + path))
+        .timeout(RESPONSE_TIMEOUT);
   }
 
   private CompletableFuture<String> send(HttpRequest.Builder request) {
@@ -78,7 +79,7 @@ public final class JoinClient implements AutoCloseable {
         .thenApply(
             response -> {
               if (response.statusCode() != 200) {
-                throw PeerAnswers.refusal(response.statusCode(), response.body());
+                throw PeerResponses.refusal(response.statusCode(), response.body());
               }
               return response.body();
             });

@@ -31,8 +31,8 @@ import skep.api.ApiRequest.Origin;
 import skep.api.ManagerAccess.GroupReporter;
 import skep.api.server.SwarmApi;
 import skep.ca.PeerIdentity;
-import skep.ca.StrangerLimit;
 import skep.ca.SwarmTls;
+import skep.ca.UnauthenticatedLimit;
 import skep.manager.requests.ControlException;
 import skep.model.Node.NodeRole;
 import skep.pem.CaException;
@@ -54,7 +54,7 @@ public final class NodeServer implements AutoCloseable {
       Admission admission,
       SwarmApi api,
       GroupReporter group,
-      ReverseCalls answers,
+      ReverseCalls reverseCalls,
       Consumer<ServerWebSocketContainer> sessions,
       PeerRoles roles) {}
 
@@ -69,14 +69,14 @@ public final class NodeServer implements AutoCloseable {
     connector = connector(server, tls);
     connector.setHost(host);
     connector.setPort(port);
-    connector.addEventListener(new StrangerConnections());
+    connector.addEventListener(new UnauthenticatedConnections());
     server.addConnector(connector);
     server.setHandler(
         new Handler.Sequence(
             new OutdatedCertificates(routes.roles()),
             new AdmissionHandler(routes.admission(), routes.roles(), responder),
             new GroupHandler(routes.group(), routes.roles(), responder),
-            new ReverseCallHandler(routes.answers(), routes.roles()::isMember, responder),
+            new ReverseCallHandler(routes.reverseCalls(), routes.roles()::isMember, responder),
             TransferAcceptor.ofNodes(routes.api()::transfers, routes.roles()::isMember, responder),
             new ApiHandler(
                 routes.api()::handle, API, request -> origin(request, routes.roles()), responder),
@@ -170,9 +170,11 @@ public final class NodeServer implements AutoCloseable {
     }
   }
 
-  /// Reports the connections of the swarm port to a {@link StrangerLimit}.
-  static final class StrangerConnections implements Connection.Listener, SslHandshakeListener {
-    private final StrangerLimit<SSLEngine> limit = new StrangerLimit<>(System::nanoTime);
+  /// Reports the connections of the swarm port to an {@link UnauthenticatedLimit}.
+  static final class UnauthenticatedConnections
+      implements Connection.Listener, SslHandshakeListener {
+    private final UnauthenticatedLimit<SSLEngine> limit =
+        new UnauthenticatedLimit<>(System::nanoTime);
 
     @Override
     public void onOpened(Connection connection) {

@@ -21,7 +21,7 @@ import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
 import skep.api.ApiResponse.LineSource;
 
-/// Sends this node's answers to the manager that asked, over mutual TLS. Thread-safe.
+/// Sends this node's responses to the manager that asked, over mutual TLS. Thread-safe.
 public final class ReverseCallClient implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ReverseCallClient.class.getName());
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -35,7 +35,7 @@ public final class ReverseCallClient implements AutoCloseable {
     client = new PeerHttp(tls, CONNECT_TIMEOUT);
   }
 
-  /// Sends an answer; a stream as long as the manager reads it. Does not block.
+  /// Sends a response; a stream as long as the manager reads it. Does not block.
   ///
   /// @param address `host:port` of the manager
   /// @param id from the manager's request

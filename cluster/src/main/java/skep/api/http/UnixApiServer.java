@@ -98,7 +98,7 @@ public final class UnixApiServer implements AutoCloseable {
 
   private static UnixDomainServerConnector connector(Server server, Path path) {
     var http = JettyServers.quiet();
-    // As the engine: its clients send the logins of many registries, and escape what they like.
+    // Like the engine, whose clients send many registry logins and escape paths freely.
     http.setRequestHeaderSize(HEADER_BYTES_MAX);
     http.setUriCompliance(UriCompliance.UNSAFE);
     var connector =

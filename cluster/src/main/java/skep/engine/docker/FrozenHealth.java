@@ -54,10 +54,10 @@ final class FrozenHealth {
   }
 
   /// An excused container counts as STARTING, which changes no task's state.
-  TaskContainer container(InspectContainerResponse said) {
-    var container = DockerAnswers.container(said);
-    var state = said.getState().getHealth();
-    var check = said.getConfig().getHealthcheck();
+  TaskContainer container(InspectContainerResponse inspected) {
+    var container = DockerAnswers.container(inspected);
+    var state = inspected.getState().getHealth();
+    var check = inspected.getConfig().getHealthcheck();
     if (container.health() != Health.UNHEALTHY || state == null || check == null) {
       return container;
     }

@@ -24,7 +24,7 @@ public final class TaskPortGuard {
   private static final String TABLE = "skep";
 
   /// `203.0.113.9 . tcp . 32768 counter packets 2 bytes 120`
-  private static final Pattern STRANGER =
+  private static final Pattern BLOCKED_SOURCE =
       Pattern.compile("([0-9a-f.:]+) \\. (tcp|udp) \\. (\\d+) counter packets (\\d+)");
 
   /// Whether there is something to guard: ports of tasks, or tunnels that lead to all ports of this
@@ -49,9 +49,9 @@ public final class TaskPortGuard {
 
   /// Hosts that were blocked in the last hour, sorted by address and port; empty when the rules are
   /// gone.
-  public Optional<List<Stranger>> strangers() {
+  public Optional<List<Stranger>> blockedSources() {
     var listed = Subprocess.system("nft", "list", "table", "inet", TABLE).run();
-    return listed.isOk() ? Optional.of(strangers(listed.stdout())) : Optional.empty();
+    return listed.isOk() ? Optional.of(blockedSources(listed.stdout())) : Optional.empty();
   }
 
   /// Removes all restrictions.
@@ -108,9 +108,9 @@ public final class TaskPortGuard {
     }
   }
 
-  static List<Stranger> strangers(String listed) {
+  static List<Stranger> blockedSources(String listed) {
     var found = new ArrayList<Stranger>();
-    var matcher = STRANGER.matcher(listed);
+    var matcher = BLOCKED_SOURCE.matcher(listed);
     while (matcher.find()) {
       found.add(
           new Stranger(

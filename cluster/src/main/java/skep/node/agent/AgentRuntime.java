@@ -99,7 +99,7 @@ public final class AgentRuntime implements AutoCloseable {
   /// @param dialled where to dial the manager with a given address
   /// @param epoch newest epoch of the swarm that this node has seen
   /// @param listener hears what managers say, on the agent's loop
-  /// @param onFailure told that a loop has ended by a bug: this must be closed
+  /// @param onFailure called when a bug has stopped a loop; then call `close`
   public AgentRuntime(
       SwarmTls tls,
       SwarmApi api,

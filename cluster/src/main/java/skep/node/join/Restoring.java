@@ -45,7 +45,7 @@ public record Restoring(
     oldManagers = List.copyOf(oldManagers);
   }
 
-  /// @throws ControlException when the backup is no good, an address is none of this host, or the
+  /// @throws ControlException when the backup is invalid, an address is not this host's, or the
   ///   swarm lives
   public static Restoring of(RestoreRequest request, Addresses addresses, InstantSource clock) {
     var backup = request.backup();

@@ -30,7 +30,7 @@ import skep.store.ClusterState;
 
 /// Keeps this manager's connections as the log says: where the other managers are dialled, and that
 /// no connection outlives the membership, the manager's role or the root that it was opened with.
-/// Told by the store on the manager's loop; {@link #renew} may be called from any thread.
+/// Called by the store on the manager's loop; {@link #renew} may be called from any thread.
 final class GroupConnections implements Store.Listener {
   private static final Duration RENEW_MIN = Duration.ofSeconds(1);
   private static final Duration RENEW_SPREAD = Duration.ofSeconds(9);
@@ -52,9 +52,8 @@ final class GroupConnections implements Store.Listener {
   private final Consumer<Predicate<SSLSession>> hangUp;
   private Map<String, String> known = Map.of();
 
-  /// @param onPeers told the raft addresses of all managers, by raft id, when they change
-  /// @param onTrust told what the swarm's trust rests on when that changes; answers which nodes it
-  ///   shut out
+  /// @param onPeers receives the raft addresses of all managers, by raft id, when they change
+  /// @param onTrust receives each change of the swarm's trust; returns the nodes it shut out
   /// @param hangUp closes the connections of these peers at the swarm port
   GroupConnections(
       EventLoop loop,

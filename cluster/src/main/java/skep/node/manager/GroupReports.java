@@ -37,7 +37,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
     this.onOutdated = onOutdated;
   }
 
-  /// From now on, on `loop`.
+  /// Starts watching, on `loop`.
   void watch(EventLoop loop) {
     loop.schedule(
         ASK_EVERY,

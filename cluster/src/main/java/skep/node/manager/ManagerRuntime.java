@@ -113,18 +113,17 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     /// It is a new one.
     BEGIN,
     /// It took part in its group before.
-    GO_ON,
+    RESUME,
     /// The log is damaged: the manager only shows what can be read of it.
     READ_ONLY
   }
 
   /// @param keys of this node's disk, unlocked
   /// @param ended called when the manager stopped by itself
-  /// @param onTrust told what the swarm's trust rests on when that changes; answers which nodes it
-  ///   shut out
-  /// @param onPeers told the raft addresses of all managers, by raft id, when they change
+  /// @param onTrust receives each change of the swarm's trust; returns the nodes it shut out
+  /// @param onPeers receives the raft addresses of all managers, by raft id, when they change
   /// @param epochs newest epoch of the swarm this node has seen
-  /// @param onFailure told that one of the manager's loops has ended: it must be closed
+  /// @param onFailure called when one of the manager's loops has ended; then call `close`
   public record Wiring(
       NodeSettings settings,
       SavedNode saved,
@@ -159,11 +158,11 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       var disk = directory.logStorage(wiring.keys());
       log = isReadOnly ? RaftLog.readable(disk) : RaftLog.open(disk);
       opened.add(log);
-      if (wiring.logUse() == LogUse.GO_ON) {
+      if (wiring.logUse() == LogUse.RESUME) {
         log.requireHistory();
       }
       epoch = epochOf(log, wiring.epochs());
-      // Not under its raft id when it is read-only: the others count on who has that.
+      // A read-only manager does not use its raft id, because the others count on its holder.
       transport =
           JGroupsTransport.open(raftAddresses(wiring, isReadOnly ? self + "-read-only" : self));
       opened.add(transport);
@@ -302,7 +301,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     return answered(leader.preview(request));
   }
 
-  /// A loop that stands still answers nobody; nobody waits for it for ever.
+  /// Adds a timeout, so that no caller waits forever for a stalled loop.
   private static <T> CompletableFuture<T> answered(CompletableFuture<T> result) {
     return result.orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS);
   }
@@ -432,12 +431,12 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     return managerLoop.hasFailed() || raftLoop.hasFailed();
   }
 
-  /// Of one that was closed: whether its threads are gone, so that its log can be opened again.
+  /// After `close`: whether the manager's threads are gone, so that its log can be opened again.
   public boolean hasEnded() {
     return managerLoop.hasEnded() && raftLoop.hasEnded();
   }
 
-  /// Of one that was closed: whether a thread of it goes on computing, which nothing can stop.
+  /// After `close`: whether one of its threads is still computing, which nothing can stop.
   public boolean isComputing() {
     return managerLoop.isComputing() || raftLoop.isComputing();
   }

@@ -39,7 +39,7 @@ record CertificateFile(Path file, SealKey key) {
       var kept = ModelJson.read(Kept.class, key.open(sealed, CONTEXT));
       into.accept(kept.swarmId(), kept.certificates());
     } catch (IOException | IllegalArgumentException damaged) {
-      // Of an earlier membership, whose key is gone, or damaged.
+      // The file is damaged, or from an earlier membership whose key is gone.
       LOG.log(
           Level.WARNING, () -> "HTTPS waits for a manager: " + file + ": " + damaged.getMessage());
     }

@@ -60,7 +60,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private final ThreadLoop loop = new ThreadLoop("skep-ingress", bug -> failed.complete(bug));
   private volatile Optional<DataPath> path = Optional.empty();
 
-  private volatile List<Stranger> strangers = List.of();
+  private volatile List<Stranger> blockedSources = List.of();
 
   /// Empty: the data path is in this process.
   private final Optional<RemoteDataPath> proxy;
@@ -72,7 +72,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   private final Optional<HostFirewall> firewall;
 
-  /// As it was when the last table was served.
+  /// The firewall's state when the last table was served.
   private volatile FirewallState servedFirewall = FirewallState.NONE;
 
   // On the loop only.
@@ -197,8 +197,8 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   @Override
-  public List<Stranger> strangers() {
-    return strangers;
+  public List<Stranger> blockedSources() {
+    return blockedSources;
   }
 
   @Override
@@ -240,7 +240,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
       return;
     }
     if (!TaskPortGuard.isNeeded(guarded.taskPorts(), guarded.nodes())) {
-      strangers = List.of();
+      blockedSources = List.of();
       return;
     }
     guardTimer =
@@ -249,8 +249,8 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
                 GUARD_PERIOD,
                 () -> {
                   guardTimer = Optional.empty();
-                  var found = guard.strangers();
-                  strangers = found.orElse(List.of());
+                  var found = guard.blockedSources();
+                  blockedSources = found.orElse(List.of());
                   if (found.isEmpty()) {
                     applyGuard();
                   }

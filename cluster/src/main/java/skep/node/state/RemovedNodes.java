@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.base.AtomicFile;
 
-/// The nodes that were shut out of the swarm, as this node last heard; asked in each handshake, so
-/// it answers from memory. On disk too: a manager that was removed must not be believed by a worker
-/// that starts again and happens to dial it first.
+/// The nodes that were shut out of the swarm, as last reported to this node; checked in each
+/// handshake, so it answers from memory. On disk too: a manager that was removed must not be
+/// believed by a worker that starts again and happens to dial it first.
 public final class RemovedNodes implements Predicate<String> {
   private static final System.Logger LOG = System.getLogger(RemovedNodes.class.getName());
 
@@ -36,7 +36,7 @@ public final class RemovedNodes implements Predicate<String> {
     return ids.contains(nodeId);
   }
 
-  /// From now on these, and no others.
+  /// Replaces the set of removed nodes.
   ///
   /// @return those among them that are new
   synchronized SortedSet<String> become(Collection<String> removed) {

@@ -153,7 +153,7 @@ public record StateDirectory(Path path) {
     return aside;
   }
 
-  /// Of this manager's log.
+  /// The storage of this manager's log.
   ///
   /// @param keys unlocked
   public LogStorage logStorage(KeyFile keys) throws IOException {
@@ -176,7 +176,7 @@ public record StateDirectory(Path path) {
     return KeyFile.load(keyFile());
   }
 
-  /// Of a new member.
+  /// Creates the keys of a new member.
   public KeyFile newKeys() throws IOException {
     return KeyFile.create(keyFile());
   }
@@ -189,7 +189,7 @@ public record StateDirectory(Path path) {
     return path.resolve(KEYS);
   }
 
-  /// When this manager last wrote what a leader told it; now, when there is no log yet.
+  /// When this manager last wrote to its log; now, when there is no log yet.
   public Instant logWritten() throws IOException {
     var log = raft().resolve("raft.log");
     return Files.exists(log)

@@ -59,10 +59,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LinuxOverlay.class.getName());
 
   /// How often the networks are checked for parts that were removed.
-  private static final Duration LOOK_AFTER = Duration.ofSeconds(10);
+  private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(10);
 
   /// A table usually arrives before the tasks that need it. This is the wait for one that is late.
-  private static final Duration TABLE_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PART = Duration.ofSeconds(3);
   private static final int ENGINE_SECONDS = 15;
@@ -86,7 +86,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private volatile SortedMap<String, Integer> bridgeMtus = new TreeMap<>();
 
   /// Tables that arrived while another was applied. Only the last is applied, for all of them.
-  private final List<CompletableFuture<SortedMap<String, String>>> answers = new ArrayList<>();
+  private final List<CompletableFuture<SortedMap<String, String>>> pendingResults =
+      new ArrayList<>();
 
   private Optional<OverlayTable> next = Optional.empty();
 
@@ -98,12 +99,12 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   /// Faults in the services of existing networks, as returned by {@link NetworkServices#serve}.
   private SortedMap<String, String> unserved = new TreeMap<>();
 
-  /// All problems as they were told last.
-  private SortedMap<String, String> told = new TreeMap<>();
+  /// All problems as last reported.
+  private SortedMap<String, String> reportedProblems = new TreeMap<>();
 
   private volatile Consumer<SortedMap<String, String>> whenProblemsChange = _ -> {};
-  private Optional<EventLoop.Timer> look = Optional.empty();
-  private boolean hasLooked;
+  private Optional<EventLoop.Timer> repairTimer = Optional.empty();
+  private boolean hasChecked;
   private boolean isPrepared;
 
   /// Whether the kernel has taken the standby resolver's rules; empty: not tried yet.
@@ -116,7 +117,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private boolean isRemoving;
 
   /// A task whose networks are not in the table yet.
-  private record Waiting(Task task, CompletableFuture<TaskNetworks> answer) {}
+  private record Waiting(Task task, CompletableFuture<TaskNetworks> result) {}
 
   /// @param kept file of the last table, so that a node has its networks even if it starts while
   ///   the swarm has no leader
@@ -164,7 +165,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     }
   }
 
-  /// Checks the host at each call, because a new unit or package changes the answer.
+  /// Checks the host at each call, because a new unit or package changes the result.
   @Override
   public Optional<NodeDescription.DataPath> dataPath() {
     boolean hasNamespace = Files.exists(NAMESPACE) || !isUnderSystemd();
@@ -224,23 +225,23 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   @Override
   public CompletableFuture<SortedMap<String, String>> serve(OverlayTable given) {
-    var answer = new CompletableFuture<SortedMap<String, String>>();
-    synchronized (answers) {
+    var result = new CompletableFuture<SortedMap<String, String>>();
+    synchronized (pendingResults) {
       next = Optional.of(given);
-      answers.add(answer);
+      pendingResults.add(result);
     }
     loop.execute(this::serveNext);
-    return answer;
+    return result;
   }
 
   private void serveNext() {
     var waitingForIt = new ArrayList<CompletableFuture<SortedMap<String, String>>>();
     Optional<OverlayTable> given;
-    synchronized (answers) {
+    synchronized (pendingResults) {
       given = next;
       next = Optional.empty();
-      waitingForIt.addAll(answers);
-      answers.clear();
+      waitingForIt.addAll(pendingResults);
+      pendingResults.clear();
     }
     given.ifPresent(
         latest ->
@@ -248,8 +249,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
                 latest,
                 () -> {
                   keep();
-                  told = allProblems();
-                  waitingForIt.forEach(answer -> answer.complete(told));
+                  reportedProblems = allProblems();
+                  waitingForIt.forEach(result -> result.complete(reportedProblems));
                   keepStandby();
                 }));
   }
@@ -277,13 +278,13 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     }
   }
 
-  private void lookedAfter() {
+  private void checkAndRepair() {
     keepStandby();
-    unserved = services.lookAfter();
-    plain.look(table);
+    unserved = services.repair();
+    plain.scan(table);
     var now = allProblems();
-    if (!now.equals(told)) {
-      told = now;
+    if (!now.equals(reportedProblems)) {
+      reportedProblems = now;
       whenProblemsChange.accept(now);
     }
   }
@@ -299,14 +300,14 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     Runnable served =
         () -> {
           unserved = services.serve(table);
-          plain.look(table);
+          plain.scan(table);
           whenDone.run();
           var ready = waiting.stream().filter(each -> isKnown(each.task())).toList();
           waiting.removeAll(ready);
-          ready.forEach(each -> answer(each.task(), each.answer()));
+          ready.forEach(each -> result(each.task(), each.result()));
         };
     // Changes of tasks alone need no change of the devices.
-    if (hasLooked && problems.isEmpty() && !isRemoving && isBuiltAlike(before, table)) {
+    if (hasChecked && problems.isEmpty() && !isRemoving && isBuiltAlike(before, table)) {
       served.run();
     } else {
       build(served);
@@ -331,39 +332,39 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     if (task.networks().isEmpty()) {
       return CompletableFuture.completedFuture(TaskNetworks.NONE);
     }
-    var answer = new CompletableFuture<TaskNetworks>();
+    var result = new CompletableFuture<TaskNetworks>();
     loop.execute(
         () -> {
           if (isKnown(task) && isBuilt(task)) {
-            answer(task, answer);
+            result(task, result);
             return;
           }
           if (isKnown(task)) {
             build(
                 () -> {
                   unserved = services.serve(table);
-                  answer(task, answer);
+                  result(task, result);
                 });
             return;
           }
-          var late = new Waiting(task, answer);
+          var late = new Waiting(task, result);
           waiting.add(late);
           var _ =
               loop.schedule(
-                  TABLE_PATIENCE,
+                  TABLE_TIMEOUT,
                   () -> {
                     if (waiting.remove(late)) {
-                      answer(task, answer);
+                      result(task, result);
                     }
                   });
         });
-    return answer;
+    return result;
   }
 
-  /// Whether the task's networks are there as far as one look at the host's interfaces tells: a
+  /// Whether the task's networks are there as far as one scan of the host's interfaces shows: a
   /// network that somebody pruned has lost its bridge. The rest is checked every 10 s.
   private boolean isBuilt(Task task) {
-    return hasLooked
+    return hasChecked
         && problems.isEmpty()
         && task.networks().stream()
             .flatMap(each -> table.network(each.network().id()).stream())
@@ -383,7 +384,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         .allMatch(each -> table.network(each.network().id()).isPresent());
   }
 
-  private void answer(Task task, CompletableFuture<TaskNetworks> answer) {
+  private void result(Task task, CompletableFuture<TaskNetworks> result) {
     var attachments = new ArrayList<NetworkAddress>();
     var servers = new ArrayList<String>();
     for (var attachment : task.networks()) {
@@ -391,7 +392,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
       var network = table.network(id);
       if (network.isEmpty() || problems.containsKey(id) || unserved.containsKey(id)) {
         var unknown = "network " + id + " is not known on this node";
-        answer.completeExceptionally(
+        result.completeExceptionally(
             new EngineException(
                 EngineException.Kind.REFUSED,
                 problems.getOrDefault(id, unserved.getOrDefault(id, unknown))));
@@ -411,9 +412,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
             && task.endpoint().ports().isEmpty();
     try {
       services.joined(task, isInternal);
-      answer.complete(new TaskNetworks(attachments, servers.stream().limit(1).toList()));
+      result.complete(new TaskNetworks(attachments, servers.stream().limit(1).toList()));
     } catch (EngineException refused) {
-      answer.completeExceptionally(refused);
+      result.completeExceptionally(refused);
     }
   }
 
@@ -507,7 +508,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private void build(Runnable whenDone) {
     readUnderlay();
     if (table.isEmpty() && isClean) {
-      lookAfter();
+      repair();
       whenDone.run();
     } else {
       build(new TreeMap<>(), whenDone);
@@ -521,9 +522,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     long begun = System.nanoTime();
     isRemoving = false;
     try {
-      var has = look();
+      var has = scan();
       reportBridgeMtus(has);
-      hasLooked = true;
+      hasChecked = true;
       var tunnel =
           wireGuard.publicKey().isEmpty() ? Optional.<Tunnel>empty() : Tunnel.of(table, nodeId);
       if (!table.networks().isEmpty() || tunnel.isPresent()) {
@@ -571,7 +572,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
       BridgedPackets.accept();
     }
     isClean = table.isEmpty() && found.isEmpty() && !isRemoving;
-    lookAfter();
+    repair();
     whenDone.run();
   }
 
@@ -587,14 +588,15 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     return table.network(id).map(network -> network.name()).orElse(id);
   }
 
-  private void lookAfter() {
-    look.ifPresent(EventLoop.Timer::cancel);
+  private void repair() {
+    repairTimer.ifPresent(EventLoop.Timer::cancel);
     // Without networks, this only reads the routes.
-    look =
-        Optional.of(loop.schedule(LOOK_AFTER, () -> build(isClean ? () -> {} : this::lookedAfter)));
+    repairTimer =
+        Optional.of(
+            loop.schedule(REPAIR_INTERVAL, () -> build(isClean ? () -> {} : this::checkAndRepair)));
   }
 
-  private NodeNetworks look() {
+  private NodeNetworks scan() {
     // Answers while the programs run.
     var bridges = engine.networks();
     var host =
@@ -616,7 +618,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         guard.isOk() && rules.find() ? rules.group(1) : "");
   }
 
-  /// A failure is no problem: an entry may have expired or been learned again meanwhile.
+  /// A failure is not a problem: an entry may have expired or been learned again meanwhile.
   private void deleteStaleEntries(String fdb) {
     var lines = OverlayPlan.staleEntries(table, fdb);
     if (!lines.isEmpty()) {

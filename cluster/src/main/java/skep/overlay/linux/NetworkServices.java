@@ -70,8 +70,8 @@ final class NetworkServices implements AutoCloseable {
   }
 
   /// Restores rules and routes that were removed.
-  SortedMap<String, String> lookAfter() {
-    return serve(virtualIps.lookAfter());
+  SortedMap<String, String> repair() {
+    return serve(virtualIps.repair());
   }
 
   private SortedMap<String, String> serve(Optional<String> why) {

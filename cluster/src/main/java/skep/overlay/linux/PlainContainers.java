@@ -80,14 +80,14 @@ final class PlainContainers implements AutoCloseable {
   }
 
   /// Scans the containers again. Costs nothing while the node has no attachable network.
-  void look(OverlayTable now) {
+  void scan(OverlayTable now) {
     table = now;
     boolean isAttachable = now.networks().stream().anyMatch(each -> each.settings().isAttachable());
     if (isAttachable && watch.isEmpty()) {
       watch = Optional.of(engine.watchNetworks(() -> loop.execute(this::scanSoon)));
     }
     if (isAttachable) {
-      look();
+      scan();
     } else if (watch.isPresent()) {
       close();
       found(List.of());
@@ -97,7 +97,7 @@ final class PlainContainers implements AutoCloseable {
   private void scanSoon() {
     if (!isScanScheduled) {
       isScanScheduled = true;
-      AFTER_EVENT.forEach(delay -> loop.schedule(delay, this::look));
+      AFTER_EVENT.forEach(delay -> loop.schedule(delay, this::scan));
       var _ =
           engine
               .startingContainers()
@@ -106,7 +106,7 @@ final class PlainContainers implements AutoCloseable {
     }
   }
 
-  private void look() {
+  private void scan() {
     isScanScheduled = false;
     var _ =
         engine

@@ -55,7 +55,7 @@ final class VirtualIps {
   }
 
   /// Restores rules and routes that were removed.
-  Optional<String> lookAfter() {
+  Optional<String> repair() {
     var chain = VirtualIpRules.generationChain(generation);
     isLoaded &= run("", "nft", "list", "chain", "ip", "skep", chain).isOk();
     isRouted = false;
@@ -105,7 +105,7 @@ final class VirtualIps {
   }
 
   private Optional<String> route(String changes) {
-    // What is wrong with one network does not keep the others from theirs.
+    // A fault in one network does not block the others.
     return changes.isEmpty()
         ? Optional.empty()
         : failure(run(changes, "ip", "-force", "-batch", "-"));

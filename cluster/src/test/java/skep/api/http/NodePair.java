@@ -52,7 +52,7 @@ final class NodePair implements AutoCloseable {
   /// What nodes were asked: every node has a session.
   final BlockingQueue<AgentMessage.Call> asked = new LinkedBlockingQueue<>();
 
-  final ReverseCalls answers =
+  final ReverseCalls reverseCalls =
       new ReverseCalls((_, call) -> CompletableFuture.completedFuture(asked.add(call)));
   final NodeServer.Routes routes;
   final NodeServer server;
@@ -66,7 +66,7 @@ final class NodePair implements AutoCloseable {
             new FakeAdmission(),
             ApiOnSocket.api(node),
             _ -> CompletableFuture.failedFuture(ControlException.noLeader()),
-            answers,
+            reverseCalls,
             new WebSocketSessions(serverLoop, handler, settings)::configure,
             this::roleOf);
     server = new NodeServer("127.0.0.1", 0, tls.welcoming(EnumSet.allOf(NodeRole.class)), routes);
@@ -105,7 +105,7 @@ final class NodePair implements AutoCloseable {
     clientLoop.close();
   }
 
-  /// Lets in whoever says `good`.
+  /// Admits every node that sends the token `good`.
   private final class FakeAdmission implements Admission {
     @Override
     public String rootPem() {

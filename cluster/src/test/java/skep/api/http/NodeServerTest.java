@@ -129,7 +129,7 @@ class NodeServerTest {
   }
 
   @Test
-  void requests_are_handed_on_with_their_answers() throws Exception {
+  void requests_are_handed_on_with_their_responses() throws Exception {
     try (var client = new ForwardClient(pair.workerTls("w1")::forManagers)) {
       var read = forwarded(client, "GET", "/v1.51/nodes/alpha");
       var filtered = forwarded(client, "GET", "/nodes?filters={\"role\":[\"worker\"]}");
@@ -207,7 +207,7 @@ class NodeServerTest {
         });
   }
 
-  /// Status of a request that is said to come from the node `id`.
+  /// Status of a request that claims to come from the node `id`.
   private int of(String id, NodeRole role, ForwardClient client, String path) throws Exception {
     var request = SampleSwarm.request("GET", path, "");
     return client
@@ -262,14 +262,14 @@ class NodeServerTest {
   }
 
   @Test
-  void a_removed_node_and_a_strangers_are_not_let_in() throws Exception {
+  void a_removed_node_and_a_node_of_another_swarm_are_not_let_in() throws Exception {
     pair.removed.add("w2");
-    var strangersCa = RootCa.create("c1", pair.now, NodePair.RANDOM);
-    var stranger =
-        new SwarmTls(pair.identity(strangersCa, "w3", NodeRole.WORKER), _ -> false, NodePair.CLOCK)
+    var foreignCa = RootCa.create("c1", pair.now, NodePair.RANDOM);
+    var outsider =
+        new SwarmTls(pair.identity(foreignCa, "w3", NodeRole.WORKER), _ -> false, NodePair.CLOCK)
             .mutual(java.util.Set.of(NodeRole.MANAGER));
     try (var removed = new ForwardClient(pair.workerTls("w2")::forManagers);
-        var foreign = new ForwardClient(() -> stranger)) {
+        var foreign = new ForwardClient(() -> outsider)) {
       assertThat(forwarded(removed, "GET", "/nodes").status()).isEqualTo(401);
       assertThatThrownBy(() -> forwarded(foreign, "GET", "/nodes"))
           .cause()

@@ -65,7 +65,7 @@ class EngineHttpTest {
   }
 
   @Test
-  void an_answer_that_was_cut_off_does_not_look_complete() {
+  void a_response_that_was_cut_off_does_not_look_complete() {
     var body = body("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n", false);
 
     assertThatThrownBy(body::readAllBytes).isInstanceOf(EOFException.class);

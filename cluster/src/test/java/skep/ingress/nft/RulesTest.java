@@ -128,7 +128,7 @@ class RulesTest {
   }
 
   @Test
-  void what_the_kernel_cannot_do_is_said_and_left_to_the_proxy() {
+  void what_the_kernel_cannot_do_is_reported_and_left_to_the_proxy() {
     var header = table(route(new RouteOptions(true, false, true), remote("a")));
     var ipv6 = table(route(ACCELERATED, new Backend("a", "there", "fd00::1", 9, "", 0)));
     var hidden = table(route(ACCELERATED, new Backend("a", "here", "10.0.0.11", 9, "", 0)));

@@ -18,7 +18,7 @@ class TaskPortGuardTest {
           new TreeSet<>(List.of("192.0.2.1", "192.0.2.2", "fd00:0:0:0:0:0:0:1")));
 
   @Test
-  void only_what_opens_a_connection_to_a_task_port_is_looked_at() {
+  void only_what_opens_a_connection_to_a_task_port_is_checked() {
     assertThat(RULES)
         .contains(
             "add element inet skep nodes4 { 192.0.2.1, 192.0.2.2 }",
@@ -63,7 +63,7 @@ class TaskPortGuardTest {
                      fd00::9 . udp . 32769 counter packets 1 bytes 60 expires 59m58s944ms }
         """;
 
-    assertThat(TaskPortGuard.strangers(listed))
+    assertThat(TaskPortGuard.blockedSources(listed))
         .containsExactly(
             new Stranger("192.0.2.9", PublishedPort.tcp(32768), 2),
             new Stranger("fd00::9", PublishedPort.udp(32769), 1));

@@ -55,14 +55,14 @@ class RoleRulesTest {
         // Promoted a moment ago: not yet a member.
         "a b-         | b | ok        |",
       })
-  void a_manager_is_demoted_unless_the_swarm_could_not_go_on(
-      String managers, String who, String answer, String hint) {
+  void a_manager_is_demoted_unless_the_swarm_could_not_continue(
+      String managers, String who, String outcome, String hint) {
     given(managers);
 
     var refusal = refusal(() -> rules().mayDemote(node(who)));
 
     var text =
-        switch (answer) {
+        switch (outcome) {
           case "last" -> "rpc error: code = FailedPrecondition desc = " + LAST;
           case "quorum" -> "rpc error: code = FailedPrecondition desc = " + QUORUM;
           default -> "";

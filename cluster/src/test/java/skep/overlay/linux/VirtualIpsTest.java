@@ -112,7 +112,7 @@ class VirtualIpsTest {
 
       node.run("nft", "flush", "ruleset");
       node.run("ip", "route", "del", "local", PREFIX + "2", "dev", "n5000", "table", "local");
-      assertThat(ips.lookAfter()).isEmpty();
+      assertThat(ips.repair()).isEmpty();
       assertThat(node.byTcp()).isEqualTo("22");
 
       // The next daemon takes over, and knows who left meanwhile.

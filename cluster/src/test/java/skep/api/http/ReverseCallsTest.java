@@ -28,8 +28,8 @@ import skep.session.SessionLink;
 import skep.session.SessionLink.SessionHandler;
 import skep.transport.WebSocketLink.LinkSettings;
 
-/// A node that listens on nothing is asked and answers, over real TLS.
-class AnswersTest {
+/// A node that listens on nothing is asked and responds, over real TLS.
+class ReverseCallsTest {
   private static final ApiRequest QUESTION = SampleSwarm.request("GET", "/local/x", "");
 
   private NodePair pair;
@@ -52,27 +52,27 @@ class AnswersTest {
   }
 
   @Test
-  void a_short_answer_arrives_as_it_was_given() throws Exception {
-    var answer = pair.answers.call("w1", QUESTION, LIMIT);
+  void a_short_response_arrives_as_it_was_given() throws Exception {
+    var response = pair.reverseCalls.call("w1", QUESTION, LIMIT);
     var call = asked();
 
     worker.answer(pair.address(), call.id(), ApiResponse.error(404, "no such thing"));
 
     assertThat(call.path()).isEqualTo("/local/x");
-    assertThat(answer.get(LIMIT_SECONDS, SECONDS).status()).isEqualTo(404);
-    assertThat(answer.get(LIMIT_SECONDS, SECONDS).text()).contains("no such thing");
+    assertThat(response.get(LIMIT_SECONDS, SECONDS).status()).isEqualTo(404);
+    assertThat(response.get(LIMIT_SECONDS, SECONDS).text()).contains("no such thing");
   }
 
   @Test
-  void a_stream_arrives_as_it_comes_and_does_not_hold_up_other_answers() throws Exception {
+  void a_stream_arrives_as_it_comes_and_does_not_hold_up_other_responses() throws Exception {
     var silent = new Lines();
-    var stream = pair.answers.call("w1", QUESTION, LIMIT);
+    var stream = pair.reverseCalls.call("w1", QUESTION, LIMIT);
     worker.answer(pair.address(), asked().id(), ApiResponse.lines(silent));
     var lines = lines(stream);
     for (int i = 0; i < 3; i++) {
-      var answer = pair.answers.call("w1", QUESTION, LIMIT);
+      var response = pair.reverseCalls.call("w1", QUESTION, LIMIT);
       worker.answer(pair.address(), asked().id(), ApiResponse.rawJson(200, "{}"));
-      assertThat(answer.get(LIMIT_SECONDS, SECONDS).status()).isEqualTo(200);
+      assertThat(response.get(LIMIT_SECONDS, SECONDS).status()).isEqualTo(200);
     }
 
     silent.put("one");
@@ -86,7 +86,7 @@ class AnswersTest {
   @Test
   void a_reader_that_wants_no_more_ends_the_nodes_work() throws Exception {
     var source = new Lines();
-    var stream = pair.answers.call("w1", QUESTION, LIMIT);
+    var stream = pair.reverseCalls.call("w1", QUESTION, LIMIT);
     worker.answer(pair.address(), asked().id(), ApiResponse.lines(source));
     var lines = lines(stream);
     source.put("one");
@@ -99,21 +99,21 @@ class AnswersTest {
 
   @Test
   void only_the_node_that_was_asked_may_answer() throws Exception {
-    var answer = pair.answers.call("w2", QUESTION, Duration.ofMillis(500));
+    var response = pair.reverseCalls.call("w2", QUESTION, Duration.ofMillis(500));
     worker.answer(pair.address(), asked().id(), ApiResponse.rawJson(200, "{}"));
 
-    assertThatThrownBy(() -> answer.get(LIMIT_SECONDS, SECONDS))
+    assertThatThrownBy(() -> response.get(LIMIT_SECONDS, SECONDS))
         .hasCauseInstanceOf(ControlException.class)
         .hasMessageContaining("did not answer within 500 ms");
   }
 
   @Test
   void a_removed_node_may_not_answer() throws Exception {
-    var answer = pair.answers.call("w1", QUESTION, Duration.ofMillis(500));
+    var response = pair.reverseCalls.call("w1", QUESTION, Duration.ofMillis(500));
     pair.removed.add("w1");
     worker.answer(pair.address(), asked().id(), ApiResponse.rawJson(200, "{}"));
 
-    assertThatThrownBy(() -> answer.get(LIMIT_SECONDS, SECONDS))
+    assertThatThrownBy(() -> response.get(LIMIT_SECONDS, SECONDS))
         .hasMessageContaining("did not answer");
   }
 

@@ -16,7 +16,7 @@ import skep.model.Limits;
 /// nodes that connect at once do not interrupt each other's handshakes. Thread-safe.
 ///
 /// @param <C> a connection, compared by identity
-public final class StrangerLimit<C> {
+public final class UnauthenticatedLimit<C> {
   /// Time allowed for a handshake, which takes milliseconds, or some hundred on a busy host.
   private static final long TIME_NANOS = 2_000_000_000;
 
@@ -27,7 +27,7 @@ public final class StrangerLimit<C> {
   private final LongSupplier nanoTime;
   private final SequencedMap<C, Pending> pending = new LinkedHashMap<>();
 
-  public StrangerLimit(LongSupplier nanoTime) {
+  public UnauthenticatedLimit(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 

@@ -37,7 +37,7 @@ import skep.transport.WebSocketLink.LinkSettings;
 
 /// What hosts that show no certificate can do to the swarm port.
 @Timeout(60)
-class StrangersTest {
+class UnauthenticatedPeersTest {
   private static final SessionHandler NOBODY =
       new SessionHandler() {
         @Override
@@ -52,12 +52,12 @@ class StrangersTest {
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private NodePair pair;
-  private HttpClient stranger;
+  private HttpClient outsider;
 
   @BeforeEach
   void serve() throws Exception {
     pair = new NodePair(NOBODY, LinkSettings.DEFAULT);
-    stranger = client(strangersTls());
+    outsider = client(outsiderTls());
   }
 
   @AfterEach
@@ -66,7 +66,7 @@ class StrangersTest {
     pair.close();
   }
 
-  private SSLContext strangersTls() {
+  private SSLContext outsiderTls() {
     return SwarmTls.trusting(pair.ca.certificate(), NodePair.CLOCK);
   }
 
@@ -104,12 +104,12 @@ class StrangersTest {
   void a_bad_request_to_join_gets_one_line_and_counts_as_a_failed_attempt(String body)
       throws Exception {
     for (int i = 0; i < 10; i++) {
-      var response = join(stranger, body);
+      var response = join(outsider, body);
 
       assertThat(response.statusCode()).isIn(400, 413);
       assertThat(response.body()).startsWith("{\"message\":\"").hasSizeLessThan(200);
     }
-    assertThat(join(stranger, body).statusCode()).isEqualTo(429);
+    assertThat(join(outsider, body).statusCode()).isEqualTo(429);
   }
 
   /// A follower hands requests on to the leader, under its own certificate and address.
@@ -130,16 +130,16 @@ class StrangersTest {
     assertThat(join(follower, "{\"Token\":\"good\"}", AdmissionHandler.CLIENT, "10.0.0.7"))
         .extracting(HttpResponse::statusCode)
         .isEqualTo(200);
-    assertThat(join(stranger, "{\"Token\":\"good\"}").statusCode()).isEqualTo(200);
+    assertThat(join(outsider, "{\"Token\":\"good\"}").statusCode()).isEqualTo(200);
   }
 
   @Test
-  void a_stranger_cannot_blame_another_address() throws Exception {
+  void an_unauthenticated_peer_cannot_blame_another_address() throws Exception {
     for (int i = 0; i < 10; i++) {
-      join(stranger, "{}", AdmissionHandler.CLIENT, "10.0.0." + i);
+      join(outsider, "{}", AdmissionHandler.CLIENT, "10.0.0." + i);
     }
 
-    assertThat(join(stranger, "{}", AdmissionHandler.CLIENT, "10.0.0.99").statusCode())
+    assertThat(join(outsider, "{}", AdmissionHandler.CLIENT, "10.0.0.99").statusCode())
         .isEqualTo(429);
   }
 
@@ -147,11 +147,11 @@ class StrangersTest {
   @Test
   void a_refusal_before_the_body_arrives_says_that_the_connection_closes() throws Exception {
     for (int i = 0; i < 10; i++) {
-      assertThat(join(stranger, "{}").headers().map()).doesNotContainKey("Connection");
+      assertThat(join(outsider, "{}").headers().map()).doesNotContainKey("Connection");
     }
 
     try (var socket =
-        strangersTls()
+        outsiderTls()
             .getSocketFactory()
             .createSocket(InetAddress.getLoopbackAddress(), pair.server.port())) {
       var head = "POST /ca/join HTTP/1.1\r\nHost: n1\r\nContent-Length: 2\r\n\r\n";
@@ -181,7 +181,7 @@ class StrangersTest {
       for (int i = 0; i < Limits.STRANGERS_PER_ADDRESS_MAX + 20; i++) {
         silent.add(new Socket(InetAddress.getLoopbackAddress(), pair.server.port()));
       }
-      while (silent.stream().filter(StrangersTest::isOpen).count()
+      while (silent.stream().filter(UnauthenticatedPeersTest::isOpen).count()
           > Limits.STRANGERS_PER_ADDRESS_MAX) {
         Thread.sleep(10);
       }
@@ -194,7 +194,7 @@ class StrangersTest {
           status =
               member
                   .call(pair.address(), request, Duration.ofSeconds(4))
-                  .handle((answer, failure) -> failure == null ? answer.status() : 0)
+                  .handle((response, failure) -> failure == null ? response.status() : 0)
                   .get();
         }
       }

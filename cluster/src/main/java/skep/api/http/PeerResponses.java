@@ -12,8 +12,8 @@ import skep.manager.requests.ControlException.Kind;
 import skep.model.ModelJson;
 
 /// Results of calls between nodes.
-final class PeerAnswers {
-  private PeerAnswers() {}
+final class PeerResponses {
+  private PeerResponses() {}
 
   /// The cause of a failed future.
   static Throwable cause(Throwable failure) {
