@@ -18,7 +18,7 @@ final class RepairTest {
 
   @BeforeEach
   void bootstrap() {
-    lab = Lab.anew(1, "--systemd", "--no-java");
+    lab = Lab.recreate(1, "--systemd", "--no-java");
     operator = Operator.at(home);
     operator.skep("bootstrap", "apply", "--yes", "root@" + lab.host(1).address()).ok();
   }
