@@ -148,6 +148,8 @@ public record SwarmStatus(
   ///   started
   /// @param clockSkewMs its clock minus the leader's (without a leader: the answering node's);
   ///   absent when it does not answer
+  /// @param problem a sentence, also among the warnings, if it takes part in the group but cannot
+  ///   run commands; only with `check=1`, and not from earlier versions
   @Json
   public record Manager(
       @Json.Property("ID") String id,
@@ -161,14 +163,47 @@ public record SwarmStatus(
       @Json.Property("Lag") Optional<Long> lag,
       @Json.Property("LastContact") Optional<Instant> lastContact,
       @Json.Property("CertificateExpires") Optional<Instant> certificateExpires,
-      @Json.Property("ClockSkewMs") Optional<Long> clockSkewMs) {
+      @Json.Property("ClockSkewMs") Optional<Long> clockSkewMs,
+      @Json.Property("Problem") Optional<String> problem) {
 
+    @Json.Creator
     public Manager {
       lastIndex = JsonDefaults.option(lastIndex);
       lag = JsonDefaults.option(lag);
       lastContact = JsonDefaults.option(lastContact);
       certificateExpires = JsonDefaults.option(certificateExpires);
       clockSkewMs = JsonDefaults.option(clockSkewMs);
+      problem = JsonDefaults.option(problem);
+    }
+
+    /// Without a problem.
+    public Manager(
+        String id,
+        String hostname,
+        String addr,
+        String role,
+        boolean voter,
+        boolean reachable,
+        boolean leader,
+        Optional<Long> lastIndex,
+        Optional<Long> lag,
+        Optional<Instant> lastContact,
+        Optional<Instant> certificateExpires,
+        Optional<Long> clockSkewMs) {
+      this(
+          id,
+          hostname,
+          addr,
+          role,
+          voter,
+          reachable,
+          leader,
+          lastIndex,
+          lag,
+          lastContact,
+          certificateExpires,
+          clockSkewMs,
+          Optional.empty());
     }
 
     /// Name for people.

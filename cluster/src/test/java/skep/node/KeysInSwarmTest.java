@@ -281,6 +281,9 @@ final class KeysInSwarmTest {
     try (var stream = transfers(2).open(new TransferRequest("node1", "name", Map.of()))) {
       assertThat(stream.readText()).isEqualTo("node2");
     }
+    for (int number : List.of(1, 2)) {
+      assertThat(api(number).get("/skep/status?check=1").body()).doesNotContain("\"Problem\"");
+    }
   }
 
   @Test

@@ -29,6 +29,7 @@ import skep.api.Route.Answerer;
 import skep.api.SwarmTexts;
 import skep.api.WorkerRules;
 import skep.api.logs.DockerLogs;
+import skep.api.swarm.ManagerChecks;
 import skep.api.swarm.ManagerReports;
 import skep.api.swarm.StatusEndpoints;
 import skep.client.ApiException.ErrorBody;
@@ -94,7 +95,7 @@ public final class SwarmApi {
     this.executor = executor;
     this.forwarder = new RequestForwarder(peers, reports);
     this.retry = new LeaderRetry(electionTimeout);
-    this.status = new StatusEndpoints(reports, clock);
+    this.status = new StatusEndpoints(reports, new ManagerChecks(peers), clock);
     this.clock = clock;
     this.routes = RouteList.all(node, peers, clock, executor, version, status);
   }

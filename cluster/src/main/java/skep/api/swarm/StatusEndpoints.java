@@ -28,16 +28,19 @@ import skep.view.LeaderStatus;
 import skep.view.QuorumState;
 
 /// Endpoints about the state of the manager group. They need neither a leader nor a quorum: a
-/// manager reports its own view and asks all other managers at once.
+/// manager reports its own view and asks all other managers at once. With `check=1` the status
+/// includes {@link ManagerChecks}.
 public final class StatusEndpoints {
   private final ManagerReports reports;
+  private final ManagerChecks checks;
   private final InstantSource clock;
 
   /// The last response that a worker got.
   private volatile Optional<SwarmStatus> last = Optional.empty();
 
-  public StatusEndpoints(ManagerReports reports, InstantSource clock) {
+  public StatusEndpoints(ManagerReports reports, ManagerChecks checks, InstantSource clock) {
     this.reports = reports;
+    this.checks = checks;
     this.clock = clock;
   }
 
@@ -47,7 +50,7 @@ public final class StatusEndpoints {
             "GET",
             "/skep/status",
             WorkerAccess.NONE,
-            new Answerer.Status((here, _) -> status(here))),
+            new Answerer.Status((here, call) -> status(here, call.flag("check")))),
         Route.of(
             "GET",
             ManagerReports.PATH,
@@ -60,7 +63,7 @@ public final class StatusEndpoints {
     return ApiResponse.json(200, reportOf(here));
   }
 
-  CompletableFuture<ApiResponse> status(ManagerAccess here) {
+  CompletableFuture<ApiResponse> status(ManagerAccess here, boolean isChecked) {
     var addresses = addresses(here);
     var own = reportOf(here);
     var replies = new TreeMap<String, CompletableFuture<Reply>>();
@@ -77,8 +80,14 @@ public final class StatusEndpoints {
                     }
                   });
               reported.put(own.id(), new Reply.Reported(own, Duration.ZERO));
-              return ApiResponse.json(200, statusOf(here, reported, isConfirmed));
-            });
+              return tableOf(here, reported, isConfirmed);
+            })
+        .thenCompose(
+            table ->
+                isChecked
+                    ? checks.problems(table.status()).thenApply(table::withProblems)
+                    : CompletableFuture.completedFuture(table))
+        .thenApply(table -> ApiResponse.json(200, table.status()));
   }
 
   /// Stores a worker's response, to be shown when no manager is reachable.
@@ -163,16 +172,16 @@ public final class StatusEndpoints {
         : CompletableFuture.completedFuture(false);
   }
 
-  private SwarmStatus statusOf(
+  private StatusTable tableOf(
       ManagerAccess here, SortedMap<String, Reply.Reported> reported, boolean isConfirmed) {
     var now = clock.instant();
     return new StatusTable(
-            here.state(),
-            here.group(),
-            reported,
-            reports.remembered(),
-            new StatusTable.Moment(now, isConfirmed ? now : here.asOf(), isConfirmed))
-        .status();
+        here.state(),
+        here.group(),
+        reported,
+        reports.remembered(),
+        new TreeMap<>(),
+        new StatusTable.Moment(now, isConfirmed ? now : here.asOf(), isConfirmed));
   }
 
   /// `host:port` of each other member of the group, by raft id.

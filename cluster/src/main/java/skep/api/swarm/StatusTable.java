@@ -28,11 +28,13 @@ import skep.view.QuorumText;
 /// @param sight the answering manager's view of the group
 /// @param reports current reports by raft id, the answering manager's included
 /// @param remembered the last report of each manager that has ever sent one
+/// @param problems why managers cannot run commands, by raft id
 record StatusTable(
     ClusterState state,
     GroupView sight,
     SortedMap<String, Reply.Reported> reports,
     SortedMap<String, ManagerReport> remembered,
+    SortedMap<String, String> problems,
     Moment moment) {
 
   /// More than the difference of synchronised clocks.
@@ -54,10 +56,18 @@ record StatusTable(
   ///   it
   record Moment(Instant now, Instant asOf, boolean isConfirmed) {}
 
+  StatusTable withProblems(SortedMap<String, String> found) {
+    return new StatusTable(state, sight, reports, remembered, found, moment);
+  }
+
   SwarmStatus status() {
     var managers = sight.members().stream().map(this::row).toList();
     var quorum = quorum(managers);
     var quorumState = quorumState(quorum);
+    var shown =
+        quorumState == QuorumState.HEALTHY && !problems.isEmpty()
+            ? QuorumState.DEGRADED
+            : quorumState;
     var capacity = Capacity.of(state);
     return new SwarmStatus(
         state.cluster().map(cluster -> cluster.id()).orElse(""),
@@ -66,7 +76,7 @@ record StatusTable(
         moment.asOf(),
         moment.isConfirmed(),
         state.revision(),
-        quorumState.word(),
+        shown.word(),
         sight.self(),
         sight.role().name().toLowerCase(Locale.ROOT),
         sight.term(),
@@ -156,7 +166,9 @@ record StatusTable(
         lastContact(member),
         own.or(() -> Optional.ofNullable(remembered.get(id)))
             .map(ManagerReport::certificateExpires),
-        skew(id).map(Duration::toMillis));
+        skew(id).map(Duration::toMillis),
+        Optional.ofNullable(problems.get(id))
+            .map(why -> nameOf(id) + " cannot run commands: " + why));
   }
 
   private static String role(GroupView.Member member, boolean leads, boolean isStopped) {
@@ -220,6 +232,7 @@ record StatusTable(
       Capacity capacity) {
     var warnings = new ArrayList<String>();
     managers.forEach(manager -> missing(manager).ifPresent(warnings::add));
+    managers.forEach(manager -> manager.problem().ifPresent(warnings::add));
     if (sight.leader().isEmpty() && quorum.isHeld()) {
       warnings.add(
           "no leader for %s: an election is under way"

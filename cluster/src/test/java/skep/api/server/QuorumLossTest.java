@@ -22,6 +22,7 @@ import skep.api.FakeManager;
 import skep.api.FakeNode;
 import skep.api.SampleSwarm;
 import skep.client.ManagerReport;
+import skep.client.RegistryRequests;
 import skep.client.SwarmStatus;
 import skep.manager.StoreException;
 import skep.manager.requests.ControlException;
@@ -94,6 +95,50 @@ class QuorumLossTest {
             new ManagerReport.Member("n1", true, Optional.of(48L), Optional.of(30L)),
             new ManagerReport.Member("n2", true, Optional.of(50L), Optional.of(0L))),
         Optional.of(sinceWrite.toMillis()).filter(_ -> role.equals("leader")));
+  }
+
+  @Test
+  void a_checked_status_names_a_manager_that_cannot_run_commands() {
+    var both = List.of(SampleGroup.member("n1", true, true), SampleGroup.member("n2", true, true));
+    manager.setGroup(SampleGroup.group("n1", RaftRole.LEADER, 7, Optional.of("n1"), 42, both));
+    peers.put("10.0.0.1:2377 /skep/manager", says(report("n2", "follower", "led")));
+    var asWorker = ApiResponse.refused(new ControlException(Kind.NOT_A_MANAGER, "a worker"));
+    var fresh = ApiResponse.json(200, List.of()).withHeader("Skep-Linearizable", "true");
+
+    assertThat(status().state()).isEqualTo("HEALTHY");
+    assertThat(forwarded).as("only on request").isEmpty();
+    assertProblem("beta cannot run commands: the request to 10.0.0.1:2377 failed");
+    checkGets("10.0.0.1:2377", asWorker);
+    assertProblem("beta cannot run commands: the leader treats it as a worker");
+    checkGets("10.0.0.1:2377", fresh.withHeader("Skep-Linearizable", "false"));
+    assertProblem("beta cannot run commands: it gets no current data from the leader");
+    peers.put("10.0.0.1:2377 " + RegistryRequests.PATH, new CompletableFuture<>());
+    assertProblem("beta cannot run commands: no response from 10.0.0.1:2377 within 2500 ms");
+    for (var response : List.of(fresh, ApiResponse.error(404, "page not found"))) {
+      checkGets("10.0.0.1:2377", response);
+      assertThat(checkedStatus().state()).isEqualTo("HEALTHY");
+    }
+
+    manager.setGroup(SampleSwarm.ledBy("n2"));
+    peers.put("10.0.0.1:2377 /skep/manager", says(report("n2", "leader", "led")));
+    checkGets("10.0.0.1:2377", asWorker);
+    assertProblem("alpha cannot run commands: the leader treats it as a worker");
+  }
+
+  private void checkGets(String address, ApiResponse response) {
+    peers.put(address + " " + RegistryRequests.PATH, CompletableFuture.completedFuture(response));
+  }
+
+  private SwarmStatus checkedStatus() {
+    return ModelJson.read(SwarmStatus.class, call("GET", "/skep/status?check=1").text());
+  }
+
+  private void assertProblem(String problem) {
+    var status = checkedStatus();
+    assertThat(status.state()).isEqualTo("DEGRADED");
+    assertThat(status.warnings()).contains(problem);
+    assertThat(status.managers().stream().flatMap(each -> each.problem().stream()))
+        .containsExactly(problem);
   }
 
   @Test

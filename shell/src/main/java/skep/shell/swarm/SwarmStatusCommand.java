@@ -22,6 +22,7 @@ import skep.view.QuorumText;
 
 /// `skep swarm status`: how the manager group is, from any node and without a quorum too.
 public final class SwarmStatusCommand {
+
   private SwarmStatusCommand() {}
 
   static Command command() {
@@ -35,7 +36,7 @@ public final class SwarmStatusCommand {
   /// The quorum in one line; gives the reason when it is unknown.
   public static String line(CommandContext context) {
     try {
-      return SwarmStatusText.summary(read(fetch(context)));
+      return SwarmStatusText.summary(read(context.api().get(ApiPath.of("skep", "status"))));
     } catch (ApiException e) {
       return "not known: " + ApiException.reason(e);
     } catch (UnreachableException e) {
@@ -44,7 +45,7 @@ public final class SwarmStatusCommand {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
-    var json = fetch(context);
+    var json = context.api().get(ApiPath.of("skep", "status").with("check", "1"));
     var status = read(json);
     var format = arguments.text("--format");
     if (!format.isEmpty()) {
@@ -69,10 +70,6 @@ public final class SwarmStatusCommand {
     }
     // A newer daemon's word.
     return Exit.OK;
-  }
-
-  private static String fetch(CommandContext context) {
-    return context.api().get(ApiPath.of("skep", "status"));
   }
 
   private static SwarmStatus read(String json) {

@@ -65,6 +65,7 @@ final class DoctorCommand {
   private final List<Finding> findings = new ArrayList<>();
   private Exit exit = Exit.OK;
   private boolean isSimulated;
+  private boolean isManager;
   private List<SwarmStatus.Manager> managers = List.of();
 
   /// Of the daemon's node.
@@ -122,6 +123,7 @@ final class DoctorCommand {
     var info = context.get(DaemonInfo.class, ApiPath.of("info"));
     name = info.name();
     isSimulated = info.serverVersion().startsWith("embedded");
+    isManager = info.swarm().filter(SwarmInfo::controlAvailable).isPresent();
     findings.add(SwarmFindings.membership(info));
     return info.swarm().filter(SwarmInfo::isActive).isPresent();
   }
@@ -156,7 +158,8 @@ final class DoctorCommand {
     asked(
         "quorum",
         () -> {
-          var status = status();
+          var status =
+              context.get(SwarmStatus.class, ApiPath.of("skep", "status").with("check", "1"));
           managers = status.managers();
           var now = context.pacer().now();
           if (status.state().equals("NO QUORUM")) {
@@ -203,6 +206,10 @@ final class DoctorCommand {
               ? "the managers' skep is too old for this check"
               : ApiException.reason(e);
       notChecked(check, why);
+      // An older daemon does not report this in its status.
+      if (isManager && e.kind().filter("NOT_A_MANAGER"::equals).isPresent()) {
+        addOnce(SwarmFindings.treatedAsWorker(name));
+      }
     } catch (UnreachableException e) {
       findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));
     }
@@ -221,7 +228,10 @@ final class DoctorCommand {
   }
 
   private void notChecked(String check, String why) {
-    var finding = Finding.unknown(check, why);
+    addOnce(Finding.unknown(check, why));
+  }
+
+  private void addOnce(Finding finding) {
     if (!findings.contains(finding)) {
       findings.add(finding);
     }

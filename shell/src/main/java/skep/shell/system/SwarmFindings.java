@@ -55,8 +55,26 @@ public final class SwarmFindings {
           case "NO QUORUM" -> Finding.fail("quorum", found, QuorumText.waysOut(quorum));
           case String _ -> Finding.fail("quorum", status.state(), "skep swarm status");
         });
-    status.warnings().forEach(text -> findings.add(Finding.note("managers", text, "")));
+    var notes = new ArrayList<>(status.warnings());
+    for (var manager : status.managers()) {
+      manager.problem().ifPresent(text -> findings.add(cannotRunCommands(manager.name(), text)));
+      manager.problem().ifPresent(notes::remove);
+    }
+    notes.forEach(text -> findings.add(Finding.note("managers", text, "")));
     return findings;
+  }
+
+  static Finding treatedAsWorker(String manager) {
+    return cannotRunCommands(
+        manager, manager + " cannot run commands: the leader treats it as a worker");
+  }
+
+  private static Finding cannotRunCommands(String manager, String found) {
+    return Finding.fail(
+        "managers",
+        found,
+        "if the managers reach each other's swarm port, on %s: systemctl restart skep"
+            .formatted(manager));
   }
 
   /// @param here this machine's clock when `status` came

@@ -26,7 +26,12 @@ class DoctorCommandTest {
   }
 
   private static FakeApi swarm(int reachable, String routes) {
-    return new FakeApi()
+    return swarm(new FakeApi(), reachable, routes);
+  }
+
+  /// @param first its responses are given first
+  private static FakeApi swarm(FakeApi first, int reachable, String routes) {
+    return first
         .on("GET /version", "{\"Version\":\"1.2.3\",\"ApiVersion\":\"1.43\"}")
         .on("GET /info", "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\"}}")
         .on("GET /skep/status", ModelJson.write(Views.status(reachable)))
@@ -70,6 +75,39 @@ class DoctorCommandTest {
 
             0 problems, 0 notes, 3 not checked
             """);
+  }
+
+  @Test
+  void a_manager_that_cannot_run_commands_is_a_problem() {
+    var problem = "m2 cannot run commands: it gets no current data from the leader";
+    var status =
+        ModelJson.write(Views.status(3))
+            .replace("\"Hostname\":\"m2\"", "\"Hostname\":\"m2\",\"Problem\":\"" + problem + "\"")
+            .replace("\"Warnings\":[]", "\"Warnings\":[\"" + problem + "\"]");
+    var api = swarm(new FakeApi().on("GET /skep/status", status), 3, "[]");
+
+    var run = Run.of(api, "doctor").exits(1);
+
+    assertThat(api.calls).contains("GET /skep/status?check=1");
+    assertThat(run.out())
+        .contains(" X managers: " + problem, "on m2: systemctl restart skep", "1 problem, 0 notes");
+  }
+
+  @Test
+  void an_older_manager_that_is_refused_as_a_worker_is_a_problem_but_a_worker_is_not() {
+    assertThat(Run.of(refusedAsWorker(true), "doctor").exits(1).out())
+        .contains("m1 cannot run commands: the leader treats it as a worker", "1 problem,");
+    Run.of(refusedAsWorker(false), "doctor").exits(0);
+  }
+
+  private static FakeApi refusedAsWorker(boolean isManager) {
+    var info =
+        "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\",\"ControlAvailable\":%s}}";
+    return new FakeApi()
+        .on("GET /version", "{\"Version\":\"1.2.2\"}")
+        .on("GET /info", info.formatted(isManager))
+        .on("GET /skep/status", ModelJson.write(Views.status(3)))
+        .refuse("GET /nodes", 503, "This node is not a swarm manager.", "NOT_A_MANAGER");
   }
 
   @Test
