@@ -11,8 +11,8 @@ import java.util.TreeMap;
 /// Description of a node, reported by its agent.
 ///
 /// @param level its {@link Feature} level (skep's field); 0 for versions that report none
-/// @param addresses of the host with their subnets, `192.0.2.7/24`, bridges included (skep's
-///   field); empty when unknown
+/// @param addresses of the host with their subnets, `192.0.2.7/24`; of Docker's bridges only the
+///   subnet (skep's field); empty when unknown
 /// @param dataPath how other nodes' overlay networks reach it (skep's field)
 /// @param heapBytes heap limit of its daemon (skep's field); absent from earlier versions
 /// @param fullDisk a directory of Docker or skep whose disk is nearly full (skep's field)

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -48,7 +47,7 @@ final class IngressSubscriber {
   /// Empty until a manager has sent the nodes; meanwhile the previous daemon's rules apply.
   private Optional<SortedSet<String>> nodes = Optional.empty();
 
-  private SortedSet<PublishedPort> taskPorts = new TreeSet<>();
+  private Optional<SortedSet<PublishedPort>> taskPorts = Optional.empty();
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private boolean isServing;
   private boolean isRefreshing;
@@ -117,22 +116,28 @@ final class IngressSubscriber {
     }
   }
 
-  /// Sets the addresses of the swarm's nodes.
+  /// Sets the addresses of the swarm's nodes. Empty means unknown, which older leaders send during
+  /// each join.
   void nodes(SortedSet<String> addresses) {
-    nodes = Optional.of(addresses);
-    guard();
-  }
-
-  /// Sets the host ports that lead to this node's tasks.
-  void taskPorts(SortedSet<PublishedPort> ports) {
-    if (!ports.equals(taskPorts)) {
-      taskPorts = ports;
+    if (!addresses.isEmpty()) {
+      nodes = Optional.of(addresses);
       guard();
     }
   }
 
+  /// Sets the host ports that lead to this node's tasks.
+  void taskPorts(SortedSet<PublishedPort> ports) {
+    if (!Optional.of(ports).equals(taskPorts)) {
+      taskPorts = Optional.of(ports);
+      guard();
+    }
+  }
+
+  /// Until both are known, the rules of the last daemon stay.
   private void guard() {
-    nodes.ifPresent(known -> ingress.guard(new Ingress.Guard(taskPorts, known)));
+    if (taskPorts.isPresent() && nodes.isPresent()) {
+      ingress.guard(new Ingress.Guard(taskPorts.get(), nodes.get()));
+    }
   }
 
   /// Stops serving all ports: the node has left the swarm.

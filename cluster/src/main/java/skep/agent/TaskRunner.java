@@ -224,6 +224,9 @@ final class TaskRunner {
   }
 
   private void tellPorts() {
+    if (!isListed) {
+      return; // Containers that are not known yet may have ports.
+    }
     var ports = new TreeSet<PublishedPort>();
     for (var task : tasks.values()) {
       task.seen().container().stream()

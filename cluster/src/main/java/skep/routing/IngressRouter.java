@@ -17,6 +17,7 @@ import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.model.ClusterSpec.IngressConfig;
+import skep.model.IpRange;
 import skep.model.Middleware;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -43,17 +44,18 @@ public final class IngressRouter {
   private IngressRouter() {}
 
   /// Source addresses of the swarm's nodes: their own, the one that the leader sees, and those in
-  /// {@link #ADDRESS_LABEL}. Empty while a running node has not reported its own; then no host may
-  /// be blocked.
+  /// {@link #ADDRESS_LABEL}. A node that joins has only the address that it advertised until it has
+  /// reported its own. Empty, which means unknown, until any node has.
   public static SortedSet<String> nodeAddresses(ClusterState state) {
     var addresses = new TreeSet<String>();
+    if (state.nodes().values().stream()
+        .allMatch(node -> node.description().addresses().isEmpty())) {
+      return addresses;
+    }
     for (var node : state.nodes().values()) {
-      var own = node.description().addresses();
-      boolean isUp = node.status().state() != NodeState.DOWN;
-      if (own.isEmpty() && isUp) {
-        return new TreeSet<>();
-      }
-      own.forEach(address -> addresses.add(address.replaceFirst("/.*", "")));
+      node.description().addresses().stream()
+          .filter(address -> !isSubnet(address))
+          .forEach(address -> addresses.add(IpRange.withoutLength(address)));
       addresses.add(node.status().addr());
       addresses.add(node.address());
       if (state.hasPortTunnels()) {
@@ -63,6 +65,13 @@ public final class IngressRouter {
     }
     addresses.remove("");
     return addresses;
+  }
+
+  /// Nodes report Docker's bridges like this. With IPv6, a host may have a subnet's first address.
+  private static boolean isSubnet(String address) {
+    return IpRange.parse(address)
+        .filter(range -> range.isV4() && range.size() > 2 && range.toString().equals(address))
+        .isPresent();
   }
 
   /// All routes of the swarm.

@@ -327,7 +327,7 @@ public sealed interface AgentMessage {
   /// Addresses from which the swarm's nodes reach each other's tasks; sent with the first table of
   /// a session and after each change. All other hosts are blocked.
   ///
-  /// @param addresses empty when not all are known; then no host is blocked
+  /// @param addresses empty when they are not known; then the last ones stay
   @Json
   record NodeAddresses(@Json.Property("Addresses") List<String> addresses) implements FromManager {
     public NodeAddresses {

@@ -189,6 +189,31 @@ class IngressSubscriberTest {
   }
 
   @Test
+  void the_rules_stay_while_an_older_leader_does_not_know_all_addresses() {
+    var nodes = new TreeSet<>(List.of("192.0.2.1"));
+    var more = new TreeSet<>(List.of(PublishedPort.tcp(32768), PublishedPort.tcp(32769)));
+    clerk.taskPorts(new TreeSet<>(List.of(PublishedPort.tcp(32768))));
+    clerk.nodes(nodes);
+
+    clerk.nodes(new TreeSet<>());
+    clerk.taskPorts(more);
+
+    assertThat(ingress.guards).allMatch(guard -> guard.nodes().equals(nodes));
+    assertThat(ingress.guards).last().isEqualTo(new Ingress.Guard(more, nodes));
+  }
+
+  @Test
+  void the_rules_of_the_last_daemon_stay_until_the_ports_of_tasks_are_known() {
+    var nodes = new TreeSet<>(List.of("192.0.2.1"));
+
+    clerk.nodes(nodes);
+    assertThat(ingress.guards).isEmpty();
+
+    clerk.taskPorts(new TreeSet<>());
+    assertThat(ingress.guards).containsExactly(new Ingress.Guard(new TreeSet<>(), nodes));
+  }
+
+  @Test
   void host_ports_of_tasks_are_closed_once_the_nodes_are_known() {
     var ports = new TreeSet<>(List.of(PublishedPort.tcp(32768)));
     var nodes = new TreeSet<>(List.of("192.0.2.1"));

@@ -117,11 +117,11 @@ class IngressPublisherTest {
   }
 
   @Test
-  void nodes_hear_from_where_the_others_come_once_all_have_reported_it() {
+  void nodes_hear_from_where_the_others_come() {
     var link = new FakeLink("n1", loop, dispatcher);
     link.say(new Hello(described("192.0.2.1/24", "10.0.0.1/8")));
     settle();
-    assertThat(link.addresses()).containsExactly(List.of());
+    assertThat(link.addresses().getLast()).contains("192.0.2.1", "10.0.0.1");
 
     // Earlier versions do not know the message.
     assertThat(joined("n2").addresses()).isEmpty();
@@ -141,6 +141,33 @@ class IngressPublisherTest {
     var cluster = StoredObjects.cluster();
     put(cluster.withSpec(cluster.spec().withEncryptPorts(Optional.of(false))));
     assertThat(link.addresses().getLast()).contains("198.18.0.2");
+  }
+
+  @Test
+  void a_joining_node_is_added_to_the_known_addresses() {
+    put(node("n2").withDescription(described("192.0.2.2/24")));
+    var link = new FakeLink("n1", loop, dispatcher);
+    link.say(new Hello(described("192.0.2.1/24")));
+    settle();
+
+    put(
+        node("n2")
+            .withDescription(described())
+            .withStatus(new Node.NodeStatus(Node.NodeState.UNKNOWN, "", "192.0.2.3")));
+
+    assertThat(link.addresses().getLast()).contains("192.0.2.1", "192.0.2.3");
+  }
+
+  @Test
+  void the_subnet_of_a_bridge_is_no_address_of_a_node() {
+    put(node("n2").withDescription(described("192.0.2.2/31", "192.0.2.8/32", "2001:db8::/64")));
+    var link = new FakeLink("n1", loop, dispatcher);
+    link.say(new Hello(described("192.0.2.1/24", "172.17.0.0/16")));
+    settle();
+
+    assertThat(link.addresses().getLast())
+        .contains("192.0.2.1", "192.0.2.2", "192.0.2.8", "2001:db8::")
+        .doesNotContain("172.17.0.0");
   }
 
   @Test

@@ -30,6 +30,7 @@ import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.docker.EngineConfig.InfoWithResources;
 import skep.model.GenericResource;
+import skep.model.IpRange;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineDescription;
@@ -195,10 +196,8 @@ final class DockerAnswers {
         for (var each : given) {
           var address = each.getAddress();
           if (!address.isLoopbackAddress() && !address.isLinkLocalAddress()) {
-            addresses.add(
-                address.getHostAddress().replaceFirst("%.*", "")
-                    + "/"
-                    + each.getNetworkPrefixLength());
+            var host = address.getHostAddress().replaceFirst("%.*", "");
+            addresses.add(reported(link.getName(), host + "/" + each.getNetworkPrefixLength()));
           }
         }
       }
@@ -206,6 +205,14 @@ final class DockerAnswers {
       return List.of();
     }
     return List.copyOf(addresses);
+  }
+
+  /// Other nodes cannot reach this host at a bridge of Docker, and other hosts have the same
+  /// address. So only its subnet is reported, which the swarm's networks must avoid.
+  static String reported(String link, String address) {
+    return link.matches("docker\\d+|docker_gwbridge|br-[0-9a-f]{12}")
+        ? IpRange.parse(address).map(IpRange::toString).orElse(address)
+        : address;
   }
 
   private static Optional<String> hostname() {
