@@ -133,33 +133,29 @@ public final class NodeApi {
         path.getFirst().equals("containers") && hasEngine()
             ? engine.send(request)
             : handle(request);
-    return result.thenApply(NodeApi::forReading);
+    return result.thenApply(full -> forReading(full, path));
   }
 
-  private static ApiResponse forReading(ApiResponse response) {
+  private static ApiResponse forReading(ApiResponse response, List<String> path) {
+    var fields = response.status() == 200 ? ReadOnlyRequests.fields(path) : ReadOnlyFields.ERROR;
     return switch (response.body()) {
       case Body.Text(var text, var type) when type.equals("application/json") ->
-          response.withBody(
-              new Body.Text(
-                  JsonText.write(ReadOnlyRequests.withoutValues(JsonText.read(text))), type));
+          response.withBody(new Body.Text(JsonText.write(fields.of(JsonText.read(text))), type));
       case Body.Text _ -> response;
       case Body.Bytes(var events, var type, var bytes) ->
           response.withBody(
-              new Body.Bytes(
-                  events, type, event -> bytes.apply(ReadOnlyRequests.withoutCommand(event))));
+              new Body.Bytes(events, type, event -> bytes.apply(ReadOnlyRequests.event(event))));
       case Body.Lines(var list) when response.headers().containsKey(JsonList.STREAM) ->
-          response.withBody(new Body.Bytes(list, "application/json", NodeApi::forReading));
+          response.withBody(
+              new Body.Bytes(list, "application/json", line -> forReading(line, fields)));
       case Body.Lines _ ->
           throw new IllegalStateException("no stream of skep's own is allowed for reading");
     };
   }
 
   /// @param line of a {@link JsonList}
-  private static byte[] forReading(String line) {
-    var shown =
-        line.startsWith("{")
-            ? JsonText.write(ReadOnlyRequests.withoutValues(JsonText.read(line)))
-            : line;
+  private static byte[] forReading(String line, ReadOnlyFields fields) {
+    var shown = line.startsWith("{") ? JsonText.write(fields.of(JsonText.read(line))) : line;
     return shown.getBytes(StandardCharsets.UTF_8);
   }
 

@@ -1,15 +1,11 @@
 package skep.api.local;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
-import skep.model.ProjectMount;
 import skep.text.JsonText;
-import skep.text.Value;
 
-/// What a container may do that got the socket for reading: a list of allowed requests, and what
-/// their responses leave out. Join tokens, keys, config data, logs and files are never included.
+/// What a container may do that got the socket for reading: a list of allowed requests, and their
+/// {@link ReadOnlyFields}. Join tokens, keys, config data, logs and files are never included.
 final class ReadOnlyRequests {
   private static final String ANY = "{}";
 
@@ -54,33 +50,25 @@ final class ReadOnlyRequests {
     return true;
   }
 
-  /// The document without the values of environment variables, which are often passwords.
-  static Value withoutValues(Value document) {
-    return switch (document) {
-      case Value.Items(var items) ->
-          new Value.Items(items.stream().map(ReadOnlyRequests::withoutValues).toList());
-      case Value.Fields(var fields) -> {
-        Map<String, Value> shown = new LinkedHashMap<>();
-        fields.forEach(
-            (name, value) ->
-                shown.put(
-                    name,
-                    name.equals("Env") && value instanceof Value.Items
-                        ? names(value)
-                        : withoutValues(value)));
-        yield new Value.Fields(shown);
-      }
-      case Value.Text(var text) when text.contains("tree-") ->
-          // A hash of project files would let a guessed password be verified.
-          Value.of(ProjectMount.TREE_ID.matcher(text).replaceAll("tree"));
-      default -> document;
+  /// The fields that a successful response to an allowed request shows.
+  static ReadOnlyFields fields(List<String> path) {
+    return switch (path.getFirst()) {
+      case "version" -> ReadOnlyFields.VERSION;
+      case "info" -> ReadOnlyFields.INFO;
+      case "events" -> ReadOnlyFields.EVENT;
+      case "services" -> ReadOnlyFields.SERVICE;
+      case "tasks" -> ReadOnlyFields.TASK;
+      case "nodes" -> ReadOnlyFields.NODE;
+      case "networks" -> ReadOnlyFields.NETWORK;
+      case "containers" -> ReadOnlyFields.CONTAINER;
+      default -> ReadOnlyFields.ERROR;
     };
   }
 
-  /// An event without the command of an `exec`, which may contain a password: `exec_create:
-  /// mysqldump -p...`.
-  static String withoutCommand(String event) {
-    var shown = JsonText.read(event);
+  /// The listed fields of an event, without the command of an `exec`, which may contain a password:
+  /// `exec_create: mysqldump -p...`.
+  static String event(String event) {
+    var shown = ReadOnlyFields.EVENT.of(JsonText.read(event));
     for (var name : List.of("status", "Action")) {
       var action = shown.get(name).text();
       int command = action.indexOf(": ");
@@ -89,12 +77,5 @@ final class ReadOnlyRequests {
       }
     }
     return JsonText.write(shown);
-  }
-
-  private static Value names(Value environment) {
-    return Value.ofTexts(
-        environment.texts().stream()
-            .map(variable -> variable.replaceFirst("(?s)=.*", "="))
-            .toList());
   }
 }

@@ -22,6 +22,8 @@ import skep.Await;
 import skep.api.SampleSwarm;
 import skep.client.ApiClient;
 import skep.model.Limits;
+import skep.model.ModelJson;
+import skep.model.ServiceSpec;
 
 /// One socket for the swarm and for the node's Docker Engine.
 @Timeout(Await.LIMIT_SECONDS)
@@ -184,6 +186,64 @@ class NodeApiTest {
     assertThat(ask("POST /networks/prune")).contains("\"NetworksDeleted\":[\"old\"");
     assertThat(engine.heads.getLast())
         .contains("filters=%7B%22label%21%22%3A%7B%22skep.network.id%22%3Atrue%7D%7D");
+  }
+
+  @Test
+  void containers_see_listed_fields_only() throws IOException {
+    engine
+        .on(
+            "GET /containers/c1/json",
+            200,
+            """
+            {"Id":"c1","Path":"hush","Args":["hush"],"Future":"hush",
+             "State":{"Running":true,"Health":{"Status":"healthy","Log":[{"Output":"hush"}]}},
+             "Config":{"Cmd":["hush"],"Entrypoint":["hush"],"Healthcheck":{"Test":["hush"]},
+               "Labels":{"traefik.enable":"true","skep.backup.repo":"hush"}},
+             "HostConfig":{"NetworkMode":"bridge","LogConfig":{"Config":{"token":"hush"}}},
+             "NetworkSettings":{"Ports":{"80/tcp":[{"HostPort":"8080"}]},
+               "Networks":{"a.b":{"IPAddress":"10.0.0.5","DriverOpts":{"key":"hush"}}}}}\
+            """)
+        .on("GET /containers/json", 200, "[{\"Id\":\"c1\",\"Command\":\"hush\"}]")
+        .on("GET /containers/c2/json", 404, "{\"message\":\"No such container: c2\"}")
+        .on("GET /info", 200, "{\"Name\":\"h1\",\"HttpProxy\":\"http://u:hush@proxy\"}");
+    var spec =
+        ModelJson.read(
+            ServiceSpec.class,
+            """
+            {"Name":"db","Labels":{"traefik.http.routers.db.rule":"Host(`db`)","skep.route.a":"hush"},
+             "Mode":{"Replicated":{"Replicas":1}},
+             "TaskTemplate":{"LogDriver":{"Name":"splunk","Options":{"splunk-token":"hush"}},
+               "ContainerSpec":{"Image":"db:1","Command":["hush"],"Args":["hush"],
+                 "Healthcheck":{"Test":["CMD","hush"]},
+                 "Mounts":[{"Type":"volume","Source":"share","Target":"/share","VolumeOptions":
+                   {"DriverConfig":{"Name":"local","Options":{"o":"password=hush"}}}}]}}}\
+            """);
+    api.manager.write(d -> d.put(SampleSwarm.service("s3", "db", 1).withSpec(spec)));
+    socket = UnixApiServer.forReading(api.socket);
+
+    for (var path : List.of("services", "services/db")) {
+      assertThat(ask("GET /" + path))
+          .contains("Host(`db`)", "\"Image\":\"db:1\"", "\"Target\":\"/share\"", "\"Replicas\":1")
+          .doesNotContain("hush");
+    }
+    assertThat(ask("GET /containers/c1/json"))
+        .contains("\"Running\":true", "healthy", "traefik.enable", "bridge", "8080", "10.0.0.5")
+        .doesNotContain("hush");
+    assertThat(ask("GET /containers/json")).contains("[{\"Id\":\"c1\"}]");
+    assertThat(ask("GET /info")).contains("\"LocalNodeState\"").doesNotContain("hush");
+    assertThat(ask("GET /containers/c2/json")).contains("No such container: c2");
+    assertThat(ask("GET /services/none")).startsWith("HTTP/1.1 404 ").contains("not found");
+    engine.on(
+        "GET /events",
+        (_, out) ->
+            out.write(
+                """
+                HTTP/1.0 200 OK\r
+                \r
+                {"Action":"start","Actor":{"ID":"c1","Attributes":{"name":"db","skep.a":"hush"}}}
+                """
+                    .getBytes(ISO_8859_1)));
+    assertThat(ask("GET /events")).contains("\"Attributes\":{\"name\":\"db\"}");
   }
 
   @Test
