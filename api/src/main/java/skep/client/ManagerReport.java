@@ -23,6 +23,7 @@ import skep.model.Epoch;
 /// @param members state of each member of the group, this manager included
 /// @param writeAgeMs time since a majority last acknowledged a write; set on the leader only, and
 ///   not by earlier versions
+/// @param failingJobs why background jobs of its node fail; empty from earlier versions
 @Json
 public record ManagerReport(
     @Json.Property("ID") String id,
@@ -36,14 +37,47 @@ public record ManagerReport(
     @Json.Property("CertificateIssued") Instant certificateIssued,
     @Json.Property("CertificateExpires") Instant certificateExpires,
     @Json.Property("Members") List<Member> members,
-    @Json.Property("WriteAgeMs") Optional<Long> writeAgeMs) {
+    @Json.Property("WriteAgeMs") Optional<Long> writeAgeMs,
+    @Json.Property("FailingJobs") List<String> failingJobs) {
 
+  @Json.Creator
   public ManagerReport {
     role = JsonDefaults.text(role);
     standing = JsonDefaults.text(standing);
     leader = JsonDefaults.option(leader);
     members = JsonDefaults.list(members);
     writeAgeMs = JsonDefaults.option(writeAgeMs);
+    failingJobs = JsonDefaults.list(failingJobs);
+  }
+
+  /// Without failing jobs.
+  public ManagerReport(
+      String id,
+      String role,
+      String standing,
+      long term,
+      Optional<String> leader,
+      long commitIndex,
+      long lastIndex,
+      Instant now,
+      Instant certificateIssued,
+      Instant certificateExpires,
+      List<Member> members,
+      Optional<Long> writeAgeMs) {
+    this(
+        id,
+        role,
+        standing,
+        term,
+        leader,
+        commitIndex,
+        lastIndex,
+        now,
+        certificateIssued,
+        certificateExpires,
+        members,
+        writeAgeMs,
+        List.of());
   }
 
   public boolean isLeader() {

@@ -32,6 +32,9 @@ public interface NodeControl {
   /// @param force leave even if that harms the swarm
   CompletableFuture<String> leave(boolean force);
 
+  /// Why background jobs of this node fail, one sentence each.
+  List<String> failingJobs();
+
   /// A change of this node's membership that supports a dry run.
   sealed interface Step {
     record Init(InitRequest request) implements Step {}

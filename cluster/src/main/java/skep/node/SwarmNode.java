@@ -306,6 +306,11 @@ final class SwarmNode implements NodeControl, AutoCloseable {
                 () -> new NodeInfo(local, "", "", false, error, List.of(), unknownDescription())));
   }
 
+  @Override
+  public List<String> failingJobs() {
+    return member.parts().map(now -> now.agent().failingJobs()).orElse(List.of());
+  }
+
   private NodeInfo info(Membership.Parts now, LocalState local, String error) {
     var nodeId = now.identity().nodeId();
     return new NodeInfo(

@@ -16,11 +16,17 @@ import skep.overlay.Overlay;
 
 /// A node that is what the test says.
 public final class FakeNode implements NodeControl {
+  public volatile List<String> failingJobs = List.of();
   public volatile NodeInfo.LocalState localState = NodeInfo.LocalState.ACTIVE;
   public volatile Optional<ManagerAccess> manager = Optional.empty();
   public volatile Optional<Overlay> overlay = Optional.empty();
   public volatile NodeDescription description = NodeDescription.UNKNOWN;
   public final List<Object> asked = new ArrayList<>();
+
+  @Override
+  public List<String> failingJobs() {
+    return failingJobs;
+  }
 
   @Override
   public CompletableFuture<String> init(InitRequest request) {

@@ -214,8 +214,9 @@ public record MembershipEndpoints(NodeControl node, String version) {
         warnings(swarm));
   }
 
-  private static List<String> warnings(SwarmInfo swarm) {
+  private List<String> warnings(SwarmInfo swarm) {
     var warnings = new ArrayList<String>();
+    node.failingJobs().forEach(problem -> warnings.add("WARNING: " + problem));
     if (swarm.managers() == 2) {
       warnings.add(TWO_MANAGERS);
     }

@@ -95,7 +95,7 @@ public final class SwarmApi {
     this.executor = executor;
     this.forwarder = new RequestForwarder(peers, reports);
     this.retry = new LeaderRetry(electionTimeout);
-    this.status = new StatusEndpoints(reports, new ManagerChecks(peers), clock);
+    this.status = new StatusEndpoints(node, reports, new ManagerChecks(peers), clock);
     this.clock = clock;
     this.routes = RouteList.all(node, peers, clock, executor, version, status);
   }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import skep.api.ApiResponse;
 import skep.api.ManagerAccess;
 import skep.api.Managers;
+import skep.api.NodeControl;
 import skep.api.NodeControl.NodeInfo;
 import skep.api.Route;
 import skep.api.Route.Answerer;
@@ -31,6 +32,7 @@ import skep.view.QuorumState;
 /// manager reports its own view and asks all other managers at once. With `check=1` the status
 /// includes {@link ManagerChecks}.
 public final class StatusEndpoints {
+  private final NodeControl node;
   private final ManagerReports reports;
   private final ManagerChecks checks;
   private final InstantSource clock;
@@ -38,7 +40,9 @@ public final class StatusEndpoints {
   /// The last response that a worker got.
   private volatile Optional<SwarmStatus> last = Optional.empty();
 
-  public StatusEndpoints(ManagerReports reports, ManagerChecks checks, InstantSource clock) {
+  public StatusEndpoints(
+      NodeControl node, ManagerReports reports, ManagerChecks checks, InstantSource clock) {
+    this.node = node;
     this.reports = reports;
     this.checks = checks;
     this.clock = clock;
@@ -219,7 +223,8 @@ public final class StatusEndpoints {
         certificate.issued(),
         certificate.expires(),
         sight.members().stream().map(member -> seen(sight, member)).toList(),
-        sight.sinceWrite().map(Duration::toMillis));
+        sight.sinceWrite().map(Duration::toMillis),
+        node.failingJobs());
   }
 
   private static ManagerReport.Member seen(GroupView sight, GroupView.Member member) {

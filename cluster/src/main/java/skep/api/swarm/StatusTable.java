@@ -257,6 +257,9 @@ record StatusTable(
           "%d managers tolerate no more losses than %d: add one or demote one"
               .formatted(quorum.voters(), quorum.voters() - 1));
     }
+    reports.forEach(
+        (id, reply) ->
+            reply.report().failingJobs().forEach(job -> warnings.add(nameOf(id) + ": " + job)));
     managers.forEach(manager -> certificate(manager).ifPresent(warnings::add));
     managers.forEach(manager -> clock(manager).ifPresent(warnings::add));
     if (capacity.isNearlyFull()) {

@@ -22,6 +22,7 @@ import skep.client.TransferStream;
 import skep.client.VolumeBackups;
 import skep.data.copier.VolumeCopier;
 import skep.engine.TaskStreams;
+import skep.loop.BackgroundJob;
 import skep.model.BackupResult;
 import skep.text.GoDuration;
 import skep.transfer.TransferHandler;
@@ -39,6 +40,8 @@ public final class NodeBackups implements AutoCloseable {
 
   private final TemporaryCopies copies;
   private final RepositoryBackup backups;
+  private final BackgroundJob cleanup =
+      new BackgroundJob("removing temporary copies of volumes", this::sweep);
   private final Map<String, RepositoryAccess> tickets = new ConcurrentHashMap<>();
 
   /// The last run of each volume. It is kept after its end, for a leader that asks again.
@@ -78,7 +81,11 @@ public final class NodeBackups implements AutoCloseable {
   public void start() {
     var _ =
         timer.scheduleWithFixedDelay(
-            this::sweep, SWEEP_DELAY.toSeconds(), SWEEP_PERIOD.toSeconds(), TimeUnit.SECONDS);
+            cleanup, SWEEP_DELAY.toSeconds(), SWEEP_PERIOD.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  public BackgroundJob cleanup() {
+    return cleanup;
   }
 
   private void sweep() {

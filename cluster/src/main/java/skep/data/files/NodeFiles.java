@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,8 +27,10 @@ import java.util.stream.Collectors;
 import skep.agent.MountPreparer;
 import skep.client.TransferGrant;
 import skep.client.TransferStream;
+import skep.data.volumes.UsedTrees;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineMounts;
+import skep.loop.BackgroundJob;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
@@ -58,6 +61,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   private final Optional<EngineMounts> engine;
   private final TreeStore store;
   private final TreeKeeper keeper;
+  private final List<BackgroundJob> jobs;
   private final NamedLocks locks = new NamedLocks();
 
   /// File I/O would pin the few carriers of virtual threads.
@@ -83,16 +87,24 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     this.engine = engine;
     this.store = new TreeStore(settings.directory(), settings.dataKey(), InstantSource.system());
     this.keeper = new TreeKeeper(store, transfers, settings.nodeId(), settings.state());
+    this.jobs =
+        List.of(
+            new BackgroundJob("fetching project files", keeper::catchUp),
+            new BackgroundJob("removing unused project files", this::sweep));
     transfers.register(TreeExchange.COMPARE, this::compare);
   }
 
   public void start() {
+    start(SWEEP_PERIOD);
+  }
+
+  void start(Duration period) {
     threads.execute(
         () -> {
           try {
             while (true) {
-              Thread.sleep(SWEEP_PERIOD);
-              sweep();
+              Thread.sleep(period);
+              jobs.forEach(BackgroundJob::run);
             }
           } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -100,15 +112,19 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
         });
   }
 
+  public List<BackgroundJob> jobs() {
+    return jobs;
+  }
+
   private void sweep() {
+    var state = settings.state().get();
     // A manager that does not run cannot tell what the swarm needs.
-    if (settings.isManager().getAsBoolean() && settings.state().get().isEmpty()) {
+    if (settings.isManager().getAsBoolean() && state.isEmpty()) {
       return;
     }
     try {
-      var kept = keeper.catchUp();
       if (!store.isEmpty()) {
-        store.sweep(kept, mountedTrees());
+        store.sweep(state.<Set<String>>map(UsedTrees::of).orElse(Set.of()), mountedTrees());
       }
     } catch (IOException | EngineException e) {
       LOG.log(Level.DEBUG, () -> "unused project files were not removed: " + e);

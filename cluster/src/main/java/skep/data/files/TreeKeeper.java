@@ -1,7 +1,6 @@
 package skep.data.files;
 
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,8 +22,6 @@ import skep.tree.TreeExchange;
 /// Moves trees between nodes. Every manager holds all trees in use and gets missing ones from the
 /// other managers; a worker gets those of its tasks from the leader. Methods block.
 final class TreeKeeper {
-  private static final System.Logger LOG = System.getLogger(TreeKeeper.class.getName());
-
   /// Parameter of a manager's request: the receiver must not ask other managers.
   private static final String OWN_ONLY = "own";
 
@@ -109,18 +106,20 @@ final class TreeKeeper {
 
   /// On a manager, fetches the trees in use that it lacks.
   ///
-  /// @return the trees to keep
-  Set<String> catchUp() {
-    Set<String> used = state.get().<Set<String>>map(UsedTrees::of).orElse(Set.of());
-    for (var id : used) {
+  /// @throws IOException after all were tried, if any is still missing
+  void catchUp() throws IOException {
+    var failures = new ArrayList<IOException>();
+    for (var id : state.get().<Set<String>>map(UsedTrees::of).orElse(Set.of())) {
       try {
         if (!store.hasManifest(id)) {
           obtain(id);
         }
       } catch (IOException e) {
-        LOG.log(Level.DEBUG, () -> "cannot fetch " + id + ": " + e.getMessage());
+        failures.add(e);
       }
     }
-    return used;
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
+    }
   }
 }

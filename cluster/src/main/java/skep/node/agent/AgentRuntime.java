@@ -4,6 +4,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import skep.agent.Agent;
 import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentListener;
@@ -264,6 +266,13 @@ public final class AgentRuntime implements AutoCloseable {
   /// Why there is no session, for the operator; empty: nothing is known to be wrong.
   public String trouble() {
     return dialer.reason();
+  }
+
+  /// Why background jobs fail, for the operator.
+  public List<String> failingJobs() {
+    return Stream.concat(files.jobs().stream(), Stream.of(backups.cleanup()))
+        .flatMap(job -> job.problem().stream())
+        .toList();
   }
 
   public boolean hasFailed() {

@@ -125,6 +125,17 @@ class QuorumLossTest {
     assertProblem("alpha cannot run commands: the leader treats it as a worker");
   }
 
+  @Test
+  void a_failing_background_job_is_a_warning() {
+    node.failingJobs = List.of("fetching project files fails: no space");
+
+    assertThat(status().warnings()).contains("alpha: fetching project files fails: no space");
+    assertThat(
+            ModelJson.read(ManagerReport.class, call("GET", "/skep/manager").text()).failingJobs())
+        .isEqualTo(node.failingJobs);
+    assertThat(call("GET", "/info").text()).contains("WARNING: fetching project files fails");
+  }
+
   private void checkGets(String address, ApiResponse response) {
     peers.put(address + " " + RegistryRequests.PATH, CompletableFuture.completedFuture(response));
   }

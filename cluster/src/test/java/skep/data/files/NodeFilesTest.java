@@ -1,0 +1,86 @@
+package skep.data.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static skep.Await.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.api.FakeManager;
+import skep.api.SampleSwarm;
+import skep.client.ApiException;
+import skep.model.ContainerSpec.Mount;
+import skep.model.ProjectMount;
+import skep.seal.SealKey;
+import skep.store.ClusterState;
+import skep.transfer.Transfers;
+
+final class NodeFilesTest {
+  @TempDir Path directory;
+
+  @Test
+  void the_background_jobs_continue_after_an_exception() {
+    var calls = new AtomicInteger();
+    try (var files =
+        started(
+            () -> {
+              calls.incrementAndGet();
+              throw new IllegalStateException("a bug");
+            })) {
+      await("they run again", () -> calls.get() > 5);
+
+      assertThat(problems(files))
+          .contains(
+              "fetching project files fails with IllegalStateException; see the daemon's log");
+    }
+  }
+
+  @Test
+  void files_that_a_manager_cannot_fetch_are_a_problem_while_they_are_in_use() {
+    var manager = new FakeManager(SampleSwarm.ledBy("n1"));
+    var web = SampleSwarm.service("s1", "web", 1);
+    var template = web.spec().taskTemplate();
+    var mount = Mount.ofFile(ProjectMount.TREES + "tree-" + "0".repeat(40), "/app");
+    var mounting = template.withContainerSpec(template.containerSpec().withMounts(List.of(mount)));
+    var unused = manager.state();
+    manager.write(draft -> draft.put(web.withSpec(web.spec().withTaskTemplate(mounting))));
+    var state = new AtomicReference<>(Optional.of(manager.state()));
+
+    try (var files = started(state::get)) {
+      await("it is reported", () -> !problems(files).isEmpty());
+      assertThat(problems(files))
+          .containsExactly(
+              "fetching project files fails: no reachable manager has these files; `skep up` sends them again");
+
+      state.set(Optional.of(unused));
+      await("it is over", () -> problems(files).isEmpty());
+    }
+  }
+
+  private static List<String> problems(NodeFiles files) {
+    return files.jobs().stream().flatMap(job -> job.problem().stream()).toList();
+  }
+
+  private NodeFiles started(Supplier<Optional<ClusterState>> state) {
+    var transfers =
+        new Transfers(
+            "n1",
+            _ -> {
+              throw new ApiException(503, "no leader", "", "");
+            },
+            _ -> {
+              throw new IOException("not reachable");
+            });
+    var settings = new NodeFiles.Settings(directory, SealKey.random(), "n1", () -> true, state);
+    var files = new NodeFiles(settings, Optional.empty(), transfers);
+    files.start(Duration.ofMillis(10));
+    return files;
+  }
+}
