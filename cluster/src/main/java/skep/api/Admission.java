@@ -29,14 +29,14 @@ public interface Admission {
   /// Admits a new node in the role that its token determines.
   ///
   /// @param client address of the host that joins; empty when unknown
-  CompletableFuture<JoinAnswer> join(JoinAsk ask, String client);
+  CompletableFuture<JoinResponse> join(JoinAsk ask, String client);
 
   /// Issues a new certificate for a member, in its current role; a promoted worker also gets its
   /// status in the manager group. Only the leader answers, after a majority has confirmed it: other
   /// managers refuse, because the connection's certificate identifies the node.
   ///
   /// @param nodeId from the node's current certificate
-  CompletableFuture<JoinAnswer> renew(String nodeId, RenewAsk ask);
+  CompletableFuture<JoinResponse> renew(String nodeId, RenewAsk ask);
 
   /// @param csrPem request for a key that never leaves its node
   /// @param advertiseAddr `host:port` where other nodes can dial this one
@@ -93,7 +93,7 @@ public interface Admission {
   /// @param raftPeers `host:port` of every manager's raft transport, by raft id; for a new manager
   /// @param epoch of the swarm
   @Json
-  record JoinAnswer(
+  record JoinResponse(
       @Json.Property("NodeID") String nodeId,
       @Json.Property("Role") NodeRole role,
       @Json.Property("Chain") String chainPem,
@@ -104,7 +104,7 @@ public interface Admission {
       @Json.Property("RaftPeers") SortedMap<String, String> raftPeers,
       @Json.Property("Epoch") Epoch epoch) {
 
-    public JoinAnswer {
+    public JoinResponse {
       managers = List.copyOf(managers);
       founders = List.copyOf(founders);
       raftPeers = Collections.unmodifiableSortedMap(new TreeMap<>(raftPeers));

@@ -4,7 +4,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import skep.agent.AgentListener;
 import skep.agent.AgentSession.SessionState;
-import skep.api.Admission.JoinAnswer;
+import skep.api.Admission.JoinResponse;
 import skep.ca.NodeIdentity;
 import skep.model.Epoch;
 import skep.model.Node.NodeRole;
@@ -82,7 +82,7 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
   }
 
   @Override
-  public void answered(JoinAnswer response) {
+  public void answered(JoinResponse response) {
     role(new AgentMessage.Role(response.role(), response.raftId(), ""));
   }
 

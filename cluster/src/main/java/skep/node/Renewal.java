@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import skep.api.Admission.JoinAnswer;
+import skep.api.Admission.JoinResponse;
 import skep.api.Admission.RenewAsk;
 import skep.api.http.JoinClient;
 import skep.ca.NodeCertificate;
@@ -62,7 +62,7 @@ final class Renewal implements AutoCloseable {
   /// Signer of certificates.
   interface Signer {
     /// @throws IOException when no manager signs
-    JoinAnswer renew(String csrPem) throws IOException, InterruptedException;
+    JoinResponse renew(String csrPem) throws IOException, InterruptedException;
   }
 
   /// Called on the renewal thread, or on the thread that calls {@link #keep}.
@@ -73,13 +73,13 @@ final class Renewal implements AutoCloseable {
     void certified(NodeIdentity identity, boolean hasNewKey);
 
     /// Receives the node's role from the leader that signed its certificate.
-    void answered(JoinAnswer response);
+    void answered(JoinResponse response);
   }
 
   /// A new identity, not in use yet.
   ///
   /// @param response the leader's response that carried it
-  record Issued(NodeIdentity identity, JoinAnswer response) {}
+  record Issued(NodeIdentity identity, JoinResponse response) {}
 
   /// @param directory where the identity is kept, its key sealed with `dataKey`
   /// @param onFailure called when a bug has stopped this; then call `close`

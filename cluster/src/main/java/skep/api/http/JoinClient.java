@@ -7,8 +7,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
-import skep.api.Admission.JoinAnswer;
 import skep.api.Admission.JoinAsk;
+import skep.api.Admission.JoinResponse;
 import skep.api.Admission.RenewAsk;
 import skep.api.Admission.Standing;
 import skep.model.ModelJson;
@@ -44,28 +44,28 @@ public final class JoinClient implements AutoCloseable {
         .thenApply(json -> ModelJson.read(Standing.class, json));
   }
 
-  public CompletableFuture<JoinAnswer> join(String address, JoinAsk ask) {
+  public CompletableFuture<JoinResponse> join(String address, JoinAsk ask) {
     return join(request(address, AdmissionHandler.JOIN), ask);
   }
 
   /// Forwards a join request to the leader, with this manager's certificate.
   ///
   /// @param client address of the joining host, for counting failed attempts
-  public CompletableFuture<JoinAnswer> joinFor(String client, String address, JoinAsk ask) {
+  public CompletableFuture<JoinResponse> joinFor(String client, String address, JoinAsk ask) {
     return join(
         request(address, AdmissionHandler.JOIN).header(AdmissionHandler.CLIENT, client), ask);
   }
 
-  private CompletableFuture<JoinAnswer> join(HttpRequest.Builder request, JoinAsk ask) {
+  private CompletableFuture<JoinResponse> join(HttpRequest.Builder request, JoinAsk ask) {
     return send(request.POST(BodyPublishers.ofString(ModelJson.write(ask))))
-        .thenApply(json -> ModelJson.read(JoinAnswer.class, json));
+        .thenApply(json -> ModelJson.read(JoinResponse.class, json));
   }
 
   /// Requests a new certificate for the node whose certificate the TLS context sends.
-  public CompletableFuture<JoinAnswer> renew(String address, RenewAsk ask) {
+  public CompletableFuture<JoinResponse> renew(String address, RenewAsk ask) {
     return send(request(address, AdmissionHandler.RENEW)
             .POST(BodyPublishers.ofString(ModelJson.write(ask))))
-        .thenApply(json -> ModelJson.read(JoinAnswer.class, json));
+        .thenApply(json -> ModelJson.read(JoinResponse.class, json));
   }
 
   private static HttpRequest.Builder request(String address, String path) {

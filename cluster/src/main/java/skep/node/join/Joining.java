@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import skep.api.Admission.JoinAnswer;
 import skep.api.Admission.JoinAsk;
+import skep.api.Admission.JoinResponse;
 import skep.api.Admission.Standing;
 import skep.api.http.JoinClient;
 import skep.ca.JoinToken;
@@ -93,7 +93,7 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
     }
   }
 
-  private static JoinAnswer ask(String address, JoinToken token, JoinAsk ask) throws IOException {
+  private static JoinResponse ask(String address, JoinToken token, JoinAsk ask) throws IOException {
     try (var unauthenticated = new JoinClient(SwarmTls.fetchingRoot(), CONNECT_TIMEOUT)) {
       var root = token.verifiedRoot(await(unauthenticated.rootPem(address)));
       refuseWrongClock(address, await(unauthenticated.standing(address, "")));
@@ -152,7 +152,7 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
   }
 
   private static Joining member(
-      NodeKey key, JoinAnswer response, HostPort listen, HostPort advertise) throws IOException {
+      NodeKey key, JoinResponse response, HostPort listen, HostPort advertise) throws IOException {
     try {
       var certificate = NodeCertificate.fromPem(response.chainPem(), response.rootsPem());
       var saved =

@@ -63,7 +63,7 @@ public final class SwarmAdmission implements Admission {
   }
 
   @Override
-  public CompletableFuture<JoinAnswer> join(JoinAsk ask, String client) {
+  public CompletableFuture<JoinResponse> join(JoinAsk ask, String client) {
     if (!manager.group().isLeader()) {
       return atLeader(leader -> leader.joinFor(client, leaderAddress(), ask));
     }
@@ -87,7 +87,7 @@ public final class SwarmAdmission implements Admission {
   }
 
   @Override
-  public CompletableFuture<JoinAnswer> renew(String nodeId, RenewAsk ask) {
+  public CompletableFuture<JoinResponse> renew(String nodeId, RenewAsk ask) {
     if (!manager.group().isLeader()) {
       // Not forwarded: the leader would see this manager's certificate and sign for this manager.
       return CompletableFuture.failedFuture(ControlException.noLeader());
@@ -127,7 +127,7 @@ public final class SwarmAdmission implements Admission {
         "appoint-" + raftId, new ControlRequest.AppointManager(node.id(), status));
   }
 
-  private JoinAnswer renewed(String nodeId, String raftId, String csrPem) {
+  private JoinResponse renewed(String nodeId, String raftId, String csrPem) {
     try {
       var cluster = cluster(manager.state());
       var role = raftId.isEmpty() ? NodeRole.WORKER : NodeRole.MANAGER;
@@ -204,14 +204,14 @@ public final class SwarmAdmission implements Admission {
     return ManagerStatus.of(advertise.toString(), raftId, Addresses.raftAddress(advertise));
   }
 
-  private JoinAnswer answer(String nodeId, String raftId, NodeCertificate certificate) {
+  private JoinResponse answer(String nodeId, String raftId, NodeCertificate certificate) {
     var managers = new TreeMap<String, ManagerStatus>();
     for (var node : manager.state().nodes().values()) {
       node.managerStatus().ifPresent(status -> managers.put(status.raftId(), status));
     }
     var raftPeers = new TreeMap<String, String>();
     managers.forEach((id, status) -> raftPeers.put(id, status.raftAddr()));
-    return new JoinAnswer(
+    return new JoinResponse(
         nodeId,
         raftId.isEmpty() ? NodeRole.WORKER : NodeRole.MANAGER,
         certificate.chainPem(),
@@ -237,8 +237,8 @@ public final class SwarmAdmission implements Admission {
         .orElseThrow(ControlException::noLeader);
   }
 
-  private CompletableFuture<JoinAnswer> atLeader(
-      Function<JoinClient, CompletableFuture<JoinAnswer>> ask) {
+  private CompletableFuture<JoinResponse> atLeader(
+      Function<JoinClient, CompletableFuture<JoinResponse>> ask) {
     var client = new JoinClient(tls.mutual(Set.of(NodeRole.MANAGER)));
     try {
       return ask.apply(client).whenComplete((_, _) -> Thread.startVirtualThread(client::close));

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.api.Admission.JoinAnswer;
+import skep.api.Admission.JoinResponse;
 import skep.base.AtomicFile;
 import skep.model.Fields;
 import skep.model.ModelJson;
@@ -139,7 +139,7 @@ public record SavedNode(
   }
 
   /// The same node as the manager it is to be from now on.
-  public SavedNode asManager(JoinAnswer response) {
+  public SavedNode asManager(JoinResponse response) {
     return new SavedNode(
         listen,
         advertise,

@@ -118,7 +118,7 @@ final class NodePair implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<JoinAnswer> join(JoinAsk ask, String client) {
+    public CompletableFuture<JoinResponse> join(JoinAsk ask, String client) {
       if (!ask.token().equals("good")) {
         throw ControlException.rpc(
             Kind.INVALID, "A valid join token is necessary to join this cluster");
@@ -127,13 +127,13 @@ final class NodePair implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<JoinAnswer> renew(String nodeId, RenewAsk ask) {
+    public CompletableFuture<JoinResponse> renew(String nodeId, RenewAsk ask) {
       return answer(nodeId);
     }
 
-    private CompletableFuture<JoinAnswer> answer(String nodeId) {
+    private CompletableFuture<JoinResponse> answer(String nodeId) {
       return CompletableFuture.completedFuture(
-          new JoinAnswer(
+          new JoinResponse(
               nodeId,
               NodeRole.WORKER,
               "chain",
