@@ -5,13 +5,14 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 
-/// Creates and deletes directories. POSIX file systems only.
+/// Creates, lists and deletes directories. POSIX file systems only.
 public final class Directories {
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rwx------");
@@ -22,6 +23,15 @@ public final class Directories {
   public static Path createPrivate(Path directory) throws IOException {
     Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PRIVATE));
     return Files.setPosixFilePermissions(directory, PRIVATE);
+  }
+
+  /// Its entries, sorted; none if it does not exist.
+  public static List<Path> list(Path directory) throws IOException {
+    try (var entries = Files.list(directory)) {
+      return entries.sorted().toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    }
   }
 
   /// Deletes a file or a tree if it exists, read-only directories too. Links are deleted, not

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,27 @@ class ToolsTest {
     assertThat(IntStream.of(-1, 0, 1, 2, 3, 64, Integer.MAX_VALUE))
         .map(count -> Backoff.delay(ofSeconds(3), ofSeconds(20), count).toSeconds())
         .containsExactly(3L, 3L, 6L, 12L, 20L, 20L, 20L);
+  }
+
+  @Test
+  void a_missing_directory_has_no_entries(@TempDir Path directory) throws IOException {
+    var second = Files.createFile(directory.resolve("b"));
+    var first = Files.createFile(directory.resolve("a"));
+    assertThat(Directories.list(directory)).containsExactly(first, second);
+    assertThat(Directories.list(directory.resolve("missing"))).isEmpty();
+  }
+
+  @Test
+  void only_the_wrapper_of_a_future_is_removed() {
+    var failure = new IOException(null, new IllegalStateException());
+    assertThat(Failures.unwrap(new CompletionException(failure))).isSameAs(failure);
+    assertThat(Failures.message(failure)).isEqualTo("java.io.IOException");
+  }
+
+  @Test
+  void a_converted_interruption_keeps_the_flag() {
+    assertThat(Failures.interrupted("stopping")).hasMessage("stopping");
+    assertThat(Thread.interrupted()).isTrue();
   }
 
   private static String mode(Path file) throws IOException {

@@ -93,18 +93,7 @@ public final class Agent {
       Overlay overlay,
       BiConsumer<String, AgentMessage.Call> calls,
       MountPreparer files,
-      CopyWorker copies) {
-
-    /// Without project files and copies of volumes.
-    public Ports(
-        Engine engine,
-        SessionConnector connector,
-        Ingress ingress,
-        Overlay overlay,
-        BiConsumer<String, AgentMessage.Call> calls) {
-      this(engine, connector, ingress, overlay, calls, MountPreparer.NONE, CopyWorker.NONE);
-    }
-  }
+      CopyWorker copies) {}
 
   /// @param random for back-off delays and the choice of the first manager
   public Agent(
@@ -472,16 +461,6 @@ public final class Agent {
       Optional<TlsInfo> tlsInfo,
       String dataPath,
       Optional<Long> heapBytes) {
-
-    /// With overlay networks at the node's own address.
-    public AgentConfig(
-        String nodeId,
-        String hostname,
-        List<String> managers,
-        Epoch epoch,
-        Optional<TlsInfo> tlsInfo) {
-      this(nodeId, hostname, managers, epoch, tlsInfo, "", Optional.empty());
-    }
 
     public AgentConfig {
       managers = List.copyOf(managers);

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import skep.base.Backoff;
+import skep.base.Failures;
 import skep.loop.EventLoop;
 import skep.model.CopyJob;
 import skep.model.Epoch;
@@ -163,8 +163,7 @@ public final class AgentSession {
   }
 
   private static String reasonOf(Throwable error) {
-    var cause = error instanceof CompletionException ? error.getCause() : error;
-    return String.valueOf(cause == null ? error.getMessage() : cause.getMessage());
+    return String.valueOf(Failures.unwrap(error).getMessage());
   }
 
   private void later(Duration delay, Runnable task) {

@@ -54,10 +54,6 @@ final class AssignedTask {
     return id;
   }
 
-  boolean isAssigned() {
-    return task.isPresent();
-  }
-
   Optional<Task> assigned() {
     return task;
   }

@@ -13,9 +13,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import skep.base.Failures;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskContainer;
@@ -554,13 +554,10 @@ final class TaskRunner {
     /// The engine's own exception. Any other failure counts as a refusal, so a bug in an adapter
     /// costs one task and not the agent.
     static EngineException cause(Throwable error) {
-      var cause =
-          error instanceof CompletionException && error.getCause() != null
-              ? error.getCause()
-              : error;
+      var cause = Failures.unwrap(error);
       return cause instanceof EngineException known
           ? known
-          : new EngineException(EngineException.Kind.REFUSED, cause.toString());
+          : EngineException.refused(cause.toString());
     }
   }
 }

@@ -115,8 +115,7 @@ final class VolumeTracker {
         .thenApply(
             copies -> {
               if (!markers(names).equals(expected)) {
-                throw new EngineException(
-                    EngineException.Kind.UNREACHABLE, "the home of a volume changed");
+                throw EngineException.unreachable("the home of a volume changed");
               }
               return claimsOn(names)
                   .map(claim -> VolumeCheck.of(claim, copies))
@@ -184,7 +183,7 @@ final class VolumeTracker {
     var message = "cannot list volumes: " + error.getMessage();
     LOG.log(isFailing ? Level.DEBUG : Level.WARNING, message);
     isFailing = true;
-    var failure = new EngineException(EngineException.Kind.UNREACHABLE, message);
+    var failure = EngineException.unreachable(message);
     callers.forEach(caller -> caller.completeExceptionally(failure));
   }
 

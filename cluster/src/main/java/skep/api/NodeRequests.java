@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import skep.api.ApiRequest.Origin;
+import skep.base.Failures;
 import skep.model.ModelJson;
 
 /// Requests from managers to nodes, and the texts of their failures.
@@ -43,10 +43,6 @@ public final class NodeRequests {
   }
 
   public static String reason(Throwable failure) {
-    var cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    return Failures.message(Failures.unwrap(failure));
   }
 }

@@ -12,8 +12,6 @@ import skep.pem.Pem;
 /// @param chain leaf first, without the root; never empty
 /// @param roots that the node must trust: one, or two during a rotation
 public record NodeCertificate(List<X509Certificate> chain, List<X509Certificate> roots) {
-  /// 90 days, as in Swarm.
-  public static final Duration DEFAULT_VALIDITY = Duration.ofDays(90);
 
   /// Certificates are valid from this long before their creation, for hosts whose clocks are
   /// behind.

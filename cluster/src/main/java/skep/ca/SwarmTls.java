@@ -94,8 +94,7 @@ public final class SwarmTls {
   }
 
   /// For both ends of a connection between members. The peer must have one of `peerRoles`. A server
-  /// must use {@link #serverParameters}; without a request for the client's certificate, all
-  /// handshakes fail.
+  /// must require the client's certificate; without that request, all handshakes fail.
   public SSLContext mutual(Set<NodeRole> peerRoles) {
     var roles = EnumSet.copyOf(peerRoles);
     return context(new RotatingKey(() -> generations, true), peersOf(roles));
@@ -106,20 +105,6 @@ public final class SwarmTls {
   public SSLContext welcoming(Set<NodeRole> peerRoles) {
     var roles = EnumSet.copyOf(peerRoles);
     return context(new RotatingKey(() -> generations, false), peersOf(roles));
-  }
-
-  /// For the server's end of a {@link #mutual} context.
-  public static SSLParameters serverParameters() {
-    var parameters = clientParameters();
-    parameters.setNeedClientAuth(true);
-    return parameters;
-  }
-
-  /// For the server's end of a {@link #welcoming} context.
-  public static SSLParameters welcomingParameters() {
-    var parameters = clientParameters();
-    parameters.setWantClientAuth(true);
-    return parameters;
   }
 
   /// For the client's end of all contexts.

@@ -136,10 +136,9 @@ public final class ContainerCalls implements AutoCloseable {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof EngineException known
           ? known
-          : new EngineException(EngineException.Kind.REFUSED, String.valueOf(e.getCause()));
+          : EngineException.refused(String.valueOf(e.getCause()));
     } catch (TimeoutException e) {
-      throw new EngineException(
-          EngineException.Kind.UNREACHABLE,
+      throw EngineException.unreachable(
           "the engine did not answer within " + ENGINE_SECONDS + " s");
     }
   }

@@ -167,10 +167,7 @@ final class LocalExecs implements AutoCloseable {
 
   private Running need(String id) {
     return Optional.ofNullable(running.get(id))
-        .orElseThrow(
-            () ->
-                new EngineException(
-                    EngineException.Kind.NOT_FOUND, "no such command runs here: it has ended"));
+        .orElseThrow(() -> EngineException.notFound("no such command runs here: it has ended"));
   }
 
   private void end(String id) {

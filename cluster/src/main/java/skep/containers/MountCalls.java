@@ -1,13 +1,13 @@
 package skep.containers;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import skep.api.ApiResponse;
+import skep.base.Failures;
 import skep.client.MountSources;
 import skep.client.MountSources.DeclaredVolumes;
 import skep.client.MountSources.NodeSources;
@@ -78,8 +78,7 @@ public record MountCalls(Engine engine) {
     } catch (EngineException e) {
       throw new IOException(e.getMessage(), e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("this node's daemon is stopping");
+      throw Failures.interrupted("this node's daemon is stopping");
     }
   }
 }

@@ -7,7 +7,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import skep.base.Failures;
 import skep.client.ExecChannel;
 import skep.client.ExecChannel.Packet;
 import skep.client.ExecSpec;
@@ -68,8 +68,7 @@ public record TaskPipes(
       } catch (EngineException | IllegalArgumentException e) {
         throw new IOException(e.getMessage(), e);
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("the node's daemon is stopping");
+        throw Failures.interrupted("the node's daemon is stopping");
       }
     };
   }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.client.PushedImages;
 import skep.client.PushedImages.ImageSources;
 import skep.client.TransferRequest;
@@ -69,8 +70,7 @@ record ImageFetcher(ImageLeader leader, Transfers transfers, ImageStore store) {
     try {
       Thread.sleep(BUSY_PAUSE);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the node's daemon is stopping");
+      throw Failures.interrupted("the node's daemon is stopping");
     }
   }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.engine.EngineImages;
 import skep.engine.EngineImages.EngineImage;
 import skep.model.PushedImage;
@@ -252,8 +253,7 @@ final class ImageStore {
     try {
       lock.lockInterruptibly();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the node's daemon is stopping");
+      throw Failures.interrupted("the node's daemon is stopping");
     }
   }
 }

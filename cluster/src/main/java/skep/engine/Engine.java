@@ -86,8 +86,7 @@ public interface Engine {
   }
 
   private static EngineException withoutPlainContainers() {
-    return new EngineException(
-        EngineException.Kind.REFUSED, "this node has no containers besides those of the swarm");
+    return EngineException.refused("this node has no containers besides those of the swarm");
   }
 
   /// Calls `changed` when a container has joined or left any network of the engine, and when the
@@ -201,6 +200,18 @@ public interface Engine {
     public EngineException(Kind kind, String message) {
       super(message);
       this.kind = kind;
+    }
+
+    public static EngineException notFound(String message) {
+      return new EngineException(Kind.NOT_FOUND, message);
+    }
+
+    public static EngineException refused(String message) {
+      return new EngineException(Kind.REFUSED, message);
+    }
+
+    public static EngineException unreachable(String message) {
+      return new EngineException(Kind.UNREACHABLE, message);
     }
 
     public Kind kind() {

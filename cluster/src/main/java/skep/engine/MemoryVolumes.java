@@ -72,8 +72,7 @@ public final class MemoryVolumes implements EngineVolumes {
     return host.call(
         () -> {
           if (host.isInUse(name)) {
-            throw new EngineException(
-                EngineException.Kind.REFUSED, "volume " + name + " is in use by a container");
+            throw EngineException.refused("volume " + name + " is in use by a container");
           }
           copies.remove(name, existing(name));
           watchers.forEach(Runnable::run);
@@ -84,7 +83,7 @@ public final class MemoryVolumes implements EngineVolumes {
   private VolumeCopy existing(String name) {
     var copy = copies.get(name);
     if (copy == null) {
-      throw new EngineException(EngineException.Kind.NOT_FOUND, "no such volume: " + name);
+      throw EngineException.notFound("no such volume: " + name);
     }
     return copy;
   }

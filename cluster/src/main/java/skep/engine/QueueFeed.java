@@ -63,7 +63,7 @@ public final class QueueFeed<T> implements EngineFeed<T> {
   /// Like {@link #put}, but fails the reader instead of blocking when the queue is full.
   public synchronized void offer(T item) {
     if (waiting.size() >= limit) {
-      fail(new EngineException(EngineException.Kind.UNREACHABLE, "the reader is too slow"));
+      fail(EngineException.unreachable("the reader is too slow"));
     } else if (!isClosed && !isEnded) {
       waiting.addLast(item);
       notifyAll();

@@ -1,5 +1,6 @@
 package skep.engine;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import skep.model.TaskImage;
 /// @param image that it was created from, if its task names a tag without a digest
 /// @param isInterrupted whether it was stopped from outside, for example by a restart of the engine
 ///   or the host; known only for exit code 0
+@RecordBuilder
 public record TaskContainer(
     String containerId,
     String taskId,
@@ -35,7 +37,8 @@ public record TaskContainer(
     List<String> written,
     String failedCheck,
     Optional<TaskImage> image,
-    boolean isInterrupted) {
+    boolean isInterrupted)
+    implements TaskContainerBuilder.With {
 
   /// Label: id of the swarm that owns the container.
   public static final String SWARM_LABEL = "skep.swarm.id";
@@ -45,103 +48,28 @@ public record TaskContainer(
     written = List.copyOf(written);
   }
 
-  /// A container of an engine that reports nothing about failed checks, images and signals.
-  public TaskContainer(
-      String containerId,
-      String taskId,
-      Phase phase,
-      Health health,
-      int pid,
-      int exitCode,
-      String error,
-      Instant changedAt,
-      List<PortConfig> ports,
-      String address,
-      List<String> written) {
-    this(
-        containerId,
-        taskId,
-        phase,
-        health,
-        pid,
-        exitCode,
-        error,
-        changedAt,
-        ports,
-        address,
-        written,
-        "",
-        Optional.empty(),
-        false);
-  }
-
-  /// A container without writable mounts.
-  public TaskContainer(
-      String containerId,
-      String taskId,
-      Phase phase,
-      Health health,
-      int pid,
-      int exitCode,
-      String error,
-      Instant changedAt,
-      List<PortConfig> ports,
-      String address) {
-    this(
-        containerId,
-        taskId,
-        phase,
-        health,
-        pid,
-        exitCode,
-        error,
-        changedAt,
-        ports,
-        address,
-        List.of());
-  }
-
   /// The same container, stopped from outside.
   public TaskContainer interrupted() {
-    return new TaskContainer(
-        containerId,
-        taskId,
-        phase,
-        health,
-        pid,
-        exitCode,
-        error,
-        changedAt,
-        ports,
-        address,
-        written,
-        failedCheck,
-        image,
-        true);
-  }
-
-  public TaskContainer withHealth(Health health) {
-    return new TaskContainer(
-        containerId,
-        taskId,
-        phase,
-        health,
-        pid,
-        exitCode,
-        error,
-        changedAt,
-        ports,
-        address,
-        written,
-        failedCheck,
-        image,
-        isInterrupted);
+    return withIsInterrupted(true);
   }
 
   /// A new container.
   public static TaskContainer created(String containerId, String taskId) {
     return new TaskContainer(
-        containerId, taskId, Phase.CREATED, Health.NONE, 0, 0, "", Instant.EPOCH, List.of(), "");
+        containerId,
+        taskId,
+        Phase.CREATED,
+        Health.NONE,
+        0,
+        0,
+        "",
+        Instant.EPOCH,
+        List.of(),
+        "",
+        List.of(),
+        "",
+        Optional.empty(),
+        false);
   }
 
   /// State of a container.

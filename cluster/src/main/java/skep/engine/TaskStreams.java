@@ -33,8 +33,7 @@ public interface TaskStreams {
 
         private static <T> CompletableFuture<T> refused() {
           return CompletableFuture.failedFuture(
-              new EngineException(
-                  EngineException.Kind.REFUSED, "this engine does not show what its tasks do"));
+              EngineException.refused("this engine does not show what its tasks do"));
         }
       };
 

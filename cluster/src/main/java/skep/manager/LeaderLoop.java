@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.history.ChangeRecorder;
 import skep.history.FailureRecorder;
 import skep.loop.EventLoop;
@@ -549,8 +549,7 @@ public final class LeaderLoop implements Store.Listener {
 
   private void notTaken(
       PendingBatch proposal, List<Runnable> replies, List<Runnable> taken, Throwable failure) {
-    var cause =
-        failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
+    var cause = Failures.unwrap(failure);
     if (cause instanceof StoreException.TooLarge && proposal.isDivisible()) {
       propose(proposal.halved(), replies, taken);
       return;

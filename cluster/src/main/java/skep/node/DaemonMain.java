@@ -58,7 +58,7 @@ public final class DaemonMain {
     }
     var state = state(environment);
     var table = state.resolve(LinuxOverlay.FILE);
-    var directory = ResolverProcess.directory(NodeSettings.socketOf(environment));
+    var directory = NodeSettings.helperDirectory(environment, "resolver");
     var supervisor =
         new ProxySupervisor(Supervised.RESOLVER, directory, state, environment, launcher);
     var standby = new ResolverProcess(directory, supervisor, nodeId, table);
@@ -70,7 +70,7 @@ public final class DaemonMain {
     if (!System.getProperty("os.name").equals("Linux")) {
       return Optional.empty();
     }
-    var directory = ProxyProcess.directory(NodeSettings.socketOf(environment));
+    var directory = NodeSettings.helperDirectory(environment, "proxy");
     var supervisor =
         new ProxySupervisor(Supervised.PROXY, directory, state(environment), environment, launcher);
     return Optional.of(new ProxyProcess(directory, supervisor, environment));

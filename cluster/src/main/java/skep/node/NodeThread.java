@@ -1,7 +1,6 @@
 package skep.node;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -13,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import skep.base.Failures;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 
@@ -69,8 +69,7 @@ final class NodeThread implements AutoCloseable {
         case null, default -> throw new IllegalStateException(e);
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while starting");
+      throw Failures.interrupted("interrupted while starting");
     }
   }
 

@@ -68,8 +68,8 @@ final class Recovery implements RecoveryControl {
                   group.leader().orElse("one of them")));
     }
     if (request.dataPathPort() != 0 || !request.dataPathAddr().isEmpty()) {
-      throw ControlException.rpc(
-          Kind.INVALID, "the data path of a swarm cannot be changed by --force-new-cluster");
+      throw ControlException.invalid(
+          "the data path of a swarm cannot be changed by --force-new-cluster");
     }
     var saved = running.saved();
     var advertise =

@@ -118,8 +118,7 @@ final class SharedBridges implements AutoCloseable {
         .thenApply(
             networks -> {
               if (networks.attachments().size() < task.networks().size()) {
-                throw new EngineException(
-                    EngineException.Kind.REFUSED, "a network of the task is not there");
+                throw EngineException.refused("a network of the task is not there");
               }
               return networks;
             });

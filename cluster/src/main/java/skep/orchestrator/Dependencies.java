@@ -18,12 +18,10 @@ public final class Dependencies implements Reconciler {
   @Override
   public Plan reconcile(Inputs inputs) {
     var plan = new PlanBuilder();
-    for (var id : inputs.dirty().services()) {
-      inputs
-          .state()
-          .service(id)
-          .filter(service -> !service.spec().dependsOn().isEmpty())
-          .ifPresent(service -> release(inputs, service, plan));
+    for (var service : inputs.dirtyServices()) {
+      if (!service.spec().dependsOn().isEmpty()) {
+        release(inputs, service, plan);
+      }
     }
     return plan.plan();
   }

@@ -23,12 +23,10 @@ public final class JobReconciler implements Reconciler {
   @Override
   public Plan reconcile(Inputs inputs) {
     var plan = new PlanBuilder();
-    for (var id : inputs.dirty().services()) {
-      inputs
-          .state()
-          .service(id)
-          .filter(service -> service.spec().mode().isJob())
-          .ifPresent(service -> reconcile(inputs, service, plan));
+    for (var service : inputs.dirtyServices()) {
+      if (service.spec().mode().isJob()) {
+        reconcile(inputs, service, plan);
+      }
     }
     return plan.plan();
   }

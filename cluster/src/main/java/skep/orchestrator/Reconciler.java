@@ -1,7 +1,9 @@
 package skep.orchestrator;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Supplier;
+import skep.model.Service;
 import skep.store.ClusterState;
 
 /// Compares the actual with the desired state of the changed part of the cluster and decides what
@@ -16,5 +18,10 @@ public interface Reconciler {
   /// @param dirty what changed since the last pass, or is due
   /// @param now the leader's wall clock at the start of the pass
   /// @param ids new object ids
-  record Inputs(ClusterState state, Dirty dirty, Instant now, Supplier<String> ids) {}
+  record Inputs(ClusterState state, Dirty dirty, Instant now, Supplier<String> ids) {
+    /// The dirty services that still exist.
+    public List<Service> dirtyServices() {
+      return dirty.services().stream().flatMap(id -> state.service(id).stream()).toList();
+    }
+  }
 }

@@ -28,12 +28,10 @@ public final class ReplicatedReconciler implements Reconciler {
   @Override
   public Plan reconcile(Inputs inputs) {
     var plan = new PlanBuilder();
-    for (var id : inputs.dirty().services()) {
-      inputs
-          .state()
-          .service(id)
-          .filter(service -> service.spec().mode().replicated().isPresent())
-          .ifPresent(service -> reconcile(inputs, service, plan));
+    for (var service : inputs.dirtyServices()) {
+      if (service.spec().mode().replicated().isPresent()) {
+        reconcile(inputs, service, plan);
+      }
     }
     return plan.plan();
   }

@@ -20,20 +20,8 @@ import skep.spec.DataMounts;
 /// A new task without a node holds the update back, since the template may fit nowhere. That does
 /// not apply to an old task whose node would accept the new template: replacing it loses no
 /// replica.
-final class Rollout {
+record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   private static final String CAUSE = "new template";
-
-  private final Inputs inputs;
-  private final Service service;
-  private final PlanBuilder plan;
-  private final Room room;
-
-  Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
-    this.room = room;
-    this.inputs = inputs;
-    this.service = service;
-    this.plan = plan;
-  }
 
   /// @param slots in the order of the update, all needed and none free
   void keep(List<Slot> slots) {

@@ -30,9 +30,7 @@ public final class ScheduleReconciler implements Reconciler {
   @Override
   public Plan reconcile(Inputs inputs) {
     var plan = new PlanBuilder();
-    for (var id : inputs.dirty().services()) {
-      inputs.state().service(id).ifPresent(service -> reconcile(inputs, service, plan));
-    }
+    inputs.dirtyServices().forEach(service -> reconcile(inputs, service, plan));
     return plan.plan();
   }
 

@@ -55,8 +55,7 @@ public interface Overlay {
           return task.networks().isEmpty()
               ? CompletableFuture.completedFuture(TaskNetworks.NONE)
               : CompletableFuture.failedFuture(
-                  new EngineException(
-                      EngineException.Kind.REFUSED, "this node has no overlay networks"));
+                  EngineException.refused("this node has no overlay networks"));
         }
       };
 
@@ -94,8 +93,7 @@ public interface Overlay {
   }
 
   private static EngineException withoutPlainContainers() {
-    return new EngineException(
-        EngineException.Kind.REFUSED, "this node has no containers besides those of the swarm");
+    return EngineException.refused("this node has no containers besides those of the swarm");
   }
 
   /// Docker's refusal of a container in a network that is for services only.

@@ -1,9 +1,9 @@
 package skep.transfer;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import skep.base.Closeables;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 
@@ -27,8 +27,8 @@ public final class Connections {
         Channels.newInputStream(from.source()),
         Channels.newOutputStream(to.sink()),
         () -> {
-          close(to.sink());
-          close(from.source());
+          Closeables.closeQuietly(to.sink());
+          Closeables.closeQuietly(from.source());
         });
   }
 
@@ -49,14 +49,6 @@ public final class Connections {
       }
     } catch (IOException ignored) {
       // Both ends report the lost connection.
-    }
-  }
-
-  static void close(Closeable resource) {
-    try {
-      resource.close();
-    } catch (IOException ignored) {
-      // It is closed either way.
     }
   }
 }

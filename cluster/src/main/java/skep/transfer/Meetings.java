@@ -1,7 +1,6 @@
 package skep.transfer;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,6 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import skep.base.Closeables;
+import skep.base.Failures;
 import skep.client.DaemonDialer;
 import skep.client.TransferGrant;
 
@@ -50,7 +51,7 @@ final class Meetings {
     if (arrival != null) {
       arrival.connection.completeExceptionally(new IOException("the grant expired"));
       if (arrival.done.add(Step.TAKEN)) {
-        var _ = arrival.connection.thenAccept(Connections::close);
+        var _ = arrival.connection.thenAccept(Closeables::closeQuietly);
       }
     }
   }
@@ -62,7 +63,7 @@ final class Meetings {
             arrival ->
                 connection -> {
                   if (!arrival.connection.complete(connection)) {
-                    Connections.close(connection);
+                    Closeables.closeQuietly(connection);
                   }
                 });
   }
@@ -81,9 +82,8 @@ final class Meetings {
               .formatted(name, grant.address(), lifetime.toSeconds()),
           e);
     } catch (InterruptedException e) {
-      var _ = arrival.connection.thenAccept(Connections::close);
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("this node's daemon is stopping");
+      var _ = arrival.connection.thenAccept(Closeables::closeQuietly);
+      throw Failures.interrupted("this node's daemon is stopping");
     }
   }
 

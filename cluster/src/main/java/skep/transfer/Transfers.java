@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +11,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import skep.base.Closeables;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
@@ -164,7 +165,7 @@ public final class Transfers implements AutoCloseable {
         handler.serve(grant, stream);
         stream.out().close();
       } catch (IOException e) {
-        stream.fail(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+        stream.fail(Failures.message(e));
       } catch (RuntimeException e) {
         LOG.log(Level.ERROR, "bug in a transfer of kind " + grant.kind(), e);
         stream.fail("internal error on node %s: %s".formatted(grant.targetName(), e));
@@ -211,6 +212,6 @@ public final class Transfers implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
-    open.forEach(Connections::close);
+    open.forEach(Closeables::closeQuietly);
   }
 }

@@ -67,10 +67,19 @@ class AgentTest implements AgentListener {
             "host1",
             FakeManagers.ADDRESSES,
             epochs.isEmpty() ? Epoch.FIRST : epochs.getLast(),
+            Optional.empty(),
+            "",
             Optional.empty());
     return new Agent(
         loop,
-        new Agent.Ports(engine, managers, Ingress.NONE, Overlay.NONE, (_, _) -> {}),
+        new Agent.Ports(
+            engine,
+            managers,
+            Ingress.NONE,
+            Overlay.NONE,
+            (_, _) -> {},
+            MountPreparer.NONE,
+            CopyWorker.NONE),
         config,
         world.random("agent"),
         this);

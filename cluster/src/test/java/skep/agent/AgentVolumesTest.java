@@ -46,9 +46,22 @@ class AgentVolumesTest {
     managers.level = Feature.LEVEL;
     new Agent(
             loop,
-            new Agent.Ports(engine, managers, Ingress.NONE, Overlay.NONE, (_, _) -> {}),
+            new Agent.Ports(
+                engine,
+                managers,
+                Ingress.NONE,
+                Overlay.NONE,
+                (_, _) -> {},
+                MountPreparer.NONE,
+                CopyWorker.NONE),
             new Agent.AgentConfig(
-                "n1", "host1", FakeManagers.ADDRESSES, Epoch.FIRST, Optional.empty()),
+                "n1",
+                "host1",
+                FakeManagers.ADDRESSES,
+                Epoch.FIRST,
+                Optional.empty(),
+                "",
+                Optional.empty()),
             world.random("agent"),
             new AgentListener() {
               @Override

@@ -94,18 +94,16 @@ final class FakeEngine implements Engine {
   }
 
   private static TaskContainer with(TaskContainer old, Phase phase, Health health, int code) {
-    return new TaskContainer(
-        old.containerId(),
-        old.taskId(),
-        phase,
-        health,
-        old.pid(),
-        code,
-        old.error(),
-        old.changedAt(),
-        old.ports(),
-        old.address(),
-        old.written());
+    return TaskContainer.created(old.containerId(), old.taskId())
+        .withPhase(phase)
+        .withHealth(health)
+        .withPid(old.pid())
+        .withExitCode(code)
+        .withError(old.error())
+        .withChangedAt(old.changedAt())
+        .withPorts(old.ports())
+        .withAddress(old.address())
+        .withWritten(old.written());
   }
 
   private <T> CompletableFuture<T> after(Duration delay, Supplier<T> result) {
@@ -189,18 +187,10 @@ final class FakeEngine implements Engine {
           var mounts = TaskMounts.of(task, NodeDescription.UNKNOWN);
           mounts.volumes().forEach(volumes::create);
           var made =
-              new TaskContainer(
-                  "c-" + task.id(),
-                  task.id(),
-                  Phase.CREATED,
-                  Health.NONE,
-                  42,
-                  0,
-                  "",
-                  Tasks.NOW,
-                  List.of(),
-                  "",
-                  mounts.written());
+              TaskContainer.created("c-" + task.id(), task.id())
+                  .withPid(42)
+                  .withChangedAt(Tasks.NOW)
+                  .withWritten(mounts.written());
           containers.putIfAbsent(made.containerId(), made);
           return need(made.containerId());
         });

@@ -1,7 +1,6 @@
 package skep.agent;
 
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import skep.engine.TaskContainer;
 import skep.model.ClusterObject.Version;
@@ -39,7 +38,11 @@ final class Tasks {
 
   static TaskContainer container(
       String taskId, TaskContainer.Phase phase, TaskContainer.Health health, int exitCode) {
-    return new TaskContainer(
-        "c-" + taskId, taskId, phase, health, 42, exitCode, "", NOW, List.of(), "");
+    return TaskContainer.created("c-" + taskId, taskId)
+        .withPhase(phase)
+        .withHealth(health)
+        .withPid(42)
+        .withExitCode(exitCode)
+        .withChangedAt(NOW);
   }
 }

@@ -36,7 +36,7 @@ final class Loopback implements AutoCloseable {
   private record End(Optional<PeerIdentity> peer, String protocol, String refusal) {}
 
   Loopback(SSLContext context) throws IOException {
-    this(context, SwarmTls.serverParameters());
+    this(context, serverParameters());
   }
 
   Loopback(SSLContext context, SSLParameters parameters) throws IOException {
@@ -107,5 +107,19 @@ final class Loopback implements AutoCloseable {
     } catch (CaException _) {
       return Optional.empty();
     }
+  }
+
+  /// For the server's end of a {@link SwarmTls#mutual} context.
+  static SSLParameters serverParameters() {
+    var parameters = SwarmTls.clientParameters();
+    parameters.setNeedClientAuth(true);
+    return parameters;
+  }
+
+  /// For the server's end of a {@link SwarmTls#welcoming} context.
+  static SSLParameters welcomingParameters() {
+    var parameters = SwarmTls.clientParameters();
+    parameters.setWantClientAuth(true);
+    return parameters;
   }
 }

@@ -259,7 +259,7 @@ class SwarmTlsTest {
   }
 
   private static Loopback.Result welcome(SwarmTls node, SSLContext client) throws Exception {
-    try (var server = new Loopback(node.welcoming(ANY), SwarmTls.welcomingParameters())) {
+    try (var server = new Loopback(node.welcoming(ANY), Loopback.welcomingParameters())) {
       return server.connect(client);
     }
   }

@@ -54,7 +54,7 @@ final class TlsBenchmark {
             .mutual(Set.of(NodeRole.MANAGER));
     var engine = tls.createSSLEngine();
     engine.setUseClientMode(isClient);
-    var parameters = isClient ? SwarmTls.clientParameters() : SwarmTls.serverParameters();
+    var parameters = isClient ? SwarmTls.clientParameters() : Loopback.serverParameters();
     parameters.setCipherSuites(new String[] {cipher});
     engine.setSSLParameters(parameters);
     return engine;

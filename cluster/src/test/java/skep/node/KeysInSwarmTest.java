@@ -425,13 +425,13 @@ final class KeysInSwarmTest {
         number,
         new Daemon(
             new NodeSettings(
-                directory.resolve(name),
-                directory.resolve(name + ".sock"),
-                name,
-                _ -> new EmbeddedEngine(name, "test"),
-                _ -> Ingress.NONE,
-                "test",
-                Duration.ofSeconds(1))));
+                    directory.resolve(name),
+                    directory.resolve(name + ".sock"),
+                    name,
+                    _ -> new EmbeddedEngine(name, "test"),
+                    _ -> Ingress.NONE,
+                    "test")
+                .withMinCertExpiry(Duration.ofSeconds(1))));
   }
 
   private void stop(int number) throws IOException {

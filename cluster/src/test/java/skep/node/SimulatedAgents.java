@@ -18,14 +18,15 @@ import java.util.function.Supplier;
 import skep.agent.Agent;
 import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentListener;
+import skep.agent.CopyWorker;
 import skep.agent.Ingress;
+import skep.agent.MountPreparer;
 import skep.ca.SwarmTls;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.engine.Engine;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
-import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskNetworks;
 import skep.log.DaemonLog;
@@ -70,13 +71,21 @@ public final class SimulatedAgents {
     new Agent(
             loop,
             new Agent.Ports(
-                new InstantEngine(), connector, Ingress.NONE, Overlay.SIMULATED, (_, _) -> {}),
+                new InstantEngine(),
+                connector,
+                Ingress.NONE,
+                Overlay.SIMULATED,
+                (_, _) -> {},
+                MountPreparer.NONE,
+                CopyWorker.NONE),
             new AgentConfig(
                 identity.nodeId(),
                 hostname,
                 joined.saved().managersForAgent(),
                 joined.epoch(),
-                Optional.of(identity.tlsInfo())),
+                Optional.of(identity.tlsInfo()),
+                "",
+                Optional.empty()),
             new Random(),
             new AgentListener() {})
         .start();
@@ -159,17 +168,10 @@ public final class SimulatedAgents {
               containers.computeIfPresent(
                   containerId,
                   (id, old) ->
-                      new TaskContainer(
-                          id,
-                          old.taskId(),
-                          phase,
-                          Health.NONE,
-                          pid,
-                          0,
-                          "",
-                          Instant.now(),
-                          List.of(),
-                          "")));
+                      TaskContainer.created(id, old.taskId())
+                          .withPhase(phase)
+                          .withPid(pid)
+                          .withChangedAt(Instant.now())));
     }
 
     @Override

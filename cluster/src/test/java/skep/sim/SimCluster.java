@@ -252,7 +252,14 @@ final class SimCluster {
                   (_, _) -> {},
                   MountPreparer.NONE,
                   new SimCopier(SimCluster.this, this, agentLoop, world.random("copier " + name))),
-              new AgentConfig(nodeId(name), name, addresses, Epoch.FIRST, Optional.empty()),
+              new AgentConfig(
+                  nodeId(name),
+                  name,
+                  addresses,
+                  Epoch.FIRST,
+                  Optional.empty(),
+                  "",
+                  Optional.empty()),
               world.random("agent " + name),
               new AgentListener() {
                 @Override

@@ -144,18 +144,10 @@ final class SimEngine implements Engine {
           mounts.volumes().forEach(volumes::create);
           var id = host + "-" + ++made + "-" + task.spec().containerSpec().image();
           var container =
-              new TaskContainer(
-                  id,
-                  task.id(),
-                  Phase.CREATED,
-                  TaskContainer.Health.NONE,
-                  0,
-                  0,
-                  "",
-                  world.now(),
-                  ports(task),
-                  "",
-                  mounts.written());
+              TaskContainer.created(id, task.id())
+                  .withChangedAt(world.now())
+                  .withPorts(ports(task))
+                  .withWritten(mounts.written());
           containers.put(id, container);
           return container;
         });
@@ -316,33 +308,23 @@ final class SimEngine implements Engine {
   }
 
   private TaskContainer running(TaskContainer c) {
-    return new TaskContainer(
-        c.containerId(),
-        c.taskId(),
-        Phase.RUNNING,
-        c.health(),
-        1,
-        0,
-        "",
-        world.now(),
-        c.ports(),
-        "",
-        c.written());
+    return TaskContainer.created(c.containerId(), c.taskId())
+        .withPhase(Phase.RUNNING)
+        .withHealth(c.health())
+        .withPid(1)
+        .withChangedAt(world.now())
+        .withPorts(c.ports())
+        .withWritten(c.written());
   }
 
   private TaskContainer ended(TaskContainer c, int exitCode) {
-    return new TaskContainer(
-        c.containerId(),
-        c.taskId(),
-        Phase.EXITED,
-        c.health(),
-        0,
-        exitCode,
-        "",
-        world.now(),
-        c.ports(),
-        "",
-        c.written());
+    return TaskContainer.created(c.containerId(), c.taskId())
+        .withPhase(Phase.EXITED)
+        .withHealth(c.health())
+        .withExitCode(exitCode)
+        .withChangedAt(world.now())
+        .withPorts(c.ports())
+        .withWritten(c.written());
   }
 
   private CompletableFuture<Void> done(int millisMax, Runnable effect) {

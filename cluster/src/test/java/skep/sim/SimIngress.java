@@ -26,7 +26,9 @@ final class SimIngress implements Ingress {
   }
 
   boolean reaches(String taskId) {
-    return table.routes().stream().anyMatch(route -> route.hasTask(taskId));
+    return table.routes().stream()
+        .flatMap(route -> route.backends().stream())
+        .anyMatch(backend -> backend.taskId().equals(taskId));
   }
 
   @Override

@@ -103,10 +103,6 @@ public final class ServedRoute {
     return isSame ? Optional.of(current.authServices()) : Optional.empty();
   }
 
-  public String serviceName() {
-    return route.serviceName();
-  }
-
   /// Its tasks. "Accepted" are requests, "active" those that are not answered yet.
   public ServedPort requests() {
     return requests;

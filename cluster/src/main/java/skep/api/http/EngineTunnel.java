@@ -20,6 +20,7 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import skep.api.ApiResponse;
 import skep.api.local.NodeApi;
+import skep.base.Closeables;
 import skep.engine.EngineDialer.EngineConnection;
 
 /// Passes requests on to the node's Docker Engine. Only the head of a request is read; then the
@@ -178,11 +179,7 @@ final class EngineTunnel extends Handler.Abstract implements AutoCloseable {
     @Override
     public void onClose(@Nullable Throwable cause) {
       open.remove(this);
-      try {
-        engine.close();
-      } catch (IOException ignored) {
-        // The connection is closed either way.
-      }
+      Closeables.closeQuietly(engine);
       super.onClose(cause);
     }
   }

@@ -31,6 +31,8 @@ import skep.api.ApiResponse.LineSource;
 import skep.api.AuthorHeader;
 import skep.api.JsonList;
 import skep.api.PeerCalls;
+import skep.base.Closeables;
+import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.manager.requests.ControlException;
@@ -74,8 +76,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
 
   private static ControlException translated(String address, Throwable failure) {
     return PeerResponses.isNotSent(failure)
-        ? new ControlException(
-            Kind.NO_MANAGER, address + ": " + reason(PeerResponses.cause(failure)))
+        ? new ControlException(Kind.NO_MANAGER, address + ": " + reason(Failures.unwrap(failure)))
         : lost(address, failure);
   }
 
@@ -88,7 +89,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
     return new ControlException(
         Kind.OUTCOME_UNKNOWN,
         "rpc error: code = Unavailable desc = lost manager %s while it was asked: %s"
-            .formatted(address, reason(PeerResponses.cause(failure))));
+            .formatted(address, reason(Failures.unwrap(failure))));
   }
 
   private static HttpRequest http(String address, ApiRequest request, Duration limit) {
@@ -126,7 +127,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
         from.statusCode() == 200 && from.headers().firstValue("Content-Length").isEmpty();
     if (!endless) {
       CompletableFuture.delayedExecutor(limit.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> PeerResponses.close(from.body()));
+          .execute(() -> Closeables.closeQuietly(from.body()));
     }
     return endless
         ? with(ApiResponse.lines(new RemoteLines(from.body())), headers)
@@ -179,7 +180,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
     @Override
     public void close() {
       thread.interrupt();
-      closeInput();
+      Closeables.closeQuietly(in);
     }
 
     private void run() {
@@ -187,7 +188,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
         copy();
       } catch (IOException e) {
         // The other node or the connection is gone, which ends the stream.
-        closeInput();
+        Closeables.closeQuietly(in);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;
@@ -215,14 +216,6 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
         queue.put(END);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-      }
-    }
-
-    private void closeInput() {
-      try {
-        in.close();
-      } catch (IOException ignored) {
-        // Nobody reads it any more.
       }
     }
   }

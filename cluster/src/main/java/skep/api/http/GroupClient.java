@@ -34,13 +34,7 @@ public final class GroupClient implements AutoCloseable {
     var request = HttpRequest.newBuilder(URI.create(uri)).timeout(RESPONSE_TIMEOUT).GET().build();
     return client
         .sendAsync(request, BodyHandlers.ofString())
-        .thenApply(
-            response -> {
-              if (response.statusCode() != 200) {
-                throw PeerResponses.refusal(response.statusCode(), response.body());
-              }
-              return ModelJson.read(PeerReport.class, response.body());
-            });
+        .thenApply(response -> ModelJson.read(PeerReport.class, PeerResponses.body(response)));
   }
 
   @Override

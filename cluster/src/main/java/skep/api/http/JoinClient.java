@@ -76,13 +76,7 @@ public final class JoinClient implements AutoCloseable {
   private CompletableFuture<String> send(HttpRequest.Builder request) {
     return client
         .sendAsync(request.build(), BodyHandlers.ofString())
-        .thenApply(
-            response -> {
-              if (response.statusCode() != 200) {
-                throw PeerResponses.refusal(response.statusCode(), response.body());
-              }
-              return response.body();
-            });
+        .thenApply(PeerResponses::body);
   }
 
   @Override

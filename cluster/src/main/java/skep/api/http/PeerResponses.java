@@ -5,7 +5,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
-import java.util.concurrent.CompletionException;
+import java.net.http.HttpResponse;
+import skep.base.Failures;
 import skep.client.ApiException.ErrorBody;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
@@ -15,16 +16,9 @@ import skep.model.ModelJson;
 final class PeerResponses {
   private PeerResponses() {}
 
-  /// The cause of a failed future.
-  static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? cause(failure.getCause())
-        : failure;
-  }
-
   /// Whether the other node certainly did not receive the request.
   static boolean isNotSent(Throwable failure) {
-    return switch (cause(failure)) {
+    return switch (Failures.unwrap(failure)) {
       case ConnectException _, HttpConnectTimeoutException _ -> true;
       default -> false;
     };
@@ -40,6 +34,16 @@ final class PeerResponses {
     }
   }
 
+  /// The body of a successful response.
+  ///
+  /// @throws ControlException the node's refusal
+  static String body(HttpResponse<String> response) {
+    if (response.statusCode() != 200) {
+      throw refusal(response.statusCode(), response.body());
+    }
+    return response.body();
+  }
+
   private static Kind kind(int status, String name) {
     for (var kind : Kind.values()) {
       if (kind.name().equals(name)) {
@@ -53,15 +57,6 @@ final class PeerResponses {
       case 409 -> Kind.EXISTS;
       default -> status < 500 ? Kind.INVALID : Kind.OUTCOME_UNKNOWN;
     };
-  }
-
-  /// Ends a blocked reader; has no effect without one.
-  static void close(InputStream in) {
-    try {
-      in.close();
-    } catch (IOException ignored) {
-      // Nobody reads it any more.
-    }
   }
 
   static String text(InputStream in) {

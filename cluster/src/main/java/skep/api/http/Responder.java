@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.eclipse.jetty.server.Response;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
 import skep.api.ApiResponse.LineSource;
+import skep.base.Failures;
 
 /// Writes responses, blocking, on the request's virtual thread. Closing it ends the streams.
 final class Responder implements AutoCloseable {
@@ -105,8 +105,7 @@ final class Responder implements AutoCloseable {
     try {
       return source.next(KEEP_ALIVE);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("stopping");
+      throw Failures.interrupted("stopping");
     }
   }
 

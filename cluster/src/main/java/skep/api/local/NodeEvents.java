@@ -16,6 +16,7 @@ import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
 import skep.api.ApiResponse.LineSource;
 import skep.api.server.SwarmApi;
+import skep.base.Closeables;
 import skep.client.ApiException.ErrorBody;
 import skep.client.HttpReader;
 import skep.engine.EngineDialer;
@@ -101,11 +102,7 @@ record NodeEvents(SwarmApi swarm, EngineDialer engine, Executor executor) {
               WAITING_MAX,
               () -> {
                 ofSwarm.ifPresent(LineSource::close);
-                try {
-                  connection.close();
-                } catch (IOException ignored) {
-                  // The connection is closed either way.
-                }
+                Closeables.closeQuietly(connection);
               });
     }
 

@@ -20,6 +20,7 @@ import skep.api.ManagerAccess;
 import skep.api.NodeControl;
 import skep.api.Route;
 import skep.api.SwarmTexts;
+import skep.base.Failures;
 import skep.client.NetworkProblem;
 import skep.client.NetworkRequests;
 import skep.client.NetworkRequests.ConfigFrom;
@@ -248,8 +249,7 @@ public final class NetworkEndpoints {
           if (failure == null) {
             return ApiResponse.empty(200);
           }
-          if (!((failure instanceof CompletionException ? failure.getCause() : failure)
-              instanceof EngineException refusal)) {
+          if (!(Failures.unwrap(failure) instanceof EngineException refusal)) {
             throw new CompletionException(failure);
           }
           var text = String.valueOf(refusal.getMessage());

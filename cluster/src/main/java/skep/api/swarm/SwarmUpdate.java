@@ -74,15 +74,15 @@ record SwarmUpdate(ManagerAccess manager) {
       return Optional.empty();
     }
     if (size.filter(text -> !text.matches("\\d{1,9}")).isPresent()) {
-      throw ControlException.rpc(
-          Kind.INVALID, "subnet size '%s': must be between 8 and 29".formatted(size.orElseThrow()));
+      throw ControlException.invalid(
+          "subnet size '%s': must be between 8 and 29".formatted(size.orElseThrow()));
     }
     var pool =
         new AddressPool(
             ranges.map(text -> List.of(text.split(",", -1))).orElse(cluster.addressPool()),
             size.map(Integer::valueOf).orElse(cluster.subnetSize()));
     if (pool.problem().isPresent()) {
-      throw ControlException.rpc(Kind.INVALID, pool.problem().get());
+      throw ControlException.invalid(pool.problem().get());
     }
     return Optional.of(pool);
   }
@@ -98,13 +98,12 @@ record SwarmUpdate(ManagerAccess manager) {
         return;
       }
     } catch (URISyntaxException e) {
-      throw ControlException.rpc(
-          Kind.INVALID,
+      throw ControlException.invalid(
           "the webhook is not a URL: %s at its character %d"
               .formatted(e.getReason().toLowerCase(Locale.ROOT), e.getIndex() + 1));
     }
-    throw ControlException.rpc(
-        Kind.INVALID, "the webhook is not a URL such as https://hooks.example.com/TOKEN");
+    throw ControlException.invalid(
+        "the webhook is not a URL such as https://hooks.example.com/TOKEN");
   }
 
   private static boolean isKeyNeeded(Cluster cluster, ClusterSpec spec, boolean isRotated) {
@@ -139,13 +138,12 @@ record SwarmUpdate(ManagerAccess manager) {
         return NextRoot.generated(root, cluster.id(), now, RANDOM);
       }
       if (asked.signingCaKey().isBlank()) {
-        throw ControlException.rpc(
-            Kind.INVALID,
+        throw ControlException.invalid(
             "a CA certificate needs its key: skep signs itself and knows no external CAs");
       }
       return NextRoot.given(root, asked.signingCaCert(), asked.signingCaKey(), now, RANDOM);
     } catch (CaException e) {
-      throw ControlException.rpc(Kind.INVALID, String.valueOf(e.getMessage()));
+      throw ControlException.invalid(String.valueOf(e.getMessage()));
     }
   }
 }

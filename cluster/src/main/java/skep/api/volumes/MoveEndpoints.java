@@ -158,7 +158,7 @@ public final class MoveEndpoints {
     return new DryRun(changes, List.of());
   }
 
-  private static Optional<String> ifGiven(String text) {
+  static Optional<String> ifGiven(String text) {
     return text.isEmpty() ? Optional.empty() : Optional.of(text);
   }
 }

@@ -175,7 +175,8 @@ public final class VolumeEndpoints {
   private static CompletableFuture<ApiResponse> create(ClusterWrites writes, Call call) {
     var given = call.body(VolumeCreation.class);
     var spec = new VolumeSpec(given.driver(), given.options(), given.labels());
-    var request = new ControlRequest.CreateVolume(given.name(), spec, ifGiven(given.node()));
+    var request =
+        new ControlRequest.CreateVolume(given.name(), spec, MoveEndpoints.ifGiven(given.node()));
     return writes.submit(call, request, _ -> ApiResponse.empty(201));
   }
 
@@ -190,11 +191,7 @@ public final class VolumeEndpoints {
     var given = call.body(HomeChoice.class);
     var request =
         new ControlRequest.SetVolumeHome(
-            call.id(), given.node(), ifGiven(given.service()), given.mayBeEmpty());
+            call.id(), given.node(), MoveEndpoints.ifGiven(given.service()), given.mayBeEmpty());
     return writes.submit(call, request, _ -> ApiResponse.empty(200));
-  }
-
-  private static Optional<String> ifGiven(String text) {
-    return text.isEmpty() ? Optional.empty() : Optional.of(text);
   }
 }

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import skep.base.Failures;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskStreams;
 import skep.engine.TaskStreams.EngineFeed;
@@ -55,7 +55,7 @@ final class DumpOutput extends InputStream {
       var cause = Objects.requireNonNullElse(e.getCause(), e);
       throw new IOException("cannot start the command: " + cause.getMessage(), e);
     } catch (InterruptedException e) {
-      throw cancelled();
+      throw Failures.interrupted("the command was cancelled");
     }
   }
 
@@ -96,7 +96,7 @@ final class DumpOutput extends InputStream {
     } catch (EngineException e) {
       throw new IOException("the command's output was cut off: " + e.getMessage(), e);
     } catch (InterruptedException e) {
-      throw cancelled();
+      throw Failures.interrupted("the command was cancelled");
     }
   }
 
@@ -122,11 +122,6 @@ final class DumpOutput extends InputStream {
         isComplete = true;
       }
     }
-  }
-
-  private static InterruptedIOException cancelled() {
-    Thread.currentThread().interrupt();
-    return new InterruptedIOException("the command was cancelled");
   }
 
   @Override

@@ -3,10 +3,10 @@ package skep.data.backups;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.data.copier.VolumeCopier;
@@ -32,7 +32,7 @@ record RepositoryBackup(
       result =
           run.plan().command().isEmpty() ? files(order, restic, steps) : dump(order, restic, steps);
     } catch (IOException e) {
-      return run.failed(message(e));
+      return run.failed(Failures.message(e));
     }
     try {
       if (run.isPlanned() && !run.plan().keep().isEmpty()) {
@@ -41,7 +41,7 @@ record RepositoryBackup(
       }
       return result;
     } catch (IOException e) {
-      return result.withError(message(e));
+      return result.withError(Failures.message(e));
     }
   }
 
@@ -86,9 +86,5 @@ record RepositoryBackup(
         .withTakenAt(Optional.of(takenAt))
         .withSnapshot(BackupSnapshot.shortId(summary.snapshot()))
         .withSizeBytes(summary.bytes());
-  }
-
-  private static String message(IOException e) {
-    return Objects.requireNonNullElse(e.getMessage(), e.toString());
   }
 }

@@ -3,7 +3,6 @@ package skep.data.backups;
 import io.avaje.jsonb.Json;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import skep.base.Backoff;
+import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.RepositoryAccess;
 import skep.client.VolumeBackups.BackupSnapshot;
@@ -226,8 +226,7 @@ final class Restic {
       try {
         Thread.sleep(pause);
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("cancelled while the repository was locked");
+        throw Failures.interrupted("cancelled while the repository was locked");
       }
       waited = waited.plus(pause);
       require("unlock", run(copier::run, OutputStream.nullOutputStream(), List.of("unlock")));

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.base.Subprocess;
 import skep.data.copier.CopierProgram.ProgramExit;
 
@@ -108,8 +109,7 @@ final class ChildProcess implements AutoCloseable {
   }
 
   static InterruptedIOException cancelled() {
-    Thread.currentThread().interrupt();
-    return new InterruptedIOException("the copy was cancelled");
+    return Failures.interrupted("the copy was cancelled");
   }
 
   OutputStream stdin() {

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -20,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import skep.base.Failures;
 import skep.client.DaemonDialer;
 import skep.client.TransferStream;
 import skep.data.copier.ChildProcess.Guard;
@@ -91,7 +91,7 @@ public final class CopierServer {
       } catch (FileSystemException e) {
         stream.fail(e.getReason() == null ? e.toString() : String.valueOf(e.getMessage()));
       } catch (IOException e) {
-        stream.fail(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+        stream.fail(Failures.message(e));
       } catch (RuntimeException e) {
         LOG.log(Level.ERROR, "bug in the copier", e);
         stream.fail("internal error in the copier: " + e);

@@ -1,7 +1,6 @@
 package skep.data.copier;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import skep.base.Failures;
 import skep.client.TransferRequest;
 import skep.engine.EngineVolumes;
 import skep.model.Volume.Marker;
@@ -98,8 +98,7 @@ final class CopyChecks {
     } catch (ExecutionException e) {
       throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the copy was cancelled");
+      throw Failures.interrupted("the copy was cancelled");
     }
   }
 }

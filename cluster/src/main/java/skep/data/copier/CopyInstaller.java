@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import skep.base.Directories;
 import skep.client.TransferStream;
 import skep.data.copier.ChildProcess.Guard;
 import skep.data.copier.CopierCalls.InstallCall;
@@ -90,7 +91,7 @@ final class CopyInstaller {
     for (var volume : volumes) {
       volume.requireDirectory();
       long bytes = TreeSize.of(volume.directory(), daemon::requireConnected).bytes();
-      if (!CopyStore.entries(volume.directory()).isEmpty()) {
+      if (!Directories.list(volume.directory()).isEmpty()) {
         occupied.add(volume.described().withBytes(bytes));
       }
       if (!isRenamable(volume)) {

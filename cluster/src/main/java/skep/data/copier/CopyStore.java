@@ -63,7 +63,7 @@ final class CopyStore {
     for (var name : List.of("copies", "tmp", "home")) {
       Files.createDirectories(root.resolve(name));
     }
-    removeAll(entries(root.resolve("tmp")));
+    removeAll(Directories.list(root.resolve("tmp")));
     removeAll(abandoned());
   }
 
@@ -71,7 +71,7 @@ final class CopyStore {
   private List<Path> abandoned() throws IOException {
     var limit = FileTime.from(Instant.now().minus(DRAFT_LIFETIME));
     var found = new ArrayList<Path>();
-    for (var name : entries(root.resolve("copies"))) {
+    for (var name : Directories.list(root.resolve("copies"))) {
       if (Files.notExists(name.resolve(MANIFEST)) && lastChange(name).compareTo(limit) < 0) {
         found.add(name);
       }
@@ -82,7 +82,7 @@ final class CopyStore {
   /// Each round changes the directory of its draft.
   private static FileTime lastChange(Path name) throws IOException {
     var times = new ArrayList<>(List.of(Files.getLastModifiedTime(name)));
-    for (var draft : entries(name)) {
+    for (var draft : Directories.list(name)) {
       times.add(Files.getLastModifiedTime(draft));
     }
     return Collections.max(times);
@@ -97,7 +97,7 @@ final class CopyStore {
   /// Any process may call this at any time.
   static List<WholeCopy> list(Path root) throws IOException {
     var copies = new ArrayList<WholeCopy>();
-    for (var directory : entries(root.resolve("copies"))) {
+    for (var directory : Directories.list(root.resolve("copies"))) {
       manifest(directory).ifPresent(copies::add);
     }
     return copies;
@@ -111,14 +111,6 @@ final class CopyStore {
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       throw new IOException(file + " is damaged; move its directory away", e);
-    }
-  }
-
-  static List<Path> entries(Path directory) throws IOException {
-    try (var entries = Files.list(directory)) {
-      return entries.sorted().toList();
-    } catch (NoSuchFileException none) {
-      return List.of();
     }
   }
 
@@ -254,7 +246,7 @@ final class CopyStore {
   /// The directories of a name that are neither whole nor read.
   synchronized List<Path> unused(String name) throws IOException {
     var whole = whole(name).map(WholeCopy::id).orElse("");
-    return entries(directory(name)).stream()
+    return Directories.list(directory(name)).stream()
         .filter(each -> Files.isDirectory(each) && !each.endsWith(whole) && !held.contains(each))
         .toList();
   }

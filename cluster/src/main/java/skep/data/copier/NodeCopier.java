@@ -9,13 +9,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.client.DaemonDialer;
 import skep.client.TransferGrant;
 import skep.client.TransferStream;
@@ -259,7 +259,7 @@ public final class NodeCopier implements VolumeCopier {
     try {
       pump(from.in(), to);
     } catch (IOException e) {
-      to.fail(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+      to.fail(Failures.message(e));
     }
   }
 

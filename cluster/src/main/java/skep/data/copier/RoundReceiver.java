@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.apache.commons.io.output.ProxyOutputStream;
 import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.client.TransferStream;
 import skep.data.copier.ChildProcess.Guard;
 import skep.data.copier.CopierCalls.ReceiveCall;
@@ -101,7 +102,7 @@ final class RoundReceiver {
       }
     }
     var obsolete = new ArrayList<>(List.of(draft.resolve("stamps")));
-    for (var entry : CopyStore.entries(CopyStore.tree(draft))) {
+    for (var entry : Directories.list(CopyStore.tree(draft))) {
       if (!call.volumes().contains(String.valueOf(entry.getFileName()))
           || !Files.isDirectory(entry, NOFOLLOW_LINKS)) {
         obsolete.add(entry);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
 import java.util.Set;
+import skep.base.Failures;
 
 /// One lock for each name.
 final class NamedLocks {
@@ -29,8 +30,7 @@ final class NamedLocks {
         wait();
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the daemon is stopping");
+      throw Failures.interrupted("the daemon is stopping");
     }
   }
 

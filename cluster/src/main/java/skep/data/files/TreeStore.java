@@ -265,7 +265,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
     try {
       var now = clock.instant();
       mounted.forEach(id -> lastUse.put(id, now));
-      for (var tree : list(unpacked)) {
+      for (var tree : Directories.list(unpacked)) {
         if (isExpired(name(tree), now)) {
           // A tree is whole or absent, also after a crash.
           var doomed = unpacked.resolve("removed");
@@ -282,7 +282,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   }
 
   private void sweepSealed(Set<String> kept, Instant now) throws IOException {
-    for (var other : list(root)) {
+    for (var other : Directories.list(root)) {
       if (name(other).startsWith(SEALED) && !other.equals(directory)) {
         Directories.deleteTree(other); // of an earlier membership, whose key is gone
       }
@@ -307,7 +307,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
       for (var id : staying) {
         manifest(id).ifPresent(tree -> used.addAll(tree.blobs().keySet()));
       }
-      for (var file : list(directory)) {
+      for (var file : Directories.list(directory)) {
         if (!used.contains(name(file))) {
           Files.delete(file);
         }
@@ -327,13 +327,5 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   private static String name(Path file) {
     return String.valueOf(file.getFileName());
-  }
-
-  private static List<Path> list(Path directory) throws IOException {
-    try (var entries = Files.list(directory)) {
-      return entries.toList();
-    } catch (NoSuchFileException absent) {
-      return List.of();
-    }
   }
 }

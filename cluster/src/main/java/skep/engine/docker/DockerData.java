@@ -19,23 +19,11 @@ import skep.engine.EngineData;
 import skep.model.Fields;
 
 /// The files of a Docker Engine's volumes.
-final class DockerData implements EngineData {
-  private final DockerClient client;
-  private final DockerVolumes volumes;
-  private final FrozenHealth health;
-
-  DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth health) {
-    this.client = client;
-    this.volumes = volumes;
-    this.health = health;
-  }
+record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth health)
+    implements EngineData {
 
   private <T> T typed(Supplier<T> call) {
     return DockerErrors.typed(client, call).get();
-  }
-
-  private static EngineException refused(String message) {
-    return new EngineException(EngineException.Kind.REFUSED, message);
   }
 
   @Override
@@ -56,7 +44,7 @@ final class DockerData implements EngineData {
   private static VolumePlace place(DockerVolume volume) {
     var bound = volume.boundDirectory();
     if (volume.isPlugin() || (bound.isEmpty() && !volume.options().isEmpty())) {
-      throw refused(
+      throw EngineException.refused(
           "volume %s has %s, so skep cannot copy its files; use the tools of its storage"
               .formatted(
                   volume.name(),
@@ -117,9 +105,12 @@ final class DockerData implements EngineData {
               container.id(),
               Files.readAllLines(Path.of("/proc/" + container.pid() + "/cgroup")),
               Files.readAllLines(Path.of("/proc/self/mountinfo")))
-          .orElseThrow(() -> refused(cannot + ": it has no cgroup with a freezer on this host"));
+          .orElseThrow(
+              () ->
+                  EngineException.refused(
+                      cannot + ": it has no cgroup with a freezer on this host"));
     } catch (IOException e) {
-      throw refused(cannot + ": it has ended, or its Engine runs on another host");
+      throw EngineException.refused(cannot + ": it has ended, or its Engine runs on another host");
     }
   }
 
@@ -128,7 +119,8 @@ final class DockerData implements EngineData {
     try {
       health.note(container.id(), start, length);
     } catch (IOException e) {
-      throw refused("cannot record the freeze of container " + container.name() + ": " + e);
+      throw EngineException.refused(
+          "cannot record the freeze of container " + container.name() + ": " + e);
     }
   }
 

@@ -7,8 +7,6 @@ import com.github.dockerjava.api.exception.NotModifiedException;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import skep.base.Closeables;
 import skep.engine.ContainerAccess;
 import skep.engine.Engine;
 import skep.engine.EngineData;
@@ -150,12 +149,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
   public void close() {
     threads.shutdownNow();
     volumes.close();
-    try {
-      client.close();
-      untimedClient.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Closeables.closeUnchecked(client);
+    Closeables.closeUnchecked(untimedClient);
   }
 
   private <T> CompletableFuture<T> async(Supplier<T> call) {
@@ -197,12 +192,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   private Optional<TaskContainer> inspectIfPresent(String containerId) {
-    try {
-      var inspected = client.inspectContainerCmd(containerId).exec();
-      return Optional.of(exits.explained(health.container(inspected)));
-    } catch (NotFoundException goneMeanwhile) {
-      return Optional.empty();
-    }
+    return DockerErrors.ifFound(
+        () -> exits.explained(health.container(client.inspectContainerCmd(containerId).exec())));
   }
 
   private Set<String> taskIds() {

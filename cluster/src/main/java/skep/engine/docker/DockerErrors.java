@@ -6,6 +6,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import io.avaje.json.JsonException;
 import io.avaje.jsonb.Jsonb;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import skep.engine.Engine.EngineException;
 
@@ -34,23 +35,29 @@ final class DockerErrors {
     };
   }
 
+  /// The result of `call`; empty if the Engine does not have the object.
+  static <T> Optional<T> ifFound(Supplier<T> call) {
+    try {
+      return Optional.of(call.get());
+    } catch (NotFoundException _) {
+      return Optional.empty();
+    }
+  }
+
   /// Docker also answers 5xx while it shuts down, so the engine is checked again before such an
   /// answer counts as a refusal.
   static EngineException of(DockerClient client, RuntimeException error) {
     return switch (error) {
       case EngineException known -> known;
-      case NotFoundException gone ->
-          new EngineException(EngineException.Kind.NOT_FOUND, words(gone));
+      case NotFoundException gone -> EngineException.notFound(words(gone));
       case DockerException refusal ->
           new EngineException(
               refusal.getHttpStatus() < SERVER_ERROR || answers(client)
                   ? EngineException.Kind.REFUSED
                   : EngineException.Kind.UNREACHABLE,
               words(refusal));
-      case IllegalArgumentException bad ->
-          new EngineException(EngineException.Kind.REFUSED, words(bad));
-      case RuntimeException other ->
-          new EngineException(EngineException.Kind.UNREACHABLE, words(other));
+      case IllegalArgumentException bad -> EngineException.refused(words(bad));
+      case RuntimeException other -> EngineException.unreachable(words(other));
     };
   }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import skep.base.Closeables;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.QueueFeed;
@@ -130,9 +131,9 @@ final class DockerExec implements ExecProcess {
       events.end();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      events.fail(new EngineException(EngineException.Kind.UNREACHABLE, "interrupted"));
+      events.fail(EngineException.unreachable("interrupted"));
     } catch (IOException e) {
-      failed(new EngineException(EngineException.Kind.REFUSED, String.valueOf(e.getMessage())));
+      failed(EngineException.refused(String.valueOf(e.getMessage())));
     } catch (RuntimeException refusal) { // docker-java's have no other common type
       failed(DockerErrors.of(client, refusal));
     }
@@ -196,8 +197,7 @@ final class DockerExec implements ExecProcess {
     try {
       connection.get().write(bytes);
     } catch (ExecutionException | IOException e) {
-      throw new EngineException(
-          EngineException.Kind.REFUSED, "the command takes no input any more");
+      throw EngineException.refused("the command takes no input any more");
     }
   }
 
@@ -223,9 +223,7 @@ final class DockerExec implements ExecProcess {
 
   @Override
   public void close() {
-    var never =
-        new EngineException(
-            EngineException.Kind.REFUSED, "the connection to the command was closed");
+    var never = EngineException.refused("the connection to the command was closed");
     if (!connection.completeExceptionally(never) && !connection.isCompletedExceptionally()) {
       connection.join().close();
     }
@@ -334,11 +332,7 @@ final class DockerExec implements ExecProcess {
 
     @Override
     public void close() {
-      try {
-        wire.close();
-      } catch (IOException ignored) {
-        // The connection is closed either way.
-      }
+      Closeables.closeQuietly(wire);
     }
   }
 }

@@ -1,7 +1,6 @@
 package skep.engine.docker;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Event;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,12 +76,9 @@ final class DockerExits {
   /// The Engine creates its default network at each start, unless containers kept running in the
   /// meantime (`live-restore`). Empty with `--bridge=none`.
   private Optional<Instant> engineStart() {
-    try {
-      var network = client.inspectNetworkCmd().withNetworkId("bridge").exec();
-      return Optional.ofNullable(network.getCreated()).map(created -> created.toInstant());
-    } catch (NotFoundException none) {
-      return Optional.empty();
-    }
+    return DockerErrors.ifFound(() -> client.inspectNetworkCmd().withNetworkId("bridge").exec())
+        .map(network -> network.getCreated())
+        .map(created -> created.toInstant());
   }
 
   /// The events that the Engine still has. Its own clock ends the list; a later time would wait.
@@ -101,8 +97,7 @@ final class DockerExits {
           .awaitEnd();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new EngineException(
-          EngineException.Kind.UNREACHABLE, "interrupted while reading events");
+      throw EngineException.unreachable("interrupted while reading events");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

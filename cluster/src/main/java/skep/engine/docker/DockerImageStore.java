@@ -91,14 +91,7 @@ final class DockerImageStore implements EngineImages {
   }
 
   private Optional<InspectImageResponse> inspect(String name) throws IOException {
-    return call(
-        () -> {
-          try {
-            return Optional.of(client.inspectImageCmd(name).exec());
-          } catch (NotFoundException absent) {
-            return Optional.empty();
-          }
-        });
+    return call(() -> DockerErrors.ifFound(() -> client.inspectImageCmd(name).exec()));
   }
 
   @Override

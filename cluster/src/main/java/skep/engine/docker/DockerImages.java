@@ -3,7 +3,6 @@ package skep.engine.docker;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectImageResponse;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.PullResponseItem;
 import com.github.dockerjava.core.NameParser;
 import java.io.IOException;
@@ -60,7 +59,8 @@ final class DockerImages {
     var policy = container.options().get(ContainerOption.PULL_POLICY).text();
     var cached = policy.equals("always") ? Optional.<InspectImageResponse>empty() : inspect(image);
     if (cached.isEmpty() && policy.equals("never")) {
-      throw refused("image %s is not on this node, and the pull policy is never".formatted(image));
+      throw EngineException.refused(
+          "image %s is not on this node, and the pull policy is never".formatted(image));
     }
     var error = Optional.<String>empty();
     try {
@@ -98,11 +98,7 @@ final class DockerImages {
   }
 
   private Optional<InspectImageResponse> inspect(String image) {
-    try {
-      return Optional.of(client.inspectImageCmd(image).exec());
-    } catch (NotFoundException absent) {
-      return Optional.empty();
-    }
+    return DockerErrors.ifFound(() -> client.inspectImageCmd(image).exec());
   }
 
   /// A name such as `app:1` means an official image of Docker Hub. If the cached image did not come
@@ -153,7 +149,7 @@ final class DockerImages {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof EngineException known
           ? known
-          : refused(String.valueOf(e.getCause()));
+          : EngineException.refused(String.valueOf(e.getCause()));
     }
   }
 
@@ -220,25 +216,20 @@ final class DockerImages {
       throw new UncheckedIOException(unclosed);
     } catch (RuntimeException error) { // docker-java wraps every transport error in one
       if (error.getCause() instanceof SocketTimeoutException) {
-        throw refused(
+        throw EngineException.refused(
             "pulling %s: nothing arrived for %d s"
                 .formatted(image, DockerEngine.SILENCE_TIMEOUT.toSeconds()));
       }
       throw error;
     }
     if (pull.error().isPresent()) {
-      throw refused(pull.error().get());
+      throw EngineException.refused(pull.error().get());
     }
-  }
-
-  private static EngineException refused(String why) {
-    return new EngineException(EngineException.Kind.REFUSED, why);
   }
 
   private static EngineException interrupted(String image) {
     Thread.currentThread().interrupt();
-    return new EngineException(
-        EngineException.Kind.UNREACHABLE, "interrupted while pulling " + image);
+    return EngineException.unreachable("interrupted while pulling " + image);
   }
 
   /// A running pull, shared by all tasks that wait for the image. Called by docker-java's thread;

@@ -32,33 +32,20 @@ import skep.spec.SelinuxRelabel;
 import skep.text.Value;
 
 /// The mounts of project files on a Docker Engine.
-final class DockerMounts implements EngineMounts {
+///
+/// @param localName the Engine's name for the image of a spec
+record DockerMounts(
+    DockerClient client,
+    EngineHttp http,
+    String clusterId,
+    IntSupplier userIdOffset,
+    UnaryOperator<String> localName)
+    implements EngineMounts {
   /// The first Engine that mounts a part of a volume.
   private static final int SUBPATH_SINCE = 26;
 
   /// Where a container holds a volume of which it mounts the only file.
   private static final String HELD = "/dev/.skep/";
-
-  private final DockerClient client;
-  private final EngineHttp http;
-  private final String clusterId;
-  private final IntSupplier firstUserId;
-
-  /// The Engine's name for the image of a spec.
-  private final UnaryOperator<String> localName;
-
-  DockerMounts(
-      DockerClient client,
-      EngineHttp http,
-      String clusterId,
-      IntSupplier firstUserId,
-      UnaryOperator<String> localName) {
-    this.localName = localName;
-    this.client = client;
-    this.http = http;
-    this.clusterId = clusterId;
-    this.firstUserId = firstUserId;
-  }
 
   private <T> T typed(Supplier<T> call) {
     return DockerErrors.typed(client, call).get();
@@ -122,7 +109,7 @@ final class DockerMounts implements EngineMounts {
 
   @Override
   public int firstUserId() {
-    return firstUserId.getAsInt();
+    return userIdOffset.getAsInt();
   }
 
   @Override

@@ -122,8 +122,7 @@ final class DockerNetworks {
           .exec();
     } catch (ConflictException taken) {
       if (list().stream().noneMatch(known -> known.networkId().equals(wanted.networkId()))) {
-        throw new EngineException(
-            EngineException.Kind.REFUSED,
+        throw EngineException.refused(
             "this node has a network '%s' of its own; remove or rename it"
                 .formatted(wanted.name()));
       }
@@ -377,8 +376,7 @@ final class DockerNetworks {
             client.inspectContainerCmd(container).exec().getConfig().getLabels(),
             Map.<String, String>of());
     if (clusterId.equals(labels.get(Labels.SWARM_ID))) {
-      throw new EngineException(
-          EngineException.Kind.REFUSED,
+      throw EngineException.refused(
           "container %s is a task of service %s, whose networks it has"
               .formatted(container, labels.getOrDefault(Labels.SERVICE_NAME, "")));
     }

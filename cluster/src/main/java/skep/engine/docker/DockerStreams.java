@@ -13,7 +13,6 @@ import io.avaje.jsonb.Jsonb;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import skep.base.Closeables;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.QueueFeed;
@@ -61,7 +61,8 @@ record DockerStreams(
   private EngineFeed<LogPiece> follow(String containerId, LogRequest request) {
     var frames = new LogFrames();
     var opened = new CompletableFuture<Closeable>();
-    var feed = new QueueFeed<LogPiece>(LINES_WAITING_MAX, () -> close(opened));
+    var feed =
+        new QueueFeed<LogPiece>(LINES_WAITING_MAX, () -> Closeables.closeUnchecked(opened.join()));
     var responses = new ResponseStream<Frame>(frame -> put(frames.pieces(frame), request, feed));
     opened.complete(responses);
     var command =
@@ -83,13 +84,12 @@ record DockerStreams(
             feed.end();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            feed.fail(new EngineException(EngineException.Kind.UNREACHABLE, "interrupted"));
+            feed.fail(EngineException.unreachable("interrupted"));
           } catch (IOException | RuntimeException lost) { // docker-java's have no other type
             feed.fail(
                 lost instanceof RuntimeException failure
                     ? DockerErrors.of(client, failure)
-                    : new EngineException(
-                        EngineException.Kind.UNREACHABLE, String.valueOf(lost.getMessage())));
+                    : EngineException.unreachable(String.valueOf(lost.getMessage())));
           }
         });
     return feed;
@@ -108,14 +108,6 @@ record DockerStreams(
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private static void close(CompletableFuture<Closeable> opened) {
-    try {
-      opened.join().close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -190,10 +182,7 @@ record DockerStreams(
     return client.listContainersCmd().withShowAll(true).withLabelFilter(labels).exec().stream()
         .map(Container::getId)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new EngineException(
-                    EngineException.Kind.NOT_FOUND, "task " + taskId + " has no container here"));
+        .orElseThrow(() -> EngineException.notFound("task " + taskId + " has no container here"));
   }
 
   private <T> CompletableFuture<T> async(Supplier<T> call) {

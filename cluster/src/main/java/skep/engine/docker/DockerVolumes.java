@@ -93,8 +93,7 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
     return named(all()).stream()
         .filter(volume -> volume.name().equals(name))
         .findAny()
-        .orElseThrow(
-            () -> new EngineException(EngineException.Kind.NOT_FOUND, "no such volume: " + name));
+        .orElseThrow(() -> EngineException.notFound("no such volume: " + name));
   }
 
   @Override
@@ -179,8 +178,7 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
                 .findFirst()
                 .map(path -> path.substring(1))
                 .orElse(user.getId());
-        throw new EngineException(
-            EngineException.Kind.REFUSED,
+        throw EngineException.refused(
             "volume %s is in use by container %s (%s)"
                 .formatted(volume.name(), container, user.getState()));
       }

@@ -23,6 +23,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import skep.base.Closeables;
 import skep.client.ApiException.ErrorBody;
 import skep.client.HttpReader;
 import skep.engine.EngineImages.ArchiveSource;
@@ -192,11 +193,7 @@ record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
 
     @Override
     public void close() {
-      try {
-        wire.close();
-      } catch (IOException failed) {
-        throw new UncheckedIOException(failed);
-      }
+      Closeables.closeUnchecked(wire);
     }
   }
 
@@ -232,11 +229,7 @@ record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
     /// Ends the blocked read.
     private void cut(AtomicBoolean isLate) {
       isLate.set(true);
-      try {
-        wire.close();
-      } catch (IOException failed) {
-        throw new UncheckedIOException(failed);
-      }
+      Closeables.closeUnchecked(wire);
     }
   }
 }

@@ -41,8 +41,7 @@ final class HeldOutputs {
     try {
       connection = ExecConnection.attach(config, id);
     } catch (IOException e) {
-      throw new EngineException(
-          EngineException.Kind.UNREACHABLE, "cannot attach to the container: " + e.getMessage());
+      throw EngineException.unreachable("cannot attach to the container: " + e.getMessage());
     }
     take(id).ifPresent(ExecConnection::close);
     held.put(id, connection);

@@ -58,8 +58,7 @@ final class MarkerFiles {
     try {
       AtomicFile.at(file(volume)).write(ModelJson.write(content) + "\n");
     } catch (IOException e) {
-      throw new EngineException(
-          EngineException.Kind.REFUSED, "cannot write " + file(volume) + ": " + e.getMessage());
+      throw EngineException.refused("cannot write " + file(volume) + ": " + e.getMessage());
     }
   }
 
@@ -73,8 +72,7 @@ final class MarkerFiles {
         Files.delete(removed);
       }
     } catch (IOException e) {
-      throw new EngineException(
-          EngineException.Kind.REFUSED, "cannot delete " + file + ": " + e.getMessage());
+      throw EngineException.refused("cannot delete " + file + ": " + e.getMessage());
     }
   }
 

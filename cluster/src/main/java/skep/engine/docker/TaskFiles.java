@@ -3,11 +3,9 @@ package skep.engine.docker;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -15,6 +13,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import skep.base.AtomicFile;
+import skep.base.Directories;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskContainer;
 import skep.model.ContainerSpec.Mount;
@@ -56,7 +55,7 @@ final class TaskFiles {
     try {
       return create.apply(mounted(task, data, firstUserId));
     } catch (IOException e) {
-      throw refused("secrets and configs cannot be written: " + e);
+      throw EngineException.refused("secrets and configs cannot be written: " + e);
     } finally {
       lock.readLock().unlock();
     }
@@ -71,7 +70,7 @@ final class TaskFiles {
     var type = Files.getFileStore(own).type();
     if (!MEMORY.contains(type)) {
       Files.delete(own);
-      throw refused(
+      throw EngineException.refused(
           "secrets and configs are kept in memory only, but %s is on a disk (%s): mount a tmpfs at"
                   .formatted(directory, type)
               + " /run");
@@ -81,7 +80,7 @@ final class TaskFiles {
     for (var file : container.files()) {
       var spec = data.get(file.dataId());
       if (spec == null) {
-        throw refused("the data of " + file.name() + " was removed from the swarm");
+        throw EngineException.refused("the data of " + file.name() + " was removed from the swarm");
       }
       var path = own.resolve(String.valueOf(mounts.size()));
       write(path, spec.bytes(), file, firstUserId);
@@ -122,12 +121,12 @@ final class TaskFiles {
       return;
     }
     try {
-      var present = list(directory);
+      var present = Directories.list(directory);
       if (!present.isEmpty()) {
         var used = taskIds.get();
         for (var each : present) {
           if (!used.contains(each.getFileName().toString())) {
-            for (var file : list(each)) {
+            for (var file : Directories.list(each)) {
               Files.deleteIfExists(file);
             }
             Files.deleteIfExists(each);
@@ -139,17 +138,5 @@ final class TaskFiles {
     } finally {
       lock.writeLock().unlock();
     }
-  }
-
-  private static List<Path> list(Path directory) throws IOException {
-    try (var entries = Files.list(directory)) {
-      return entries.toList();
-    } catch (NoSuchFileException gone) {
-      return List.of();
-    }
-  }
-
-  private static EngineException refused(String reason) {
-    return new EngineException(EngineException.Kind.REFUSED, reason);
   }
 }

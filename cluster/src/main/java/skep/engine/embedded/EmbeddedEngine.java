@@ -36,7 +36,6 @@ import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.QueueFeed;
 import skep.engine.TaskContainer;
-import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskMounts;
 import skep.engine.TaskNetworks;
@@ -185,8 +184,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     }
     if (image.contains("missing") || image.contains("nosuch")) {
       return CompletableFuture.failedFuture(
-          new EngineException(
-              EngineException.Kind.REFUSED,
+          EngineException.refused(
               "manifest for %s not found: manifest unknown: manifest unknown".formatted(image)));
     }
     progress.accept("downloading 0.0 of 0 MB");
@@ -268,8 +266,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
                               .stream())
                   .anyMatch(place -> place.network().equals(network.name()));
           if (isUsed) {
-            throw new EngineException(
-                EngineException.Kind.REFUSED,
+            throw EngineException.refused(
                 "network %s has active endpoints".formatted(network.name()));
           }
           networks.remove(network.networkId());
@@ -327,7 +324,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
               .formatted(container.task().name(), server.getAddress().getPort(), node));
       return server;
     } catch (IOException e) {
-      throw new EngineException(EngineException.Kind.REFUSED, "cannot listen: " + e.getMessage());
+      throw EngineException.refused("cannot listen: " + e.getMessage());
     }
   }
 
@@ -402,8 +399,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
           () -> {
             var container = containerOf(taskId);
             if (container.phase() != Phase.RUNNING) {
-              throw new EngineException(
-                  EngineException.Kind.REFUSED, "container " + container.id() + " is not running");
+              throw EngineException.refused("container " + container.id() + " is not running");
             }
             return new EmbeddedExec(request, container.hostname(), inNetworks(container.task()));
           });
@@ -428,10 +424,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
       return containers.values().stream()
           .filter(container -> container.task().id().equals(taskId))
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new EngineException(
-                      EngineException.Kind.NOT_FOUND, "task " + taskId + " has no container here"));
+          .orElseThrow(() -> EngineException.notFound("task " + taskId + " has no container here"));
     }
   }
 
@@ -457,10 +450,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   private EmbeddedContainer need(String containerId) {
     return Optional.ofNullable(containers.get(containerId))
-        .orElseThrow(
-            () ->
-                new EngineException(
-                    EngineException.Kind.NOT_FOUND, "No such container: " + containerId));
+        .orElseThrow(() -> EngineException.notFound("No such container: " + containerId));
   }
 
   private void changed(String taskId) {
@@ -520,18 +510,13 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
         }
       }
       int pid = phase == Phase.RUNNING ? Math.toIntExact(ProcessHandle.current().pid()) : 0;
-      return new TaskContainer(
-          id,
-          task.id(),
-          phase,
-          Health.NONE,
-          pid,
-          exitCode,
-          "",
-          changedAt,
-          List.copyOf(ports),
-          "",
-          TaskMounts.of(task, NodeDescription.UNKNOWN).written());
+      return TaskContainer.created(id, task.id())
+          .withPhase(phase)
+          .withPid(pid)
+          .withExitCode(exitCode)
+          .withChangedAt(changedAt)
+          .withPorts(List.copyOf(ports))
+          .withWritten(TaskMounts.of(task, NodeDescription.UNKNOWN).written());
     }
   }
 
@@ -607,8 +592,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     @Override
     public synchronized void write(byte[] bytes) {
       if (!isReading) {
-        throw new EngineException(
-            EngineException.Kind.REFUSED, "the command takes no input any more");
+        throw EngineException.refused("the command takes no input any more");
       }
       output(bytes, false);
     }

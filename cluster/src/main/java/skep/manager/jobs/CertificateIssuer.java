@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import skep.base.Failures;
 import skep.certificates.CertificateReconciler;
 import skep.certificates.CertificateStep;
 import skep.loop.EventLoop;
@@ -162,7 +161,9 @@ public final class CertificateIssuer implements Store.Listener {
                 (_, failure) ->
                     loop.execute(
                         () -> {
-                          boolean isRefused = causeOf(failure) instanceof ControlException;
+                          boolean isRefused =
+                              failure != null
+                                  && Failures.unwrap(failure) instanceof ControlException;
                           if (failure != null) {
                             LOG.log(
                                 Level.WARNING,
@@ -176,10 +177,6 @@ public final class CertificateIssuer implements Store.Listener {
                             loop.schedule(STORE_PAUSE, () -> keep(step, requestId, objects));
                           }
                         }));
-  }
-
-  private static @Nullable Throwable causeOf(@Nullable Throwable failure) {
-    return failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
   }
 
   private void ended(CertificateStep step) {

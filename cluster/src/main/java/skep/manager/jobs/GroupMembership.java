@@ -11,8 +11,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.loop.EventLoop;
 import skep.manager.LeaderLoop;
 import skep.manager.Store;
@@ -313,11 +313,7 @@ public final class GroupMembership implements Store.Listener {
     }
 
     private static String reason(Throwable failure) {
-      var cause =
-          failure instanceof CompletionException && failure.getCause() != null
-              ? failure.getCause()
-              : failure;
-      return String.valueOf(cause.getMessage());
+      return String.valueOf(Failures.unwrap(failure).getMessage());
     }
 
     private static String raftId(Node node) {

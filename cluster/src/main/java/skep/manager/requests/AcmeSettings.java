@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 import skep.certificates.CertificateReconciler;
-import skep.manager.requests.ControlException.Kind;
 import skep.model.AcmeBinding;
 import skep.model.Certificate;
 import skep.model.ClusterObject.Version;
@@ -23,15 +22,14 @@ record AcmeSettings(Draft draft, Instant now) {
     }
     var account = given.externalAccount().get();
     if (given.url().isEmpty() || account.keyId().isEmpty() || account.hmacKey().isEmpty()) {
-      throw ControlException.rpc(
-          Kind.INVALID,
+      throw ControlException.invalid(
           "an external account binding needs --acme-url, --acme-eab-kid and --acme-eab-key");
     }
     try {
       var _ = Base64.getUrlDecoder().decode(base64Url(account));
     } catch (IllegalArgumentException _) {
-      throw ControlException.rpc(
-          Kind.INVALID, "the HMAC key is not base64url; copy it exactly as the CA shows it");
+      throw ControlException.invalid(
+          "the HMAC key is not base64url; copy it exactly as the CA shows it");
     }
   }
 

@@ -101,8 +101,7 @@ public final class BackupRequests {
               backup.plan().filter(plan -> plan.schedule().isPresent()).stream(),
               backup.run().map(BackupRun::plan).stream())
           .anyMatch(plan -> plan.repository().secretNames().contains(secret.name()))) {
-        throw ControlException.rpc(
-            Kind.INVALID,
+        throw ControlException.invalid(
             "secret '%s' is in use by the backups of volume %s"
                 .formatted(secret.name(), backup.id()));
       }

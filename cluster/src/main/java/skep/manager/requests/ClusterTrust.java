@@ -80,19 +80,19 @@ record ClusterTrust(Draft draft, Instant now) {
 
   private static void check(ClusterSpec before, ClusterSpec given) {
     if (!given.name().equals("default")) {
-      throw ControlException.rpc(Kind.INVALID, "swarm spec must be named \"default\"");
+      throw ControlException.invalid("swarm spec must be named \"default\"");
     }
     var expiry = given.caConfig().expiry();
     if (!expiry.equals(before.caConfig().expiry()) && expiry.compareTo(CaConfig.MIN_EXPIRY) < 0) {
-      throw ControlException.rpc(Kind.INVALID, "minimum certificate expiry time is: 1h0m0s");
+      throw ControlException.invalid("minimum certificate expiry time is: 1h0m0s");
     }
     if (!given.raft().equals(before.raft())) {
       given.raft().problem().ifPresent(ClusterTrust::refuse);
     }
     var acme = given.acme().map(AcmeConfig::directory).orElse(AcmeConfig.LETS_ENCRYPT);
     if (!acme.matches("https://[^\\s/]+\\S*")) {
-      throw ControlException.rpc(
-          Kind.INVALID, "the URL of an ACME server begins with https://, not '%s'".formatted(acme));
+      throw ControlException.invalid(
+          "the URL of an ACME server begins with https://, not '%s'".formatted(acme));
     }
     try {
       var proxies = given.ingress().orElse(IngressConfig.DEFAULTS).proxies();
@@ -102,12 +102,12 @@ record ClusterTrust(Draft draft, Instant now) {
       refuse("trusted proxies: " + e.getMessage());
     }
     if (!given.dispatcher().heartbeat().isPositive()) {
-      throw ControlException.rpc(Kind.INVALID, "heartbeat time period must be longer than 0");
+      throw ControlException.invalid("heartbeat time period must be longer than 0");
     }
   }
 
   private static void refuse(String problem) {
-    throw ControlException.rpc(Kind.INVALID, problem);
+    throw ControlException.invalid(problem);
   }
 
   private static Instant later(Instant one, Instant other) {

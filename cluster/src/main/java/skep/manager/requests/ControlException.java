@@ -59,6 +59,11 @@ public final class ControlException extends RuntimeException {
     return new ControlException(kind, "rpc error: code = " + kind.code + " desc = " + description);
   }
 
+  /// An {@link #rpc} refusal of an invalid argument.
+  public static ControlException invalid(String description) {
+    return rpc(Kind.INVALID, description);
+  }
+
   /// The refusal of every request while the group has no leader.
   public static ControlException noLeader() {
     return rpc(Kind.NO_LEADER, NO_LEADER_TEXT);

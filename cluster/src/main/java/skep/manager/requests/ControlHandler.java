@@ -200,13 +200,12 @@ public final class ControlHandler {
     try {
       port = MetricsAddress.parse(text).port();
     } catch (IllegalArgumentException e) {
-      throw ControlException.rpc(Kind.INVALID, "metrics address " + e.getMessage());
+      throw ControlException.invalid("metrics address " + e.getMessage());
     }
     for (var service : draft.state().services().values()) {
       if (service.ports().stream()
           .anyMatch(own -> own.publishedPort() == port && own.protocol().equals("tcp"))) {
-        throw ControlException.rpc(
-            Kind.INVALID,
+        throw ControlException.invalid(
             "port %d is published by service '%s': take another one for metrics"
                 .formatted(port, service.name()));
       }
@@ -279,27 +278,15 @@ public final class ControlHandler {
     allManagersKnow(Certificate.FEATURE);
     var known = certificate(given.name());
     var certificate =
-        new Certificate(
-            known.map(Certificate::id).orElseGet(ids),
-            Version.NONE,
-            known.map(Certificate::createdAt).orElse(now),
-            now,
-            given.name(),
-            given.source(),
-            given.hosts(),
-            given.chainPem(),
-            given.keyPem(),
-            given.issuer(),
-            given.directory(),
-            given.renewalId(),
-            given.notBefore(),
-            given.notAfter(),
-            given.renewAt(),
-            given.adviceAt(),
-            Optional.empty(),
-            "",
-            0,
-            Optional.empty());
+        given
+            .withId(known.map(Certificate::id).orElseGet(ids))
+            .withVersion(Version.NONE)
+            .withCreatedAt(known.map(Certificate::createdAt).orElse(now))
+            .withUpdatedAt(now)
+            .withOrder(Optional.empty())
+            .withProblem("")
+            .withFailures(0)
+            .withNextTry(Optional.empty());
     draft.put(certificate);
     return certificate.id();
   }
@@ -483,8 +470,7 @@ public final class ControlHandler {
                 ? "%d replicas do".formatted(service.spec().mode().replicas())
                 : "a task on each of %d nodes does".formatted(wanted);
         // In the message, because Docker's clients show no hint.
-        throw ControlException.rpc(
-            Kind.INVALID,
+        throw ControlException.invalid(
             "%s not fit into the memory of the managers: %d do; %s"
                 .formatted(what, room, capacity.advice()));
       }

@@ -1,6 +1,7 @@
 package skep.manager.requests;
 
 import static java.util.stream.Collectors.joining;
+import static skep.manager.requests.ControlException.invalid;
 import static skep.model.StoredFile.FileReference.NEWEST;
 
 import java.time.Instant;
@@ -68,8 +69,7 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
   List<StoreAction> updated(StoredFile before, Instant now, FileSpec spec, Supplier<String> ids) {
     check(spec);
     if (!before.name().equals(spec.name())) {
-      throw ControlException.rpc(
-          Kind.INVALID, "renaming a %s is not supported".formatted(kind.word()));
+      throw invalid("renaming a %s is not supported".formatted(kind.word()));
     }
     if (spec.equals(before.spec())) {
       return List.of();
@@ -122,8 +122,7 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
             .map(Service::name)
             .toList();
     if (!users.isEmpty()) {
-      throw ControlException.rpc(
-          Kind.INVALID,
+      throw invalid(
           "%s '%s' is in use by the following service%s: %s"
               .formatted(
                   kind.word(),
@@ -286,17 +285,12 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     }
   }
 
-  private static ControlException invalid(String text) {
-    return ControlException.rpc(Kind.INVALID, text);
-  }
-
   private void check(FileSpec spec) {
     if (spec.name().isEmpty()) {
       throw invalid("name must be provided");
     }
     if (!NAME.matcher(spec.name()).matches()) {
-      throw ControlException.rpc(
-          Kind.INVALID,
+      throw invalid(
           "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end character"
               + " must be [a-zA-Z0-9]");
     }
@@ -306,14 +300,12 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     }
     var templating = spec.templating().map(driver -> driver.name()).orElse("golang");
     if (!templating.equals("golang")) {
-      throw ControlException.rpc(
-          Kind.INVALID, "unrecognized template driver '%s': golang is known".formatted(templating));
+      throw invalid("unrecognized template driver '%s': golang is known".formatted(templating));
     }
     int size = size(spec);
     int max = kind.equals(Secret.KIND) ? SECRET_BYTES : CONFIG_BYTES;
     if (size == 0 || size >= max) {
-      throw ControlException.rpc(
-          Kind.INVALID,
+      throw invalid(
           "%s data must be larger than 0 and less than %d bytes".formatted(kind.word(), max));
     }
     if (spec.templating().isPresent()) {
@@ -329,7 +321,7 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     try {
       return spec.bytes().length;
     } catch (IllegalArgumentException _) {
-      throw ControlException.rpc(Kind.INVALID, "Data is not base64");
+      throw invalid("Data is not base64");
     }
   }
 

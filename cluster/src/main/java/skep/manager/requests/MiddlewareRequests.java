@@ -1,5 +1,7 @@
 package skep.manager.requests;
 
+import static skep.manager.requests.ControlException.invalid;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -50,9 +52,5 @@ record MiddlewareRequests(Draft draft, Instant now) {
       throw invalid("middleware %s needs options with names in lower case".formatted(given.id()));
     }
     ServiceSpecCheck.size("middleware " + given.id(), given, Limits.SPEC_BYTES_MAX);
-  }
-
-  private static ControlException invalid(String text) {
-    return ControlException.rpc(Kind.INVALID, text);
   }
 }

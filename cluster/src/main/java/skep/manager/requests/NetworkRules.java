@@ -1,5 +1,7 @@
 package skep.manager.requests;
 
+import static skep.manager.requests.ControlException.invalid;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,9 +56,7 @@ record NetworkRules(ClusterState state) {
           "its last tasks are ending: try again in a few seconds");
     }
     if (!name.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}")) {
-      throw ControlException.rpc(
-          Kind.INVALID,
-          "invalid network name '%s': at most 63 letters, digits, _ . -".formatted(name));
+      throw invalid("invalid network name '%s': at most 63 letters, digits, _ . -".formatted(name));
     }
     if (NetworkTarget.PREDEFINED.contains(name)) {
       throw new ControlException(
@@ -315,9 +315,5 @@ record NetworkRules(ClusterState state) {
     }
     var network = Lookup.network(state, given.target());
     return new NetworkTarget(network.id(), given.aliases(), given.driverOpts());
-  }
-
-  private static ControlException invalid(String text) {
-    return ControlException.rpc(Kind.INVALID, text);
   }
 }

@@ -1,5 +1,7 @@
 package skep.manager.requests;
 
+import static skep.manager.requests.ControlException.invalid;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -111,9 +113,5 @@ final class PortRules {
           "port %d: invalid %s '%s', must be %s"
               .formatted(port.targetPort(), name, given.get(), allowed));
     }
-  }
-
-  private static ControlException invalid(String text) {
-    return ControlException.rpc(Kind.INVALID, text);
   }
 }

@@ -1,9 +1,10 @@
 package skep.manager.requests;
 
+import static skep.manager.requests.ControlException.invalid;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import skep.manager.requests.ControlException.Kind;
 import skep.model.Fields;
 import skep.model.PortConfig;
 import skep.model.RouteLabels;
@@ -92,9 +93,5 @@ public final class RouteRules {
     throw invalid(
         "port %d answers the HTTP routes of service '%s', so service '%s' cannot publish it"
             .formatted(port.publishedPort(), routed.name(), publishing.name()));
-  }
-
-  private static ControlException invalid(String text) {
-    return ControlException.rpc(Kind.INVALID, text);
   }
 }

@@ -1,5 +1,7 @@
 package skep.manager.requests;
 
+import static skep.manager.requests.ControlException.invalid;
+
 import java.util.Optional;
 import skep.cron.CronSchedule;
 import skep.manager.requests.ControlException.Kind;
@@ -63,9 +65,5 @@ final class ScheduleRules {
           "job %1$s is stopped; resume it with `skep scale %1$s=1`".formatted(service.name()));
     }
     return service.withScheduleStatus(Optional.of(status.get().withIsRequested(true)));
-  }
-
-  private static ControlException invalid(String why) {
-    return ControlException.rpc(Kind.INVALID, why);
   }
 }

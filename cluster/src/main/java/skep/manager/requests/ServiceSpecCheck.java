@@ -1,6 +1,7 @@
 package skep.manager.requests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static skep.manager.requests.ControlException.invalid;
 
 import java.time.Duration;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import skep.manager.requests.ControlException.Kind;
 import skep.model.Constraint;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
@@ -278,9 +278,5 @@ final class ServiceSpecCheck {
     if (duration.filter(Duration::isNegative).isPresent()) {
       throw invalid("TaskSpec: " + what + " cannot be negative");
     }
-  }
-
-  private static ControlException invalid(String text) {
-    return ControlException.rpc(Kind.INVALID, text);
   }
 }

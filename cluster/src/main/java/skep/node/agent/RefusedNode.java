@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,6 +15,7 @@ import javax.net.ssl.SSLException;
 import skep.api.Admission.Standing;
 import skep.api.SwarmTexts;
 import skep.api.http.JoinClient;
+import skep.base.Failures;
 import skep.ca.SwarmTls;
 import skep.node.address.ClockDifference;
 import skep.session.SessionLink;
@@ -76,10 +76,7 @@ final class RefusedNode implements SessionConnector {
   }
 
   private static boolean isAboutCertificates(Throwable failure) {
-    var cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    var cause = Failures.unwrap(failure);
     // The other end may close before its reason arrives.
     return cause instanceof SSLException
         || cause.getCause() instanceof SSLException

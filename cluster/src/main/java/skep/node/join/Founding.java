@@ -69,17 +69,17 @@ public record Founding(
             .withEncryption(new EncryptionConfig(isLocked))
             .withWorkerAccess(Optional.of(given.workerAccess().orElse(WorkerAccess.NONE)));
     if (spec.caConfig().expiry().compareTo(minExpiry) < 0) {
-      throw ControlException.rpc(Kind.INVALID, "minimum certificate expiry time is: 1h0m0s");
+      throw ControlException.invalid("minimum certificate expiry time is: 1h0m0s");
     }
     spec.raft()
         .problem()
         .ifPresent(
             problem -> {
-              throw ControlException.rpc(Kind.INVALID, problem);
+              throw ControlException.invalid(problem);
             });
     var pool = AddressPool.initial(request.defaultAddrPool(), request.subnetSize());
     if (pool.problem().isPresent()) {
-      throw ControlException.rpc(Kind.INVALID, pool.problem().get());
+      throw ControlException.invalid(pool.problem().get());
     }
     checkDataPathPort(request.dataPathPort());
     var dataPath = addresses.dataPath(request.dataPathAddr());
@@ -122,8 +122,7 @@ public record Founding(
   /// @throws ControlException when it is not one of Docker's range; 0 is the default
   static void checkDataPathPort(int port) {
     if (port != 0 && (port < 1024 || port > 49_151)) {
-      throw ControlException.rpc(
-          Kind.INVALID,
+      throw ControlException.invalid(
           "invalid data path port %d: must be between 1024 and 49151".formatted(port));
     }
   }
@@ -132,8 +131,7 @@ public record Founding(
   private static void refuseCredentials(ClusterSpec spec) {
     if (spec.webhook().isPresent()
         || spec.acme().flatMap(ClusterSpec.AcmeConfig::externalAccount).isPresent()) {
-      throw ControlException.rpc(
-          Kind.INVALID,
+      throw ControlException.invalid(
           "a webhook or an external account binding cannot be set at init; set it afterwards with"
               + " `skep swarm update`");
     }

@@ -80,7 +80,7 @@ public final class SwarmAdmission implements Admission {
           .thenApply(_ -> answer(nodeId, raftId, certificate));
     } catch (CaException e) {
       return CompletableFuture.failedFuture(
-          ControlException.rpc(Kind.INVALID, String.valueOf(e.getMessage())));
+          ControlException.invalid(String.valueOf(e.getMessage())));
     } catch (ControlException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -133,7 +133,7 @@ public final class SwarmAdmission implements Admission {
       var role = raftId.isEmpty() ? NodeRole.WORKER : NodeRole.MANAGER;
       return answer(nodeId, raftId, sign(csrPem, new PeerIdentity(nodeId, role, cluster.id())));
     } catch (CaException e) {
-      throw ControlException.rpc(Kind.INVALID, String.valueOf(e.getMessage()));
+      throw ControlException.invalid(String.valueOf(e.getMessage()));
     }
   }
 

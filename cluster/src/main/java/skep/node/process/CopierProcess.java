@@ -31,7 +31,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
+import skep.base.Closeables;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.base.Subprocess;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
@@ -85,11 +87,7 @@ public final class CopierProcess implements DaemonDialer {
   /// @param daemon its environment
   /// @param launcher the text of `launch.sh`
   public CopierProcess(Map<String, String> daemon, Supplier<String> launcher) {
-    var socket = NodeSettings.socketOf(daemon);
-    this.directory =
-        socket.equals(NodeSettings.socketOf(Map.of()))
-            ? Path.of("/run/skep-copier")
-            : Path.of(socket.toAbsolutePath() + ".copier");
+    this.directory = NodeSettings.helperDirectory(daemon, "copier");
     this.launcher = launcher;
     this.isService =
         "root".equals(System.getProperty("user.name")) && daemon.containsKey("INVOCATION_ID");
@@ -144,11 +142,7 @@ public final class CopierProcess implements DaemonDialer {
 
   private synchronized void end(Running process) {
     running = running.filter(current -> !current.equals(process));
-    try {
-      process.lifeline().close();
-    } catch (IOException ignored) {
-      // It is closed either way.
-    }
+    Closeables.closeQuietly(process.lifeline());
   }
 
   private void awaitEnd(Running process) {
@@ -182,8 +176,7 @@ public final class CopierProcess implements DaemonDialer {
       try {
         Thread.sleep(10);
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("the copy was cancelled");
+        throw Failures.interrupted("the copy was cancelled");
       }
     }
   }

@@ -18,7 +18,6 @@ import skep.ingress.control.ProxyRequest;
 import skep.ingress.linux.ListenerOffer;
 import skep.ingress.linux.ListeningSockets;
 import skep.model.ModelJson;
-import skep.node.state.NodeSettings;
 
 /// This node's proxy process as the daemon sees it: finds the one that runs, starts one of this
 /// build, and drains the others. Thread-safe.
@@ -64,14 +63,6 @@ public final class ProxyProcess {
     this.supervisor = supervisor;
     this.environment = environment;
     fromSystemd.inheritFromSystemd(environment);
-  }
-
-  /// The directory for the daemon with this API socket. It is outside `/run/skep`, which the unit
-  /// of the first release deletes when the daemon stops.
-  public static Path directory(Path socket) {
-    return socket.equals(NodeSettings.socketOf(Map.of()))
-        ? Path.of("/run/skep-proxy")
-        : Path.of(socket.toAbsolutePath() + ".proxy");
   }
 
   /// Connects to the proxy of this build and node, and starts one if there is none.

@@ -10,13 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.log.DaemonLog;
-import skep.node.state.NodeSettings;
 import skep.overlay.linux.StandbyResolver;
 
 /// The process of the {@link StandbyResolver}, `skep __resolver DIRECTORY INSTANCE`. In its
@@ -40,13 +38,6 @@ public final class ResolverProcess {
     this.supervisor = supervisor;
     this.nodeId = nodeId;
     this.table = table.toAbsolutePath();
-  }
-
-  /// The directory for the daemon with this API socket.
-  public static Path directory(Path socket) {
-    return socket.equals(NodeSettings.socketOf(Map.of()))
-        ? Path.of("/run/skep-resolver")
-        : Path.of(socket.toAbsolutePath() + ".resolver");
   }
 
   /// Starts a process of this build and node unless there is one. Does not wait for it.

@@ -1,5 +1,6 @@
 package skep.node.state;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import skep.overlay.Overlay;
 /// @param onOutside ends the processes that outlive a daemon; called when the node starts in no
 ///   swarm, or has forgotten its swarm
 /// @param copier connects to the copier process; without one, copies of volumes have no files
+@RecordBuilder
 public record NodeSettings(
     Path state,
     Path socket,
@@ -45,7 +47,8 @@ public record NodeSettings(
     Duration minCertExpiry,
     CommandHandler commands,
     Runnable onOutside,
-    Optional<DaemonDialer> copier) {
+    Optional<DaemonDialer> copier)
+    implements NodeSettingsBuilder.With {
 
   /// Without overlay networks and without an engine that answers requests itself.
   public NodeSettings(
@@ -55,18 +58,6 @@ public record NodeSettings(
       Function<String, Engine> engine,
       Function<String, Ingress> ingress,
       String version) {
-    this(state, socket, hostname, engine, ingress, version, CaConfig.MIN_EXPIRY);
-  }
-
-  /// A copy with another minimum certificate validity.
-  public NodeSettings(
-      Path state,
-      Path socket,
-      String hostname,
-      Function<String, Engine> engine,
-      Function<String, Ingress> ingress,
-      String version,
-      Duration minCertExpiry) {
     this(
         state,
         socket,
@@ -76,7 +67,7 @@ public record NodeSettings(
         ingress,
         (_, _) -> Overlay.NONE,
         version,
-        minCertExpiry,
+        CaConfig.MIN_EXPIRY,
         CommandHandler.NONE,
         () -> {},
         Optional.empty());
@@ -92,5 +83,14 @@ public record NodeSettings(
           "SKEP_HOST is %s: a daemon listens on a unix socket, unix:///path".formatted(host));
     }
     return Path.of(URI.create(host).getPath());
+  }
+
+  /// The directory of a helper process of the daemon with this environment. It is outside
+  /// `/run/skep`, which the unit of the first release deletes when the daemon stops.
+  public static Path helperDirectory(Map<String, String> environment, String helper) {
+    var socket = socketOf(environment);
+    return socket.equals(socketOf(Map.of()))
+        ? Path.of("/run/skep-" + helper)
+        : Path.of(socket.toAbsolutePath() + "." + helper);
   }
 }

@@ -1,6 +1,7 @@
 package skep.node.state;
 
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import skep.node.address.HostPort;
 /// @param interfaces name of the interface by address, as last seen, for the interfaces that this
 ///   node uses; see {@link skep.node.AddressChange}
 @Json
+@RecordBuilder
 public record SavedNode(
     @Json.Property("Listen") String listen,
     @Json.Property("Advertise") String advertise,
@@ -39,7 +41,8 @@ public record SavedNode(
     @Json.Property("Founders") List<String> founders,
     @Json.Property("RaftPeers") SortedMap<String, String> raftPeers,
     @Json.Property("DataPath") String dataPath,
-    @Json.Property("Interfaces") SortedMap<String, String> interfaces) {
+    @Json.Property("Interfaces") SortedMap<String, String> interfaces)
+    implements SavedNodeBuilder.With {
   static final String FILE = "node.json";
 
   /// With overlay networks at the advertised address.
@@ -79,25 +82,6 @@ public record SavedNode(
   /// Replaces the file so that a crash leaves the old one or this one.
   public void save(Path directory) throws IOException {
     AtomicFile.at(directory.resolve(FILE)).write(ModelJson.write(this));
-  }
-
-  public SavedNode withManagers(List<String> addresses) {
-    return new SavedNode(
-        listen, advertise, addresses, raftId, founders, raftPeers, dataPath, interfaces);
-  }
-
-  public SavedNode withRaftPeers(SortedMap<String, String> addresses) {
-    return new SavedNode(
-        listen, advertise, managers, raftId, founders, addresses, dataPath, interfaces);
-  }
-
-  public SavedNode withDataPath(String address) {
-    return new SavedNode(
-        listen, advertise, managers, raftId, founders, raftPeers, address, interfaces);
-  }
-
-  public SavedNode withInterfaces(SortedMap<String, String> seen) {
-    return new SavedNode(listen, advertise, managers, raftId, founders, raftPeers, dataPath, seen);
   }
 
   /// The same node at other addresses, also where it lists itself as a manager.
@@ -140,15 +124,10 @@ public record SavedNode(
 
   /// The same node as the manager it is to be from now on.
   public SavedNode asManager(JoinResponse response) {
-    return new SavedNode(
-        listen,
-        advertise,
-        response.managers(),
-        response.raftId(),
-        response.founders(),
-        response.raftPeers(),
-        dataPath,
-        interfaces);
+    return withManagers(response.managers())
+        .withRaftId(response.raftId())
+        .withFounders(response.founders())
+        .withRaftPeers(response.raftPeers());
   }
 
   /// The same node without a part in the manager group.

@@ -393,9 +393,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
       if (network.isEmpty() || problems.containsKey(id) || unserved.containsKey(id)) {
         var unknown = "network " + id + " is not known on this node";
         result.completeExceptionally(
-            new EngineException(
-                EngineException.Kind.REFUSED,
-                problems.getOrDefault(id, unserved.getOrDefault(id, unknown))));
+            EngineException.refused(problems.getOrDefault(id, unserved.getOrDefault(id, unknown))));
         return;
       }
       attachments.add(
@@ -452,16 +450,14 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
                                 connection.ips())))
                 .orElseThrow(
                     () ->
-                        new EngineException(
-                            EngineException.Kind.NOT_FOUND,
+                        EngineException.notFound(
                             "network %s not found".formatted(connection.network()))),
         loop);
   }
 
   private void requireAttachable(OverlayNetwork network, Connection wanted) {
     if (!network.settings().isAttachable()) {
-      throw new EngineException(
-          EngineException.Kind.REFUSED, Overlay.notAttachable(network.name()));
+      throw EngineException.refused(Overlay.notAttachable(network.name()));
     }
     var ranges =
         network.member(nodeId).stream()
@@ -474,8 +470,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
               .flatMap(range -> IpRange.parse(range).stream())
               .anyMatch(range -> range.contains(ip));
       if (!isOwn) {
-        throw new EngineException(
-            EngineException.Kind.REFUSED,
+        throw EngineException.refused(
             "address %s is not of this node's part of network %s: %s"
                 .formatted(ip, network.name(), String.join(", ", ranges)));
       }

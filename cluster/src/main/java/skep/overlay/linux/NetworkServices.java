@@ -102,8 +102,7 @@ final class NetworkServices implements AutoCloseable {
         task.spec().containerSpec().dnsConfig().map(DnsConfig::nameservers).orElse(List.of());
     for (var server : servers) {
       if (IpRange.parse(server).isEmpty()) {
-        throw new EngineException(
-            EngineException.Kind.REFUSED,
+        throw EngineException.refused(
             "DNS server '%s' of the service is not an IP address".formatted(server));
       }
     }

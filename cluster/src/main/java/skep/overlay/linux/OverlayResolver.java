@@ -2,7 +2,6 @@ package skep.overlay.linux;
 
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import skep.base.Closeables;
 import skep.overlay.linux.NameServer.Decision;
 import skep.overlay.table.OverlayTable;
 
@@ -122,7 +122,7 @@ final class OverlayResolver implements AutoCloseable {
             leg -> {
               boolean isGone = !isSame || !wanted.contains(leg.getKey());
               if (isGone) {
-                leg.getValue().forEach(OverlayResolver::close);
+                leg.getValue().forEach(Closeables::closeUnchecked);
               }
               return isGone;
             });
@@ -146,7 +146,7 @@ final class OverlayResolver implements AutoCloseable {
         streams.register(served, SelectionKey.OP_ACCEPT, leg.networkId());
         legs.put(leg, channels);
       } catch (IOException e) {
-        channels.forEach(OverlayResolver::close);
+        channels.forEach(Closeables::closeUnchecked);
         problems.put(leg.networkId(), "%s: %s".formatted(leg.ip(), e.getMessage()));
       }
     }
@@ -167,7 +167,7 @@ final class OverlayResolver implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    legs.values().forEach(channels -> channels.forEach(OverlayResolver::close));
+    legs.values().forEach(channels -> channels.forEach(Closeables::closeUnchecked));
     legs.clear();
     selector.ifPresent(Selector::wakeup);
   }
@@ -323,14 +323,6 @@ final class OverlayResolver implements AutoCloseable {
       // The client is done.
     } finally {
       connections.leave(client);
-    }
-  }
-
-  private static void close(SelectableChannel channel) {
-    try {
-      channel.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

@@ -158,28 +158,6 @@ public record OverlayTable(
       @Json.Property("AvoidsRoutes") boolean avoidsRoutes) {
     private static final int DEFAULT_PORT = 4789;
 
-    /// With the usual port.
-    public OverlaySettings(
-        String name,
-        int vxlanId,
-        List<OverlaySubnet> subnets,
-        int mtu,
-        boolean isInternal,
-        boolean isAttachable,
-        boolean isEncrypted) {
-      this(
-          name,
-          vxlanId,
-          subnets,
-          mtu,
-          isInternal,
-          isAttachable,
-          isEncrypted,
-          DEFAULT_PORT,
-          true,
-          true);
-    }
-
     @Json.Creator
     public OverlaySettings {
       port = port == 0 ? DEFAULT_PORT : port;

@@ -306,7 +306,10 @@ class OverlayResolverTest {
             1450,
             false,
             true,
-            false),
+            false,
+            4789,
+            true,
+            true),
         List.of(new OverlayMember("n1", List.of(prefix + "254"), List.of())),
         services,
         containers);

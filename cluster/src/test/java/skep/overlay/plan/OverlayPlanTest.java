@@ -42,7 +42,10 @@ class OverlayPlanTest {
             isEncrypted ? 1370 : 1450,
             false,
             false,
-            isEncrypted);
+            isEncrypted,
+            4789,
+            true,
+            true);
     return new OverlayTable(
         1, nodes, List.of(new OverlayNetwork("net1", settings, in, List.of(), List.of())));
   }

@@ -128,7 +128,10 @@ class OverlayTableTest {
                   1450,
                   false,
                   true,
-                  false),
+                  false,
+                  4789,
+                  true,
+                  true),
               List.of(new OverlayMember("n1", List.of(subnet + "254"), List.of(subnet + "128/29"))),
               inside,
               List.of(

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import skep.base.Closeables;
 
 /// The daemon's end of a control socket. For one calling thread at a time; after an exception it
 /// must be closed.
@@ -87,10 +88,6 @@ public final class ProxyConnection implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      channel.close();
-    } catch (IOException ignored) {
-      // The descriptor is released all the same.
-    }
+    Closeables.closeQuietly(channel);
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import skep.base.AtomicFile;
+import skep.base.Directories;
 
 /// The directory through which a daemon and its proxies find each other. Only the daemon's user may
 /// enter it, so a proxy opens all that it needs before it drops its privileges.
@@ -73,14 +74,10 @@ public record ProxyFiles(Path directory) {
   }
 
   private List<String> named(String suffix) throws IOException {
-    try (var files = Files.list(directory)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.endsWith(suffix))
-          .map(name -> name.substring(0, name.length() - suffix.length()))
-          .toList();
-    } catch (NoSuchFileException none) {
-      return List.of();
-    }
+    return Directories.list(directory).stream()
+        .map(file -> file.getFileName().toString())
+        .filter(name -> name.endsWith(suffix))
+        .map(name -> name.substring(0, name.length() - suffix.length()))
+        .toList();
   }
 }

@@ -32,7 +32,6 @@ final class Libc {
   static final int IPPROTO_IPV6 = 41;
   static final int IPV6_V6ONLY = 26;
   static final int IPV6_RECVPKTINFO = 49;
-  static final int IPV6_PKTINFO = 50;
   static final int IPV6_TRANSPARENT = 75;
 
   static final int MSG_PEEK = 0x2;

@@ -1,8 +1,6 @@
 package skep.ingress.portable;
 
-import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -12,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import skep.base.Closeables;
 import skep.ingress.ServedPort;
 import skep.ingress.Target;
 import skep.ingress.portable.PortableDataPath.PortableListener;
@@ -47,7 +46,7 @@ final class PortableTcpListener implements PortableListener {
   /// The port is free only when the thread that waits on it has noticed the end.
   @Override
   public void close() {
-    close(server);
+    Closeables.closeUnchecked(server);
     try {
       var _ = acceptor.join(CLOSE_TIMEOUT);
     } catch (InterruptedException e) {
@@ -111,7 +110,7 @@ final class PortableTcpListener implements PortableListener {
     }
 
     void close() {
-      PortableTcpListener.close(socket);
+      Closeables.closeUnchecked(socket);
       if (sockets.remove(socket)) {
         target.closed();
       }
@@ -157,7 +156,7 @@ final class PortableTcpListener implements PortableListener {
       task.connect(target.address(), connectTimeoutMillis);
       return task;
     } catch (IOException e) {
-      close(task);
+      Closeables.closeUnchecked(task);
       throw e;
     }
   }
@@ -170,14 +169,6 @@ final class PortableTcpListener implements PortableListener {
       // It is already closed.
       return;
     }
-    close(socket);
-  }
-
-  private static void close(Closeable socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException("a socket cannot be closed", e);
-    }
+    Closeables.closeUnchecked(socket);
   }
 }

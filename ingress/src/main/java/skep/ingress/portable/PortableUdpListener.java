@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import skep.base.Closeables;
 import skep.ingress.ServedPort;
 import skep.ingress.Target;
 import skep.ingress.portable.PortableDataPath.PortableListener;
@@ -48,7 +49,7 @@ final class PortableUdpListener implements PortableListener {
 
   @Override
   public void cut() {
-    close(server);
+    Closeables.closeUnchecked(server);
     List.copyOf(sessions.values()).forEach(Session::end);
   }
 
@@ -121,14 +122,6 @@ final class PortableUdpListener implements PortableListener {
     }
   }
 
-  private static void close(DatagramChannel channel) {
-    try {
-      channel.close();
-    } catch (IOException e) {
-      throw new IllegalStateException("a socket cannot be closed", e);
-    }
-  }
-
   /// A client with its task.
   private final class Session {
     private final SocketAddress client;
@@ -174,7 +167,7 @@ final class PortableUdpListener implements PortableListener {
     void end() {
       if (isEnded.compareAndSet(false, true)) {
         sessions.remove(client, this);
-        close(upstream);
+        Closeables.closeUnchecked(upstream);
         target.closed();
         port.closed();
       }

@@ -78,10 +78,6 @@ public record IngressTable(
     public PortRoute {
       backends = backends.stream().sorted(Comparator.comparing(Backend::taskId)).toList();
     }
-
-    public boolean hasTask(String taskId) {
-      return backends.stream().anyMatch(backend -> backend.taskId().equals(taskId));
-    }
   }
 
   /// An HTTP route with the tasks behind it. Every node answers it on the swarm's HTTP ports.
