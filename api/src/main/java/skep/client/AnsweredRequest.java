@@ -1,6 +1,7 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import skep.model.Fields;
 
 /// An HTTP request as a node answered it, in a {@link LogLine} of `GET /skep/routes/logs`.
 ///
@@ -22,9 +23,9 @@ public record AnsweredRequest(
     @Json.Property("Micros") long micros,
     @Json.Property("Cut") boolean isCut) {
   public AnsweredRequest {
-    client = JsonDefaults.text(client);
-    method = JsonDefaults.text(method);
-    host = JsonDefaults.text(host);
-    path = JsonDefaults.text(path);
+    client = Fields.text(client);
+    method = Fields.text(method);
+    host = Fields.text(host);
+    path = Fields.text(path);
   }
 }

@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.Optional;
+import skep.model.Fields;
 import skep.model.ModelJson;
 
 /// The daemon refused a request. The message is the daemon's own text, ready to be shown.
@@ -64,9 +65,9 @@ public final class ApiException extends RuntimeException {
       @Json.Property("hint") Optional<String> hint) {
 
     public ErrorBody {
-      message = JsonDefaults.text(message);
-      kind = JsonDefaults.option(kind);
-      hint = JsonDefaults.option(hint);
+      message = Fields.text(message);
+      kind = Fields.option(kind);
+      hint = Fields.option(hint);
     }
 
     /// The parsed body; if it has another form, the whole text is the message.

@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import skep.model.Fields;
 import skep.model.HistoryEntry;
 import skep.model.ModelJson;
 
@@ -24,10 +25,10 @@ public record ChangeHistory(
   public static final String PATH = "/skep/changes";
 
   public ChangeHistory {
-    changesSince = JsonDefaults.option(changesSince);
-    failuresSince = JsonDefaults.option(failuresSince);
-    waitsFor = JsonDefaults.list(waitsFor);
-    entries = JsonDefaults.list(entries);
+    changesSince = Fields.option(changesSince);
+    failuresSince = Fields.option(failuresSince);
+    waitsFor = Fields.list(waitsFor);
+    entries = Fields.list(entries);
   }
 
   /// Path and query of a request.

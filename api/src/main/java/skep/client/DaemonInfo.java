@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.Optional;
 import skep.model.Cluster;
+import skep.model.Fields;
 
 /// Response to `GET /info`: the fields that Docker's clients read, filled in by a skep daemon.
 ///
@@ -24,13 +25,13 @@ public record DaemonInfo(
     @Json.Property("Warnings") List<String> warnings) {
 
   public DaemonInfo {
-    id = JsonDefaults.text(id);
-    name = JsonDefaults.text(name);
-    serverVersion = JsonDefaults.text(serverVersion);
-    osType = JsonDefaults.text(osType);
-    architecture = JsonDefaults.text(architecture);
-    swarm = JsonDefaults.option(swarm);
-    warnings = JsonDefaults.list(warnings);
+    id = Fields.text(id);
+    name = Fields.text(name);
+    serverVersion = Fields.text(serverVersion);
+    osType = Fields.text(osType);
+    architecture = Fields.text(architecture);
+    swarm = Fields.option(swarm);
+    warnings = Fields.list(warnings);
   }
 
   /// The `Swarm` section of `GET /info`: this node's state in the swarm.
@@ -54,12 +55,12 @@ public record DaemonInfo(
       @Json.Property("Cluster") Optional<Cluster> cluster) {
 
     public SwarmInfo {
-      nodeId = JsonDefaults.text(nodeId);
-      nodeAddr = JsonDefaults.text(nodeAddr);
-      localNodeState = JsonDefaults.or(localNodeState, "inactive");
-      error = JsonDefaults.text(error);
-      remoteManagers = JsonDefaults.list(remoteManagers);
-      cluster = JsonDefaults.option(cluster);
+      nodeId = Fields.text(nodeId);
+      nodeAddr = Fields.text(nodeAddr);
+      localNodeState = Fields.or(localNodeState, "inactive");
+      error = Fields.text(error);
+      remoteManagers = Fields.list(remoteManagers);
+      cluster = Fields.option(cluster);
     }
 
     public boolean isActive() {
@@ -74,8 +75,8 @@ public record DaemonInfo(
   public record Peer(@Json.Property("NodeID") String nodeId, @Json.Property("Addr") String addr) {
 
     public Peer {
-      nodeId = JsonDefaults.text(nodeId);
-      addr = JsonDefaults.text(addr);
+      nodeId = Fields.text(nodeId);
+      addr = Fields.text(addr);
     }
   }
 
@@ -93,11 +94,11 @@ public record DaemonInfo(
       @Json.Property("Arch") String arch) {
 
     public DaemonVersion {
-      version = JsonDefaults.text(version);
-      apiVersion = JsonDefaults.text(apiVersion);
-      minApiVersion = JsonDefaults.text(minApiVersion);
-      os = JsonDefaults.text(os);
-      arch = JsonDefaults.text(arch);
+      version = Fields.text(version);
+      apiVersion = Fields.text(apiVersion);
+      minApiVersion = Fields.text(minApiVersion);
+      os = Fields.text(os);
+      arch = Fields.text(arch);
     }
   }
 }

@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.Fields;
 
 /// Response to a change with `dryRun=1`: the change is checked like any other, but not made.
 ///
@@ -19,9 +20,9 @@ public record DryRun(
 
   @Json.Creator
   public DryRun {
-    warnings = JsonDefaults.list(warnings);
-    changes = JsonDefaults.list(changes);
-    causes = JsonDefaults.list(causes);
+    warnings = Fields.list(warnings);
+    changes = Fields.list(changes);
+    causes = Fields.list(causes);
   }
 
   /// One object that would change.

@@ -1,6 +1,7 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import skep.model.Fields;
 
 /// A running task that has the socket of its node's Docker Engine, although its service is to have
 /// one of skep's (`GET /skep/engine-sockets`). An earlier version of skep made its container.
@@ -13,8 +14,8 @@ public record EngineSocketTask(
     @Json.Property("Node") String node) {
 
   public EngineSocketTask {
-    taskId = JsonDefaults.text(taskId);
-    service = JsonDefaults.text(service);
-    node = JsonDefaults.text(node);
+    taskId = Fields.text(taskId);
+    service = Fields.text(service);
+    node = Fields.text(node);
   }
 }

@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.Fields;
 
 /// Body of `POST /skep/tasks/{id}/exec`: a command to run in a task's container. The names are
 /// those of Docker's `POST /containers/{id}/exec`.
@@ -17,10 +18,10 @@ public record ExecSpec(
     @Json.Property("WorkingDir") String directory) {
 
   public ExecSpec {
-    command = JsonDefaults.list(command);
-    env = JsonDefaults.list(env);
-    user = JsonDefaults.text(user);
-    directory = JsonDefaults.text(directory);
+    command = Fields.list(command);
+    env = Fields.list(env);
+    user = Fields.text(user);
+    directory = Fields.text(directory);
   }
 
   /// Response: the command is ready. `GET /skep/tasks/{task}/exec?exec=ID` starts it and reads its
@@ -42,8 +43,8 @@ public record ExecSpec(
     public static final String LOST = "lost";
 
     public ExecLine {
-      data = JsonDefaults.text(data);
-      text = JsonDefaults.text(text);
+      data = Fields.text(data);
+      text = Fields.text(text);
     }
   }
 }

@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.Fields;
 import skep.model.NodeDescription.Platform;
 
 /// Questions to the registries of images, asked by the Docker Engine of the node that gets the
@@ -13,7 +14,7 @@ public final class ImageRequests {
   @Json
   public record ResolveImages(@Json.Property("Images") List<TaggedImage> images) {
     public ResolveImages {
-      images = JsonDefaults.list(images);
+      images = Fields.list(images);
     }
   }
 
@@ -24,8 +25,8 @@ public final class ImageRequests {
   public record TaggedImage(
       @Json.Property("Image") String image, @Json.Property("RegistryAuth") String registryAuth) {
     public TaggedImage {
-      image = JsonDefaults.text(image);
-      registryAuth = JsonDefaults.text(registryAuth);
+      image = Fields.text(image);
+      registryAuth = Fields.text(registryAuth);
     }
 
     /// Hides the credentials, because requests are logged.
@@ -49,10 +50,10 @@ public final class ImageRequests {
       @Json.Property("Missing") boolean isMissing,
       @Json.Property("Error") String error) {
     public ResolvedImage {
-      image = JsonDefaults.text(image);
-      digest = JsonDefaults.text(digest);
-      platforms = JsonDefaults.list(platforms);
-      error = JsonDefaults.text(error);
+      image = Fields.text(image);
+      digest = Fields.text(digest);
+      platforms = Fields.list(platforms);
+      error = Fields.text(error);
     }
 
     /// The warning for a service that keeps its digest because of the error.

@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.Fields;
 
 /// One published port with its tasks, and its state on each node (`GET /skep/ingress`).
 ///
@@ -24,9 +25,9 @@ public record IngressPort(
     @Json.Property("Nodes") List<OnNode> nodes) {
 
   public IngressPort {
-    options = JsonDefaults.list(options);
-    backends = JsonDefaults.list(backends);
-    nodes = JsonDefaults.list(nodes);
+    options = Fields.list(options);
+    backends = Fields.list(backends);
+    nodes = Fields.list(nodes);
   }
 
   /// Whether nodes open the port on their loopback only.
@@ -75,7 +76,7 @@ public record IngressPort(
       @Json.Property("Strangers") List<Stranger> strangers) {
 
     public OnNode {
-      strangers = JsonDefaults.list(strangers);
+      strangers = Fields.list(strangers);
     }
   }
 

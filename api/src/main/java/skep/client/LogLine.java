@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import skep.model.Fields;
 
 /// One line of the logs of a service, task or route, in JSON.
 ///
@@ -44,14 +45,14 @@ public record LogLine(
   public static final String END = "end";
 
   public LogLine {
-    nodeId = JsonDefaults.text(nodeId);
-    node = JsonDefaults.text(node);
-    serviceId = JsonDefaults.text(serviceId);
-    taskId = JsonDefaults.text(taskId);
-    task = JsonDefaults.text(task);
-    text = JsonDefaults.text(text);
-    absent = JsonDefaults.list(absent);
-    request = JsonDefaults.option(request);
+    nodeId = Fields.text(nodeId);
+    node = Fields.text(node);
+    serviceId = Fields.text(serviceId);
+    taskId = Fields.text(taskId);
+    task = Fields.text(task);
+    text = Fields.text(text);
+    absent = Fields.list(absent);
+    request = Fields.option(request);
   }
 
   /// Without a request.

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.ManagerReport.PeerReport;
 import skep.model.Epoch;
+import skep.model.Fields;
 
 /// Response to `GET /skep/manager`: one manager's own state and its view of the others, without
 /// asking them.
@@ -42,12 +43,12 @@ public record ManagerReport(
 
   @Json.Creator
   public ManagerReport {
-    role = JsonDefaults.text(role);
-    standing = JsonDefaults.text(standing);
-    leader = JsonDefaults.option(leader);
-    members = JsonDefaults.list(members);
-    writeAgeMs = JsonDefaults.option(writeAgeMs);
-    failingJobs = JsonDefaults.list(failingJobs);
+    role = Fields.text(role);
+    standing = Fields.text(standing);
+    leader = Fields.option(leader);
+    members = Fields.list(members);
+    writeAgeMs = Fields.option(writeAgeMs);
+    failingJobs = Fields.list(failingJobs);
   }
 
   /// Without failing jobs.
@@ -99,8 +100,8 @@ public record ManagerReport(
       @Json.Property("MatchIndex") Optional<Long> matchIndex,
       @Json.Property("LastContactMs") Optional<Long> lastContactMs) {
     public Member {
-      matchIndex = JsonDefaults.option(matchIndex);
-      lastContactMs = JsonDefaults.option(lastContactMs);
+      matchIndex = Fields.option(matchIndex);
+      lastContactMs = Fields.option(lastContactMs);
     }
   }
 
@@ -152,7 +153,7 @@ public record ManagerReport(
       @Json.Property("Managers") List<Row> managers) {
 
     public Survey {
-      managers = JsonDefaults.list(managers);
+      managers = Fields.list(managers);
     }
 
     /// @param id in the manager group
@@ -170,7 +171,7 @@ public record ManagerReport(
         @Json.Property("Report") Optional<PeerReport> report) {
 
       public Row {
-        report = JsonDefaults.option(report);
+        report = Fields.option(report);
       }
 
       /// Name for people.

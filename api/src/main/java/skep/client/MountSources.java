@@ -3,6 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.Optional;
+import skep.model.Fields;
 
 /// Body of `POST /skep/mount-sources`, which asks every node what it has at these host paths, and
 /// which `VOLUME`s these images declare. The response is a list of {@link NodeSources}.
@@ -15,8 +16,8 @@ public record MountSources(
   public static final String PULL = "files.image-volumes";
 
   public MountSources {
-    paths = JsonDefaults.list(paths);
-    images = JsonDefaults.list(images);
+    paths = Fields.list(paths);
+    images = Fields.list(images);
   }
 
   /// One node's response.
@@ -34,10 +35,10 @@ public record MountSources(
     public static final String TOO_OLD = "it needs a newer version of skep";
 
     public NodeSources {
-      nodeId = JsonDefaults.text(nodeId);
-      error = JsonDefaults.text(error);
-      paths = JsonDefaults.list(paths);
-      images = JsonDefaults.list(images);
+      nodeId = Fields.text(nodeId);
+      error = Fields.text(error);
+      paths = Fields.list(paths);
+      images = Fields.list(images);
     }
 
     /// Whether the node may respond to a second request.
@@ -62,7 +63,7 @@ public record MountSources(
       @Json.Property("Empty") boolean isEmpty,
       @Json.Property("Shared") boolean isShared) {
     public HostPath {
-      path = JsonDefaults.text(path);
+      path = Fields.text(path);
     }
   }
 
@@ -71,8 +72,8 @@ public record MountSources(
   public record DeclaredVolumes(
       @Json.Property("Image") String image, @Json.Property("Paths") List<String> paths) {
     public DeclaredVolumes {
-      image = JsonDefaults.text(image);
-      paths = JsonDefaults.list(paths);
+      image = Fields.text(image);
+      paths = Fields.list(paths);
     }
   }
 }

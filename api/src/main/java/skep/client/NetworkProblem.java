@@ -1,6 +1,7 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import skep.model.Fields;
 
 /// A problem that a node reports of its overlay networks (`GET /skep/networks/problems`).
 ///
@@ -16,10 +17,10 @@ public record NetworkProblem(
     @Json.Property("Text") String text) {
 
   public NetworkProblem {
-    nodeId = JsonDefaults.text(nodeId);
-    node = JsonDefaults.text(node);
-    network = JsonDefaults.text(network);
-    text = JsonDefaults.text(text);
+    nodeId = Fields.text(nodeId);
+    node = Fields.text(node);
+    network = Fields.text(network);
+    text = Fields.text(text);
   }
 
   /// The problem in words, without its node and network.

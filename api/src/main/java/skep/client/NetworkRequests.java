@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.model.Fields;
 
 /// Networks as Docker's API shows them, and requests about them.
 public final class NetworkRequests {
@@ -41,7 +42,7 @@ public final class NetworkRequests {
       containers = containers == null ? new TreeMap<>() : containers;
       options = options == null ? new TreeMap<>() : options;
       labels = labels == null ? new TreeMap<>() : labels;
-      peers = JsonDefaults.list(peers);
+      peers = Fields.list(peers);
       services = services == null ? new TreeMap<>() : services;
     }
   }
@@ -66,12 +67,12 @@ public final class NetworkRequests {
       @Json.Property("Labels") SortedMap<String, String> labels) {
 
     public CreateNetwork {
-      name = JsonDefaults.text(name);
-      driver = JsonDefaults.text(driver);
-      scope = JsonDefaults.text(scope);
-      configFrom = JsonDefaults.option(configFrom);
-      enableIpv4 = JsonDefaults.option(enableIpv4);
-      enableIpv6 = JsonDefaults.option(enableIpv6);
+      name = Fields.text(name);
+      driver = Fields.text(driver);
+      scope = Fields.text(scope);
+      configFrom = Fields.option(configFrom);
+      enableIpv4 = Fields.option(enableIpv4);
+      enableIpv6 = Fields.option(enableIpv6);
       ipam = ipam == null ? Ipam.NONE : ipam;
       options = options == null ? new TreeMap<>() : options;
       labels = labels == null ? new TreeMap<>() : labels;
@@ -87,7 +88,7 @@ public final class NetworkRequests {
       @Json.Property("EndpointConfig") ContainerPlace endpoint) {
 
     public ConnectContainer {
-      container = JsonDefaults.text(container);
+      container = Fields.text(container);
       endpoint = endpoint == null ? ContainerPlace.ANY : endpoint;
     }
   }
@@ -104,8 +105,8 @@ public final class NetworkRequests {
 
     public ContainerPlace {
       ipam = ipam == null ? RequestedIps.ANY : ipam;
-      links = JsonDefaults.list(links);
-      aliases = JsonDefaults.list(aliases);
+      links = Fields.list(links);
+      aliases = Fields.list(aliases);
       driverOpts = driverOpts == null ? new TreeMap<>() : driverOpts;
     }
   }
@@ -119,9 +120,9 @@ public final class NetworkRequests {
     static final RequestedIps ANY = new RequestedIps("", "", List.of());
 
     public RequestedIps {
-      ipv4 = JsonDefaults.text(ipv4);
-      ipv6 = JsonDefaults.text(ipv6);
-      linkLocalIps = JsonDefaults.list(linkLocalIps);
+      ipv4 = Fields.text(ipv4);
+      ipv6 = Fields.text(ipv6);
+      linkLocalIps = Fields.list(linkLocalIps);
     }
   }
 
@@ -131,7 +132,7 @@ public final class NetworkRequests {
       @Json.Property("Container") String container, @Json.Property("Force") boolean force) {
 
     public DisconnectContainer {
-      container = JsonDefaults.text(container);
+      container = Fields.text(container);
     }
   }
 
@@ -140,7 +141,7 @@ public final class NetworkRequests {
   public record ConfigFrom(@Json.Property("Network") String network) {
 
     public ConfigFrom {
-      network = JsonDefaults.text(network);
+      network = Fields.text(network);
     }
   }
 
@@ -153,9 +154,9 @@ public final class NetworkRequests {
     static final Ipam NONE = new Ipam("default", new TreeMap<>(), List.of());
 
     public Ipam {
-      driver = JsonDefaults.text(driver);
+      driver = Fields.text(driver);
       options = options == null ? new TreeMap<>() : options;
-      config = JsonDefaults.list(config);
+      config = Fields.list(config);
     }
   }
 
@@ -168,9 +169,9 @@ public final class NetworkRequests {
       @Json.Property("AuxiliaryAddresses") SortedMap<String, String> auxiliary) {
 
     public IpamSubnet {
-      subnet = JsonDefaults.text(subnet);
-      ipRange = JsonDefaults.text(ipRange);
-      gateway = JsonDefaults.text(gateway);
+      subnet = Fields.text(subnet);
+      ipRange = Fields.text(ipRange);
+      gateway = Fields.text(gateway);
       auxiliary = auxiliary == null ? new TreeMap<>() : auxiliary;
     }
   }
@@ -205,7 +206,7 @@ public final class NetworkRequests {
   public record NetworksPruned(@Json.Property("NetworksDeleted") List<String> deleted) {
 
     public NetworksPruned {
-      deleted = JsonDefaults.list(deleted);
+      deleted = Fields.list(deleted);
     }
   }
 }

@@ -23,8 +23,8 @@ public record NodeDisks(
   public static final String LOCAL_PATH = "/local/disks";
 
   public NodeDisks {
-    node = JsonDefaults.text(node);
-    error = JsonDefaults.text(error);
+    node = Fields.text(node);
+    error = Fields.text(error);
     docker = Fields.option(docker);
     state = Fields.option(state);
     usage = Fields.option(usage);

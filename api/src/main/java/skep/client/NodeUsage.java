@@ -3,6 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
+import skep.model.Fields;
 
 /// Resource usage of a node and its tasks: an element of `Nodes` in `GET /skep/stats`, and one line
 /// of `GET /skep/stats?follow=1`. Nodes sample every 2 s while a client reads, and keep no history.
@@ -28,10 +29,10 @@ public record NodeUsage(
     @Json.Property("Tasks") List<TaskUsage> tasks) {
 
   public NodeUsage {
-    nodeId = JsonDefaults.text(nodeId);
-    node = JsonDefaults.text(node);
-    error = JsonDefaults.text(error);
-    tasks = JsonDefaults.list(tasks);
+    nodeId = Fields.text(nodeId);
+    node = Fields.text(node);
+    error = Fields.text(error);
+    tasks = Fields.list(tasks);
   }
 
   /// Usage as the node itself measures it.
@@ -98,9 +99,9 @@ public record NodeUsage(
       @Json.Property("Processes") long processes) {
 
     public TaskUsage {
-      taskId = JsonDefaults.text(taskId);
-      task = JsonDefaults.text(task);
-      serviceId = JsonDefaults.text(serviceId);
+      taskId = Fields.text(taskId);
+      task = Fields.text(task);
+      serviceId = Fields.text(serviceId);
     }
 
     /// Adds the names that only the leader knows.
@@ -128,7 +129,7 @@ public record NodeUsage(
   public record UsageReport(
       @Json.Property("Time") Instant time, @Json.Property("Nodes") List<NodeUsage> nodes) {
     public UsageReport {
-      nodes = JsonDefaults.list(nodes);
+      nodes = Fields.list(nodes);
     }
   }
 }

@@ -1,6 +1,7 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import skep.model.Fields;
 
 /// One manager's test of its connection to the CA or the webhook (`GET /skep/outgoing`).
 ///
@@ -20,9 +21,9 @@ public record OutgoingCheck(
   public static final String WEBHOOK = "webhook";
 
   public OutgoingCheck {
-    node = JsonDefaults.text(node);
-    target = JsonDefaults.text(target);
-    url = JsonDefaults.text(url);
-    problem = JsonDefaults.text(problem);
+    node = Fields.text(node);
+    target = Fields.text(target);
+    url = Fields.text(url);
+    problem = Fields.text(problem);
   }
 }

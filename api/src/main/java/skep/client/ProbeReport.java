@@ -19,7 +19,7 @@ public record ProbeReport(
   public ProbeReport {
     error = Fields.text(error);
     firewall = Fields.or(firewall, Optional.empty());
-    results = JsonDefaults.list(results);
+    results = Fields.list(results);
   }
 
   public static ProbeReport notRun(String nodeId, String why) {

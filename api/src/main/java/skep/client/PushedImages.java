@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.Fields;
 import skep.model.PushedImage;
 
 /// Paths, kinds of transfers and documents of pushed images.
@@ -43,7 +44,7 @@ public final class PushedImages {
       @Json.Property("Services") List<String> services,
       @Json.Property("Named") boolean isNamed) {
     public ImageUse {
-      services = JsonDefaults.list(services);
+      services = Fields.list(services);
     }
   }
 
@@ -55,8 +56,8 @@ public final class PushedImages {
   public record ImageSources(
       @Json.Property("Config") String config, @Json.Property("Nodes") List<String> nodes) {
     public ImageSources {
-      config = JsonDefaults.text(config);
-      nodes = JsonDefaults.list(nodes);
+      config = Fields.text(config);
+      nodes = Fields.list(nodes);
     }
   }
 
@@ -67,8 +68,8 @@ public final class PushedImages {
       @Json.Property("Removed") List<String> removed,
       @Json.Property("Failures") List<String> failures) {
     public PrunedImages {
-      removed = JsonDefaults.list(removed);
-      failures = JsonDefaults.list(failures);
+      removed = Fields.list(removed);
+      failures = Fields.list(failures);
     }
   }
 }

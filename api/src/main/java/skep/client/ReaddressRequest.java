@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.Fields;
 
 /// New addresses for the node that is asked (`POST /skep/readdress`). What is empty stays as it is.
 ///
@@ -17,8 +18,8 @@ public record ReaddressRequest(
     @Json.Property("Force") boolean isForced) {
 
   public ReaddressRequest {
-    advertiseAddr = JsonDefaults.text(advertiseAddr);
-    dataPathAddr = JsonDefaults.text(dataPathAddr);
-    managers = JsonDefaults.list(managers);
+    advertiseAddr = Fields.text(advertiseAddr);
+    dataPathAddr = Fields.text(dataPathAddr);
+    managers = Fields.list(managers);
   }
 }

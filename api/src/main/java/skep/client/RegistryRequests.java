@@ -3,6 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.util.Locale;
 import java.util.stream.Stream;
+import skep.model.Fields;
 
 /// Requests about the swarm's registry logins.
 public final class RegistryRequests {
@@ -48,7 +49,7 @@ public final class RegistryRequests {
   public record RegistryResponse(
       @Json.Property("Status") int status, @Json.Property("Text") String text) {
     public RegistryResponse {
-      text = JsonDefaults.text(text);
+      text = Fields.text(text);
     }
 
     /// Whether the registry refused the login. Engines give some refusals other statuses.

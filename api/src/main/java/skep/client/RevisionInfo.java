@@ -3,6 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
+import skep.model.Fields;
 
 /// An element of `GET /skep/services/{id}/revisions` and `GET /skep/stacks/{name}/revisions`,
 /// oldest first. The last one is current.
@@ -14,6 +15,6 @@ public record RevisionInfo(
     @Json.Property("CreatedAt") Instant createdAt,
     @Json.Property("Changes") List<String> changes) {
   public RevisionInfo {
-    changes = JsonDefaults.list(changes);
+    changes = Fields.list(changes);
   }
 }

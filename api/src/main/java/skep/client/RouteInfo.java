@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.Fields;
 import skep.model.StatusTexts;
 
 /// One HTTP route with its tasks, and its traffic on each node (`GET /skep/routes`).
@@ -69,10 +70,10 @@ public record RouteInfo(
   public static final String UNUSED = "unused";
 
   public RouteInfo {
-    options = JsonDefaults.list(options);
-    notes = JsonDefaults.list(notes);
-    tasks = JsonDefaults.list(tasks);
-    nodes = JsonDefaults.list(nodes);
+    options = Fields.list(options);
+    notes = Fields.list(notes);
+    tasks = Fields.list(tasks);
+    nodes = Fields.list(nodes);
   }
 
   /// Whether clients are refused until somebody helps.
@@ -115,7 +116,7 @@ public record RouteInfo(
     public static final String NO_SESSION = StatusTexts.NO_SESSION;
 
     public RequestsOfNode {
-      answers = JsonDefaults.list(answers);
+      answers = Fields.list(answers);
     }
   }
 }

@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.Fields;
 
 /// Response to `POST /services/create`.
 @Json
@@ -9,8 +10,8 @@ public record ServiceCreated(
     @Json.Property("ID") String id, @Json.Property("Warnings") List<String> warnings) {
 
   public ServiceCreated {
-    id = JsonDefaults.text(id);
-    warnings = JsonDefaults.list(warnings);
+    id = Fields.text(id);
+    warnings = Fields.list(warnings);
   }
 
   /// Response to `POST /secrets/create` and `POST /configs/create`.
@@ -22,7 +23,7 @@ public record ServiceCreated(
   public record ServiceUpdated(@Json.Property("Warnings") List<String> warnings) {
 
     public ServiceUpdated {
-      warnings = JsonDefaults.list(warnings);
+      warnings = Fields.list(warnings);
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import skep.client.NetworkRequests.CreateNetwork;
 import skep.model.Feature;
+import skep.model.Fields;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile.FileSpec;
 
@@ -46,8 +47,8 @@ public record StackDocument(
       @Json.Property("Warnings") List<String> warnings) {
 
     public StackChanges {
-      changes = JsonDefaults.list(changes);
-      warnings = JsonDefaults.list(warnings);
+      changes = Fields.list(changes);
+      warnings = Fields.list(warnings);
     }
   }
 
@@ -72,7 +73,7 @@ public record StackDocument(
     public static final String KEEP = "keep";
 
     public StackChange {
-      details = JsonDefaults.list(details);
+      details = Fields.list(details);
     }
   }
 }

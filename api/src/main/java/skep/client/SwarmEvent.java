@@ -3,6 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.Optional;
+import skep.model.Fields;
 import skep.text.JsonText;
 
 /// One line of `GET /skep/events`: a change of the swarm.
@@ -27,6 +28,6 @@ public record SwarmEvent(
   public SwarmEvent {
     // The JSON library writes it as one byte for each character.
     object = JsonText.ascii(object);
-    cause = JsonDefaults.option(cause);
+    cause = Fields.option(cause);
   }
 }

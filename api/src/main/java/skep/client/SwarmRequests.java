@@ -6,6 +6,7 @@ import java.util.Optional;
 import skep.model.Backup;
 import skep.model.ClusterSpec;
 import skep.model.Epoch;
+import skep.model.Fields;
 import skep.model.Node.Availability;
 
 /// Requests that create, join, unlock and recover a swarm, and their responses.
@@ -58,12 +59,12 @@ public final class SwarmRequests {
 
     @Json.Creator
     public InitRequest {
-      listenAddr = JsonDefaults.text(listenAddr);
-      advertiseAddr = JsonDefaults.text(advertiseAddr);
-      availability = JsonDefaults.option(availability);
-      spec = JsonDefaults.option(spec);
-      defaultAddrPool = JsonDefaults.list(defaultAddrPool);
-      dataPathAddr = JsonDefaults.text(dataPathAddr);
+      listenAddr = Fields.text(listenAddr);
+      advertiseAddr = Fields.text(advertiseAddr);
+      availability = Fields.option(availability);
+      spec = Fields.option(spec);
+      defaultAddrPool = Fields.list(defaultAddrPool);
+      dataPathAddr = Fields.text(dataPathAddr);
     }
   }
 
@@ -93,12 +94,12 @@ public final class SwarmRequests {
 
     @Json.Creator
     public JoinRequest {
-      dataPathAddr = JsonDefaults.text(dataPathAddr);
-      listenAddr = JsonDefaults.text(listenAddr);
-      advertiseAddr = JsonDefaults.text(advertiseAddr);
-      remoteAddrs = JsonDefaults.list(remoteAddrs);
-      joinToken = JsonDefaults.text(joinToken);
-      availability = JsonDefaults.option(availability);
+      dataPathAddr = Fields.text(dataPathAddr);
+      listenAddr = Fields.text(listenAddr);
+      advertiseAddr = Fields.text(advertiseAddr);
+      remoteAddrs = Fields.list(remoteAddrs);
+      joinToken = Fields.text(joinToken);
+      availability = Fields.option(availability);
     }
 
     @Override
@@ -114,7 +115,7 @@ public final class SwarmRequests {
   public record UnlockKeyBody(@Json.Property("UnlockKey") String unlockKey) {
 
     public UnlockKeyBody {
-      unlockKey = JsonDefaults.text(unlockKey);
+      unlockKey = Fields.text(unlockKey);
     }
 
     @Override
@@ -134,8 +135,8 @@ public final class SwarmRequests {
       @Json.Property("Backup") Backup backup) {
 
     public RestoreRequest {
-      listenAddr = JsonDefaults.text(listenAddr);
-      advertiseAddr = JsonDefaults.text(advertiseAddr);
+      listenAddr = Fields.text(listenAddr);
+      advertiseAddr = Fields.text(advertiseAddr);
     }
 
     @Override

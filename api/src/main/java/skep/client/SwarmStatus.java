@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiClient.ApiAnswer;
+import skep.model.Fields;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
 
@@ -64,10 +65,10 @@ public record SwarmStatus(
 
   @Json.Creator
   public SwarmStatus {
-    leader = JsonDefaults.option(leader);
-    warnings = JsonDefaults.list(warnings);
-    managers = JsonDefaults.list(managers);
-    capacity = JsonDefaults.option(capacity);
+    leader = Fields.option(leader);
+    warnings = Fields.list(warnings);
+    managers = Fields.list(managers);
+    capacity = Fields.option(capacity);
   }
 
   /// Without a capacity.
@@ -168,12 +169,12 @@ public record SwarmStatus(
 
     @Json.Creator
     public Manager {
-      lastIndex = JsonDefaults.option(lastIndex);
-      lag = JsonDefaults.option(lag);
-      lastContact = JsonDefaults.option(lastContact);
-      certificateExpires = JsonDefaults.option(certificateExpires);
-      clockSkewMs = JsonDefaults.option(clockSkewMs);
-      problem = JsonDefaults.option(problem);
+      lastIndex = Fields.option(lastIndex);
+      lag = Fields.option(lag);
+      lastContact = Fields.option(lastContact);
+      certificateExpires = Fields.option(certificateExpires);
+      clockSkewMs = Fields.option(clockSkewMs);
+      problem = Fields.option(problem);
     }
 
     /// Without a problem.

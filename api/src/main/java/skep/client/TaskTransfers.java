@@ -1,6 +1,7 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import skep.model.Fields;
 
 /// Kinds of transfers into a task's container. Each has the parameter {@link #TASK}.
 public final class TaskTransfers {
@@ -44,7 +45,7 @@ public final class TaskTransfers {
     public static final PathStat ABSENT = new PathStat(false, false, "");
 
     public PathStat {
-      linkTarget = JsonDefaults.text(linkTarget);
+      linkTarget = Fields.text(linkTarget);
     }
   }
 }

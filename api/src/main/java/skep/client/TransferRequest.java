@@ -24,8 +24,8 @@ public record TransferRequest(
 
   @Json.Creator
   public TransferRequest {
-    node = JsonDefaults.text(node);
-    kind = JsonDefaults.text(kind);
+    node = Fields.text(node);
+    kind = Fields.text(kind);
     params = Fields.map(params);
   }
 

@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.model.Fields;
 
 /// Bodies of the requests that change the swarm's volumes.
 public final class VolumeChanges {
@@ -20,11 +21,11 @@ public final class VolumeChanges {
       @Json.Property("Labels") SortedMap<String, String> labels,
       @Json.Property("Node") String node) {
     public VolumeCreation {
-      name = JsonDefaults.text(name);
-      driver = JsonDefaults.text(driver);
-      options = JsonDefaults.or(options, new TreeMap<>());
-      labels = JsonDefaults.or(labels, new TreeMap<>());
-      node = JsonDefaults.text(node);
+      name = Fields.text(name);
+      driver = Fields.text(driver);
+      options = Fields.or(options, new TreeMap<>());
+      labels = Fields.or(labels, new TreeMap<>());
+      node = Fields.text(node);
     }
   }
 
@@ -34,8 +35,8 @@ public final class VolumeChanges {
       @Json.Property("AddLabels") SortedMap<String, String> addLabels,
       @Json.Property("RemoveLabels") List<String> removeLabels) {
     public VolumeUpdate {
-      addLabels = JsonDefaults.or(addLabels, new TreeMap<>());
-      removeLabels = JsonDefaults.list(removeLabels);
+      addLabels = Fields.or(addLabels, new TreeMap<>());
+      removeLabels = Fields.list(removeLabels);
     }
   }
 
@@ -50,9 +51,9 @@ public final class VolumeChanges {
       @Json.Property("From") String from,
       @Json.Property("Avoid") List<String> avoid) {
     public MoveOrder {
-      node = JsonDefaults.text(node);
-      from = JsonDefaults.text(from);
-      avoid = JsonDefaults.list(avoid);
+      node = Fields.text(node);
+      from = Fields.text(from);
+      avoid = Fields.list(avoid);
     }
   }
 
@@ -65,9 +66,9 @@ public final class VolumeChanges {
       @Json.Property("Node") String node,
       @Json.Property("CopyID") String copyId) {
     public InstallOrder {
-      volumes = JsonDefaults.list(volumes);
-      node = JsonDefaults.text(node);
-      copyId = JsonDefaults.text(copyId);
+      volumes = Fields.list(volumes);
+      node = Fields.text(node);
+      copyId = Fields.text(copyId);
     }
   }
 
@@ -85,8 +86,8 @@ public final class VolumeChanges {
       @Json.Property("Service") String service,
       @Json.Property("Empty") boolean mayBeEmpty) {
     public HomeChoice {
-      node = JsonDefaults.text(node);
-      service = JsonDefaults.text(service);
+      node = Fields.text(node);
+      service = Fields.text(service);
     }
   }
 }

@@ -134,16 +134,19 @@ record Shape(
           Optional.empty(),
           true);
 
-  private static Shape scalar(String expected, Function<String, Value> read) {
+  /// Not nullable, without a long form, and merged in the default way.
+  private static Shape plain(
+      Optional<Kind> scalar,
+      Optional<Shape> items,
+      SortedMap<String, KnownKey> keys,
+      Optional<Shape> others) {
     return new Shape(
-        Optional.of(new Kind(expected, read)),
-        Optional.empty(),
-        new TreeMap<>(),
-        Optional.empty(),
-        false,
-        UnaryOperator.identity(),
-        Optional.empty(),
-        false);
+        scalar, items, keys, others, false, UnaryOperator.identity(), Optional.empty(), false);
+  }
+
+  private static Shape scalar(String expected, Function<String, Value> read) {
+    return plain(
+        Optional.of(new Kind(expected, read)), Optional.empty(), new TreeMap<>(), Optional.empty());
   }
 
   static Shape choice(String... words) {
@@ -160,28 +163,12 @@ record Shape(
   }
 
   static Shape list(Shape each) {
-    return new Shape(
-        Optional.empty(),
-        Optional.of(each),
-        new TreeMap<>(),
-        Optional.empty(),
-        false,
-        UnaryOperator.identity(),
-        Optional.empty(),
-        false);
+    return plain(Optional.empty(), Optional.of(each), new TreeMap<>(), Optional.empty());
   }
 
   /// A mapping with free names.
   static Shape map(Shape each) {
-    return new Shape(
-        Optional.empty(),
-        Optional.empty(),
-        new TreeMap<>(),
-        Optional.of(each),
-        false,
-        UnaryOperator.identity(),
-        Optional.empty(),
-        false);
+    return plain(Optional.empty(), Optional.empty(), new TreeMap<>(), Optional.of(each));
   }
 
   /// A mapping with known names.
@@ -190,15 +177,7 @@ record Shape(
     for (var key : keys) {
       byName.put(key.name(), key);
     }
-    return new Shape(
-        Optional.empty(),
-        Optional.empty(),
-        byName,
-        Optional.empty(),
-        false,
-        UnaryOperator.identity(),
-        Optional.empty(),
-        false);
+    return plain(Optional.empty(), Optional.empty(), byName, Optional.empty());
   }
 
   /// A mapping with more known names.

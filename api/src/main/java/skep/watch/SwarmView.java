@@ -257,16 +257,15 @@ public record SwarmView(
             && task.nodeId().isPresent()
             && objects.task(task.id()).flatMap(Task::nodeId).isEmpty();
     young = isPlacement ? young.plus(change.object().id(), now) : young;
-    var next = with(objects.with(change), health, EventLine.of(change, objects).stream().toList());
     return new SwarmView(
-        next.objects,
+        objects.with(change),
         health,
         status,
         ports,
         routes,
         problems,
         connection,
-        next.events,
+        eventsWith(EventLine.of(change, objects).stream().toList()),
         young,
         usage,
         now,
@@ -284,7 +283,6 @@ public record SwarmView(
       var via = observed.connection().via();
       lines.add(line(now, EventLine.CONNECTION, "is back via " + via, Tone.GOOD));
     }
-    var next = with(objects, health, lines);
     return new SwarmView(
         objects,
         health,
@@ -293,7 +291,7 @@ public record SwarmView(
         observed.routes(),
         observed.problems(),
         observed.connection(),
-        next.events,
+        eventsWith(lines),
         placed,
         usage,
         now,
@@ -341,27 +339,6 @@ public record SwarmView(
   }
 
   private SwarmView with(SwarmObjects objects, SwarmHealth health, List<EventLine> lines) {
-    if (lines.isEmpty()) {
-      return new SwarmView(
-          objects,
-          health,
-          status,
-          ports,
-          routes,
-          problems,
-          connection,
-          events,
-          placed,
-          usage,
-          asOf,
-          data);
-    }
-    var all = new ArrayList<>(events);
-    long number = events.isEmpty() ? 0 : events.getLast().number();
-    for (var line : lines) {
-      all.add(line.withNumber(++number));
-    }
-    var kept = all.subList(Math.max(0, all.size() - EVENTS_KEPT), all.size());
     return new SwarmView(
         objects,
         health,
@@ -370,11 +347,24 @@ public record SwarmView(
         routes,
         problems,
         connection,
-        kept,
+        eventsWith(lines),
         placed,
         usage,
         asOf,
         data);
+  }
+
+  /// The newest events, with `lines` numbered and added.
+  private List<EventLine> eventsWith(List<EventLine> lines) {
+    if (lines.isEmpty()) {
+      return events;
+    }
+    var all = new ArrayList<>(events);
+    long number = events.isEmpty() ? 0 : events.getLast().number();
+    for (var line : lines) {
+      all.add(line.withNumber(++number));
+    }
+    return all.subList(Math.max(0, all.size() - EVENTS_KEPT), all.size());
   }
 
   private static EventLine line(Instant time, String kind, String text, Tone tone) {

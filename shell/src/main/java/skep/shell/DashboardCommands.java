@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.function.ToIntFunction;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
@@ -89,7 +87,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   @Override
   public List<Popup.Candidate> complete(String line) {
-    var completer = new Completer(table, Shell.GLOBALS, builtins());
+    var completer = new Completer(table, Shell.GLOBALS, lines.builtinSummaries());
     return completer.complete(line, line.length(), names()).stream()
         .map(DashboardCommands::candidate)
         .toList();
@@ -124,12 +122,6 @@ final class DashboardCommands implements Dashboard.CommandRunner {
             context.nodeEntry(),
             context.release());
     return new Shell(table, own).run(words);
-  }
-
-  private SequencedMap<String, String> builtins() {
-    var summaries = new LinkedHashMap<String, String>();
-    lines.builtins().forEach((name, builtin) -> summaries.put(name, builtin.summary()));
-    return summaries;
   }
 
   private Names names() {

@@ -145,12 +145,7 @@ final class ApplyCommand {
   /// Nothing can be added to a swarm that cannot be changed.
   private void requireQuorum(String away) {
     for (var sight : bootstrap.sights()) {
-      boolean isManager =
-          sight
-              .facts()
-              .flatMap(facts -> facts.skep().membership())
-              .filter(SwarmMembership::isManager)
-              .isPresent();
+      boolean isManager = sight.membership().filter(SwarmMembership::isManager).isPresent();
       if (isManager) {
         try {
           if (!new SwarmOverSsh().health(bootstrap.probe().host(sight.name())).isWritable()) {

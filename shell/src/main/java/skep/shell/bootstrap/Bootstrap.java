@@ -148,6 +148,13 @@ final class Bootstrap implements AutoCloseable {
     return probe;
   }
 
+  HostReport sight(HostEntry host) {
+    return sights.stream()
+        .filter(sight -> sight.name().equals(host.name()))
+        .findFirst()
+        .orElseThrow();
+  }
+
   List<HostReport> sights() {
     return sights;
   }

@@ -135,7 +135,7 @@ final class HostsStatus {
     var door = new SwarmOverSsh();
     var ofOne = Optional.<SwarmAdmin.Health>empty();
     for (var sight : bootstrap.sights()) {
-      if (sight.facts().flatMap(facts -> facts.skep().membership()).isPresent()) {
+      if (sight.membership().isPresent()) {
         try {
           var health = door.health(bootstrap.probe().host(sight.name()));
           if (health.nodes() > 1) {

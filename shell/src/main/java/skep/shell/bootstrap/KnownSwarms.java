@@ -22,7 +22,6 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 
 /// The swarms that this operator has made with bootstrap: each has a context and an inventory. They
 /// keep `apply` from founding a second swarm by accident, and from writing over the first.
@@ -55,8 +54,7 @@ final class KnownSwarms {
     try {
       return new KnownSwarms(context);
     } catch (IOException e) {
-      throw new UserError(
-          Exit.FAILED, "cannot read contexts: " + FileTrouble.reason(e), "see ~/.config/skep");
+      throw UserError.unreadable("contexts", e, "see ~/.config/skep");
     }
   }
 
@@ -103,8 +101,7 @@ final class KnownSwarms {
               .map(Contexts.Way::host)
               .toList();
     } catch (IOException e) {
-      throw new UserError(
-          Exit.FAILED, "cannot read contexts: " + FileTrouble.reason(e), "see ~/.config/skep");
+      throw UserError.unreadable("contexts", e, "see ~/.config/skep");
     }
   }
 
@@ -287,8 +284,7 @@ final class KnownSwarms {
             "name this swarm: --cluster NAME, or `cluster: NAME` in the file");
       }
     } catch (IOException e) {
-      throw new UserError(
-          Exit.FAILED, "cannot read contexts: " + FileTrouble.reason(e), "see ~/.config/skep");
+      throw UserError.unreadable("contexts", e, "see ~/.config/skep");
     }
   }
 }

@@ -70,7 +70,7 @@ final class PlanText {
     }
   }
 
-  private static String names(List<HostEntry> hosts) {
+  static String names(List<HostEntry> hosts) {
     return String.join(" ", hosts.stream().map(HostEntry::name).toList());
   }
 

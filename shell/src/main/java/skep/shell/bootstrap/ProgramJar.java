@@ -9,9 +9,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 
 /// The jar that is installed on hosts. The single-file program is a launcher with the same jar
 /// behind it: that jar is copied out of it, so hosts get the same version from either file.
@@ -47,7 +45,7 @@ public final class ProgramJar implements AutoCloseable {
       }
       return start == 0 ? new ProgramJar(file, false) : new ProgramJar(copy(file, start), true);
     } catch (IOException e) {
-      throw new UserError(Exit.FAILED, "cannot read " + name + ": " + FileTrouble.reason(e), "");
+      throw UserError.unreadable(name, e, "");
     }
   }
 

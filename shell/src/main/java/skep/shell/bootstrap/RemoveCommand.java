@@ -85,18 +85,11 @@ final class RemoveCommand {
     report.facts().ifPresent(facts -> aliases.add(facts.platform().hostname()));
     aliases.remove("");
     return new Identity(
-        entry.name(), membership(report).map(SwarmMembership::node).orElse(""), aliases);
-  }
-
-  private static Optional<SwarmMembership> membership(HostReport report) {
-    return report
-        .facts()
-        .flatMap(facts -> facts.skep().membership())
-        .filter(SwarmMembership::isMember);
+        entry.name(), report.member().map(SwarmMembership::node).orElse(""), aliases);
   }
 
   private static boolean isManager(HostReport report) {
-    return membership(report).filter(SwarmMembership::isManager).isPresent();
+    return report.member().filter(SwarmMembership::isManager).isPresent();
   }
 
   private Exit run() throws HostException, IOException {
@@ -172,7 +165,7 @@ final class RemoveCommand {
     if (host.facts().filter(facts -> facts.isComplete()).isEmpty()) {
       return Optional.of("the login cannot become root");
     }
-    var membership = membership(host).filter(_ -> !hasNode);
+    var membership = host.member().filter(_ -> !hasNode);
     if (membership.isPresent()
         && !membership.get().swarm().equals(swarm.membership(manager).swarm())) {
       // Workers do not report their swarm, but one that was removed from it reports an error.
@@ -246,7 +239,7 @@ final class RemoveCommand {
       lines.step(host.name(), "node.drain", "", "done", "");
     }
     lines.step(host.name(), "node.remove", "", "begin", "");
-    if (node.isReady() && membership(host).isPresent()) {
+    if (node.isReady() && host.member().isPresent()) {
       swarm.leave(connection(host), List.of(manager));
     } else {
       swarm.remove(manager, node);

@@ -9,7 +9,6 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
-import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.UndoRunner;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.shell.kit.CommandContext;
@@ -46,9 +45,13 @@ final class Replacement {
   Exit run(boolean isDry) {
     bootstrap.see();
     boolean isInPlace = old.name().equals(newcomer.name());
-    boolean isMember = membership(sight(old)).isPresent();
+    boolean isMember = bootstrap.sight(old).member().isPresent();
     boolean hasState =
-        sight(old).facts().filter(facts -> facts.skep().file("member").equals("yes")).isPresent();
+        bootstrap
+            .sight(old)
+            .facts()
+            .filter(facts -> facts.skep().file("member").equals("yes"))
+            .isPresent();
     if (isInPlace && (isMember || hasState)) {
       throw new UserError(
           Exit.CONFLICT,
@@ -94,7 +97,7 @@ final class Replacement {
   /// Unless volumes are moved, the new host gets none of the old one's data.
   private void warnOfData() {
     try {
-      var member = membership(sight(old)).map(SwarmMembership::node);
+      var member = bootstrap.sight(old).member().map(SwarmMembership::node);
       var nodeId = member.isPresent() ? member : deadNode().map(NodeRow::id);
       var manager =
           managers().isEmpty() && member.isPresent()
@@ -125,25 +128,11 @@ final class Replacement {
     }
   }
 
-  private HostReport sight(HostEntry host) {
-    return bootstrap.sights().stream()
-        .filter(sight -> sight.name().equals(host.name()))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static Optional<SwarmMembership> membership(HostReport sight) {
-    return sight
-        .facts()
-        .flatMap(facts -> facts.skep().membership())
-        .filter(SwarmMembership::isMember);
-  }
-
   /// Managers that stay and answer.
   private List<RemoteHost> managers() {
     return bootstrap.sights().stream()
         .filter(sight -> !sight.name().equals(old.name()))
-        .filter(sight -> membership(sight).filter(SwarmMembership::isManager).isPresent())
+        .filter(sight -> sight.member().filter(SwarmMembership::isManager).isPresent())
         .map(sight -> (RemoteHost) bootstrap.probe().host(sight.name()))
         .toList();
   }
@@ -189,7 +178,7 @@ final class Replacement {
   private Optional<NodeRow> deadNode() throws HostException {
     var living =
         bootstrap.sights().stream()
-            .flatMap(sight -> membership(sight).stream())
+            .flatMap(sight -> sight.member().stream())
             .map(SwarmMembership::node)
             .collect(Collectors.toSet());
     var silent =
@@ -227,7 +216,7 @@ final class Replacement {
 
   /// Takes the old host out once the new one is there, and skep off it.
   private void retire(boolean isMember) {
-    if (sight(old).isAway()) {
+    if (bootstrap.sight(old).isAway()) {
       return;
     }
     requireAgreement();

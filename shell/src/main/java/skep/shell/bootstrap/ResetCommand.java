@@ -3,14 +3,12 @@ package skep.shell.bootstrap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory.Role;
-import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.UndoRunner;
 import skep.shell.context.Contexts;
 import skep.shell.context.Contexts.UserDirectories;
@@ -54,7 +52,7 @@ final class ResetCommand {
     var failures = new TreeMap<String, HostException>();
     for (var host : chosen) {
       try {
-        var trouble = sight(host).trouble();
+        var trouble = bootstrap.sight(host).trouble();
         if (trouble.isPresent() && !bootstrap.probe().hosts().containsKey(host.name())) {
           throw new HostException(
               trouble.get().reason(), trouble.get().text(), trouble.get().fix());
@@ -72,7 +70,7 @@ final class ResetCommand {
       forgetContext();
     }
     if (failures.isEmpty()) {
-      context.line("reset " + names(chosen));
+      context.line("reset " + PlanText.names(chosen));
       if (chosen.size() < bootstrap.inventory().hosts().size()) {
         context.warn(
             "note: the next `bootstrap apply` installs skep there again; to forget a host:"
@@ -103,24 +101,13 @@ final class ResetCommand {
     return hosts;
   }
 
-  private HostReport sight(HostEntry host) {
-    return bootstrap.sights().stream()
-        .filter(sight -> sight.name().equals(host.name()))
-        .findFirst()
-        .orElseThrow();
-  }
-
   /// Managers whose turn has not come, or never comes.
   private List<RemoteHost> staying(HostEntry leaving, List<HostEntry> chosen) {
     int turn = chosen.indexOf(leaving);
     var staying = new ArrayList<RemoteHost>();
     for (var host : bootstrap.inventory().managers()) {
       boolean isMember =
-          sight(host)
-              .facts()
-              .flatMap(facts -> facts.skep().membership())
-              .filter(membership -> membership.isMember() && membership.isManager())
-              .isPresent();
+          bootstrap.sight(host).member().filter(SwarmMembership::isManager).isPresent();
       if (isMember && !host.equals(leaving) && !chosen.subList(0, turn).contains(host)) {
         staying.add(bootstrap.probe().host(host.name()));
       }
@@ -132,7 +119,7 @@ final class ResetCommand {
     var cluster = bootstrap.inventory().cluster();
     context.line(
         "Resets %s: leaves the swarm, stops its containers, removes skep and its state"
-            .formatted(names(chosen)));
+            .formatted(PlanText.names(chosen)));
     warnOfData(chosen);
     if (arguments.text("--confirm").equals(cluster)) {
       return;
@@ -155,11 +142,13 @@ final class ResetCommand {
   private void warnOfData(List<HostEntry> chosen) {
     var manager =
         bootstrap.inventory().hosts().stream()
-            .filter(host -> membership(host).filter(SwarmMembership::isManager).isPresent())
+            .filter(
+                host ->
+                    bootstrap.sight(host).member().filter(SwarmMembership::isManager).isPresent())
             .findFirst();
     boolean isWholeSwarm = chosen.size() == bootstrap.inventory().hosts().size();
     for (var host : chosen) {
-      var membership = membership(host);
+      var membership = bootstrap.sight(host).member();
       if (manager.isPresent() && membership.isPresent()) {
         HostData.warn(
             context,
@@ -173,17 +162,6 @@ final class ResetCommand {
                 .formatted(host.name()));
       }
     }
-  }
-
-  private Optional<SwarmMembership> membership(HostEntry host) {
-    return sight(host)
-        .facts()
-        .flatMap(facts -> facts.skep().membership())
-        .filter(SwarmMembership::isMember);
-  }
-
-  private static String names(List<HostEntry> hosts) {
-    return String.join(" ", hosts.stream().map(HostEntry::name).toList());
   }
 
   /// The context stays if it has a manager that was not reset, as after `reset USER@HOST`.

@@ -9,9 +9,7 @@ import skep.shell.context.Contexts;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 
 /// The `--ssh-config` of a swarm. The context has it; a file beside the saved inventory has it too,
 /// because there is no context until the first run succeeds, and none after `reset`.
@@ -37,8 +35,7 @@ final class SshConfigFile {
       var file = file(places, cluster);
       return isSaved && Files.exists(file) ? Files.readString(file) : "";
     } catch (IOException e) {
-      throw new UserError(
-          Exit.FAILED, "cannot read contexts: " + FileTrouble.reason(e), "see " + places.config());
+      throw UserError.unreadable("contexts", e, "see " + places.config());
     }
   }
 

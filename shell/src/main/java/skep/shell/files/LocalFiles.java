@@ -23,7 +23,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
@@ -281,9 +280,7 @@ final class LocalFiles implements BlobSource {
   }
 
   private static UserError unreadable(String path, IOException e) {
-    return new UserError(
-        Exit.FAILED,
-        "cannot read %s: %s".formatted(path, FileTrouble.reason(e)),
-        "make it readable, or move it out of the mounted directory; nothing was changed");
+    return UserError.unreadable(
+        path, e, "make it readable, or move it out of the mounted directory; nothing was changed");
   }
 }

@@ -172,7 +172,8 @@ public final class Listing<T> {
     return lines(rows.stream().map(line).toList());
   }
 
-  private static String lines(List<String> lines) {
+  /// The lines as one text, each with its line break.
+  public static String lines(List<String> lines) {
     var out = new StringBuilder();
     lines.forEach(line -> out.append(line).append('\n'));
     return out.toString();

@@ -32,7 +32,6 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.text.ByteSize;
 import skep.text.ImageName;
 import skep.view.NaturalOrder;
@@ -128,10 +127,8 @@ public final class ImageCommands {
       }
       return ImagePusher.fromArchive(file, name);
     } catch (IOException e) {
-      throw new UserError(
-          Exit.FAILED,
-          "cannot read %s: %s".formatted(given, FileTrouble.reason(e)),
-          "--input takes a file of `docker save`, plain or compressed with gzip");
+      throw UserError.unreadable(
+          given, e, "--input takes a file of `docker save`, plain or compressed with gzip");
     }
   }
 

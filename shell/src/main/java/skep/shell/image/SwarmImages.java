@@ -12,7 +12,7 @@ import skep.model.Node.NodeState;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
 import skep.shell.kit.UserError;
 
 /// The swarm's pushed images and nodes, as read at one moment.
@@ -35,10 +35,7 @@ record SwarmImages(List<ImageUse> images, List<Node> nodes) {
   }
 
   private static UserError tooOld(String where) {
-    return new UserError(
-        Exit.FAILED,
-        "pushed images need a newer version of skep on " + where,
-        "upgrade it with `skep bootstrap apply`");
+    return NewerManagers.tooOld("pushed images need a newer version of skep on " + where);
   }
 
   /// The leader would refuse the image too, but only after the upload.

@@ -26,7 +26,6 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
@@ -59,13 +58,10 @@ public final class CertificateCommands {
             .examples("skep certificate inspect shop.example.com")
             .reads()
             .runs(
-                (context, arguments) ->
-                    OutputFlags.inspect(
-                        context,
-                        arguments,
-                        Certificate.class,
-                        name -> context.get(CERTIFICATES, name),
-                        Value::text)),
+                OutputFlags.inspecting(
+                    Certificate.class,
+                    (context, name) -> context.get(CERTIFICATES, name),
+                    Value::text)),
         Command.of("certificate ls", "List certificates")
             .flags(OutputFlags.LIST)
             .examples("skep certificate ls")
@@ -101,8 +97,7 @@ public final class CertificateCommands {
       return new String(
           name.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(name)), UTF_8);
     } catch (IOException e) {
-      throw new UserError(
-          Exit.FAILED, "cannot read %s: %s".formatted(name, FileTrouble.reason(e)), "");
+      throw UserError.unreadable(name, e, "");
     }
   }
 
@@ -192,12 +187,6 @@ public final class CertificateCommands {
   }
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
-    return ForEachName.run(
-        context.console(),
-        arguments.positionals(),
-        name -> {
-          context.api().delete(ApiPath.of(CERTIFICATES, name));
-          context.line(name);
-        });
+    return ForEachName.delete(context, arguments, name -> ApiPath.of(CERTIFICATES, name));
   }
 }

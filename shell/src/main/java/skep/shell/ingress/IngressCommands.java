@@ -47,13 +47,8 @@ public final class IngressCommands {
             .examples("skep ingress inspect --pretty 80", "skep ingress inspect 53/udp")
             .reads()
             .runs(
-                (context, arguments) ->
-                    OutputFlags.inspect(
-                        context,
-                        arguments,
-                        IngressPort.class,
-                        name -> document(context, name),
-                        PrettyIngress::of)),
+                OutputFlags.inspecting(
+                    IngressPort.class, IngressCommands::document, PrettyIngress::of)),
         Command.of(
                 "ingress ls", "List published ports: who is behind them, how many nodes serve them")
             .flags(OutputFlags.FORMAT, OutputFlags.QUIET)

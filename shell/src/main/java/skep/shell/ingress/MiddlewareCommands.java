@@ -26,7 +26,6 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -51,13 +50,8 @@ public final class MiddlewareCommands {
             .examples("skep middleware inspect lan-only")
             .reads()
             .runs(
-                (context, arguments) ->
-                    OutputFlags.inspect(
-                        context,
-                        arguments,
-                        MiddlewareInfo.class,
-                        name -> document(context, name),
-                        Value::text)),
+                OutputFlags.inspecting(
+                    MiddlewareInfo.class, MiddlewareCommands::document, Value::text)),
         Command.of("middleware ls", "List imported middlewares")
             .flags(OutputFlags.FORMAT, OutputFlags.QUIET)
             .examples("skep middleware ls")
@@ -117,9 +111,10 @@ public final class MiddlewareCommands {
           .toList()
           .stream();
     } catch (IOException e) {
-      throw unreadable(path, e);
+      throw UserError.unreadable(path, e, "");
     } catch (UncheckedIOException e) {
-      throw unreadable(path, Optional.ofNullable(e.getCause()).orElseGet(() -> new IOException(e)));
+      throw UserError.unreadable(
+          path, Optional.ofNullable(e.getCause()).orElseGet(() -> new IOException(e)), "");
     }
   }
 
@@ -151,13 +146,8 @@ public final class MiddlewareCommands {
       }
       return new String(bytes, UTF_8);
     } catch (IOException e) {
-      throw unreadable(path, e);
+      throw UserError.unreadable(path, e, "");
     }
-  }
-
-  private static UserError unreadable(Path path, IOException e) {
-    return new UserError(
-        Exit.FAILED, "cannot read %s: %s".formatted(path, FileTrouble.reason(e)), "");
   }
 
   private static List<MiddlewareInfo> list(CommandContext context) {
@@ -187,12 +177,6 @@ public final class MiddlewareCommands {
   }
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
-    return ForEachName.run(
-        context.console(),
-        arguments.positionals(),
-        name -> {
-          context.api().delete(ApiPath.of("skep", "middlewares", name));
-          context.line(name);
-        });
+    return ForEachName.delete(context, arguments, name -> ApiPath.of("skep", "middlewares", name));
   }
 }

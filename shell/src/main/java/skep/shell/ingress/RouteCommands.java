@@ -31,13 +31,7 @@ public final class RouteCommands {
             .examples("skep route inspect --pretty app.example.com")
             .reads()
             .runs(
-                (context, arguments) ->
-                    OutputFlags.inspect(
-                        context,
-                        arguments,
-                        RouteInfo.class,
-                        name -> document(context, name),
-                        PrettyRoute::of)),
+                OutputFlags.inspecting(RouteInfo.class, RouteCommands::document, PrettyRoute::of)),
         RouteLogs.command(),
         Command.of("route ls", "List HTTP routes: which service answers a host name, and how fast")
             .flags(OutputFlags.FORMAT, OutputFlags.QUIET)

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 
 /// Does one thing to several objects: a failure with one does not keep the others from being done.
 public final class ForEachName {
@@ -14,6 +16,18 @@ public final class ForEachName {
   /// [Exit#PARTLY_FAILED] when some did not fail.
   public static Exit run(Console console, List<String> names, Consumer<String> action) {
     return run(console, false, names, action);
+  }
+
+  /// Deletes each object that a command was given, and prints its name.
+  public static Exit delete(
+      CommandContext context, Arguments arguments, Function<String, ApiPath> path) {
+    return run(
+        context.console(),
+        arguments.positionals(),
+        name -> {
+          context.api().delete(path.apply(name));
+          context.line(name);
+        });
   }
 
   /// The same for a command that shows something.

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -103,6 +104,15 @@ public final class OutputFlags {
     return path;
   }
 
+  /// The handler of a command that only calls [#inspect].
+  public static Command.Handler inspecting(
+      Class<?> type,
+      BiFunction<CommandContext, String, Value> fetch,
+      Function<Value, String> pretty) {
+    return (context, arguments) ->
+        inspect(context, arguments, type, name -> fetch.apply(context, name), pretty);
+  }
+
   /// The documents of `names` as Docker's inspect prints them: those found, then the errors.
   ///
   /// @param type the record that defines the fields of a document
@@ -143,12 +153,12 @@ public final class OutputFlags {
       return JsonText.writeIndented(new Value.Items(found)) + "\n";
     }
     if (format.equals("json")) {
-      return lines(found.stream().map(JsonText::write).toList());
+      return Listing.lines(found.stream().map(JsonText::write).toList());
     }
     if (format.equals("yaml")) {
       return YamlText.write(new Value.Items(found));
     }
-    return lines(Template.compile(format).forType(type).render(found));
+    return Listing.lines(Template.compile(format).forType(type).render(found));
   }
 
   /// One document in a format that was asked for: json, yaml or a template.
@@ -158,12 +168,6 @@ public final class OutputFlags {
       case "yaml" -> YamlText.write(document);
       case String template -> Template.compile(template).forType(type).render(document) + "\n";
     };
-  }
-
-  private static String lines(List<String> lines) {
-    var out = new StringBuilder();
-    lines.forEach(line -> out.append(line).append('\n'));
-    return out.toString();
   }
 
   public static String shortId(String id) {

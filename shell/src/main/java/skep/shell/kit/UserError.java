@@ -27,6 +27,11 @@ public final class UserError extends RuntimeException {
     return new UserError(Exit.USAGE, message, hint);
   }
 
+  /// @param what a path, or a name for people
+  public static UserError unreadable(Object what, IOException e, String hint) {
+    return new UserError(Exit.FAILED, "cannot read " + what + ": " + FileTrouble.reason(e), hint);
+  }
+
   /// For an interrupted thread, which stays marked as interrupted.
   public static UserError interrupted(String message, String hint) {
     Thread.currentThread().interrupt();

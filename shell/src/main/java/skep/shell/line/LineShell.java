@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -20,7 +21,6 @@ import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Failure;
 import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.shell.line.Builtins.Builtin;
 import skep.text.ShellWords;
 
@@ -60,6 +60,13 @@ public final class LineShell {
 
   public SequencedMap<String, Builtin> builtins() {
     return builtins;
+  }
+
+  /// The summary of each builtin, by its name.
+  public SequencedMap<String, String> builtinSummaries() {
+    var summaries = new LinkedHashMap<String, String>();
+    builtins.forEach((name, builtin) -> summaries.put(name, builtin.summary()));
+    return summaries;
   }
 
   public LineWords words() {
@@ -230,7 +237,7 @@ public final class LineShell {
           console.environment(),
           new FileKeyboard(answer));
     } catch (IOException e) {
-      throw unreadable(file, e);
+      throw UserError.unreadable(file, e, "");
     }
   }
 
@@ -270,7 +277,7 @@ public final class LineShell {
     try (var in = open(file)) {
       return new ScriptRunner(this, file, false).run(in, console);
     } catch (IOException e) {
-      throw unreadable(file, e);
+      throw UserError.unreadable(file, e, "");
     }
   }
 
@@ -285,12 +292,8 @@ public final class LineShell {
       }
       return new java.io.BufferedInputStream(Files.newInputStream(path));
     } catch (IOException e) {
-      throw unreadable(file, e);
+      throw UserError.unreadable(file, e, "");
     }
-  }
-
-  private static UserError unreadable(String file, IOException e) {
-    return new UserError(Exit.FAILED, "cannot read " + file + ": " + FileTrouble.reason(e), "");
   }
 
   /// A file as people write it: `~/` is the home directory.

@@ -55,14 +55,7 @@ public final class NodeCommands {
             .flags(OutputFlags.INSPECT_FORMAT, OutputFlags.PRETTY)
             .examples("skep node inspect self --pretty")
             .reads()
-            .runs(
-                (context, arguments) ->
-                    OutputFlags.inspect(
-                        context,
-                        arguments,
-                        Node.class,
-                        name -> fetch(context, name),
-                        PrettyNode::of)),
+            .runs(OutputFlags.inspecting(Node.class, NodeCommands::fetch, PrettyNode::of)),
         Command.of("node ls", "List nodes in the swarm")
             .flags(OutputFlags.LIST)
             .examples("skep node ls", "skep node ls --filter role=manager -q")

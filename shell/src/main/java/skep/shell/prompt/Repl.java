@@ -11,11 +11,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -160,7 +158,7 @@ public final class Repl implements AutoCloseable {
   }
 
   private void prepareEditor() {
-    var completer = new Completer(parts.table(), parts.globals(), summaries());
+    var completer = new Completer(parts.table(), parts.globals(), shell.builtinSummaries());
     editor.setParser(new LanguageParser());
     editor.setCompleter(new TabCompleter(completer, surface::names));
     editor.setHighlighter(
@@ -205,12 +203,6 @@ public final class Repl implements AutoCloseable {
     if (sequence != null) {
       keys.bind(new Reference(widget), sequence);
     }
-  }
-
-  private SequencedMap<String, String> summaries() {
-    var summaries = new LinkedHashMap<String, String>();
-    shell.builtins().forEach((name, builtin) -> summaries.put(name, builtin.summary()));
-    return summaries;
   }
 
   int loop() {

@@ -72,15 +72,11 @@ public final class ServiceCommands {
             .examples("skep service inspect --pretty web")
             .reads()
             .runs(
-                (context, arguments) ->
-                    OutputFlags.inspect(
-                        context,
-                        arguments,
-                        Service.class,
-                        name ->
-                            context.get(
-                                ApiPath.of("services", name).with("insertDefaults", "true")),
-                        PrettyService::of)),
+                OutputFlags.inspecting(
+                    Service.class,
+                    (context, name) ->
+                        context.get(ApiPath.of("services", name).with("insertDefaults", "true")),
+                    PrettyService::of)),
         ServiceLogs.command(),
         Command.of("service ls", "List services")
             .flags(OutputFlags.LIST)

@@ -197,7 +197,7 @@ public final class ServiceWhy {
           case ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING ->
               (last.isLost() ? "was lost with its node " : "is stopping on ") + last.node();
         };
-    line(last.name() + "  " + what + (last.isFailed() ? ": " + why(task) : ""));
+    line(last.name() + "  " + what + (last.isFailed() ? ": " + task.reason() : ""));
     if (last.isFailed()) {
       lastWords(task.id());
     }
@@ -235,7 +235,7 @@ public final class ServiceWhy {
       line(current.name() + "  lost: " + current.error());
       return;
     }
-    var why = why(task);
+    var why = task.reason();
     line(
         "%s  %s for %s%s"
             .formatted(
@@ -273,14 +273,9 @@ public final class ServiceWhy {
       var last = failed.getFirst();
       line(
           "    %d of its tasks failed; the last %s ago on %s: %s"
-              .formatted(failed.size(), since(last.task()), last.node(), why(last.task())));
+              .formatted(failed.size(), since(last.task()), last.node(), last.task().reason()));
       lastWords(last.task().id());
     }
-  }
-
-  private static String why(Task task) {
-    var status = task.status();
-    return status.err().isEmpty() ? status.message() : status.err();
   }
 
   private String since(Task task) {

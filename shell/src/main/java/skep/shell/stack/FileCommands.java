@@ -56,13 +56,10 @@ public record FileCommands(String noun) {
             .examples("skep %s inspect site".formatted(noun))
             .reads()
             .runs(
-                (context, arguments) ->
-                    OutputFlags.inspect(
-                        context,
-                        arguments,
-                        noun.equals("secret") ? StoredFile.Secret.class : StoredFile.Config.class,
-                        name -> context.get(noun + "s", name),
-                        this::pretty)),
+                OutputFlags.inspecting(
+                    noun.equals("secret") ? StoredFile.Secret.class : StoredFile.Config.class,
+                    (context, name) -> context.get(noun + "s", name),
+                    this::pretty)),
         Command.of(noun + " ls", "List " + noun + "s")
             .flags(OutputFlags.LIST)
             .examples("skep %s ls".formatted(noun))
@@ -203,12 +200,6 @@ public record FileCommands(String noun) {
   }
 
   private Exit runRm(CommandContext context, Arguments arguments) {
-    return ForEachName.run(
-        context.console(),
-        arguments.positionals(),
-        name -> {
-          context.api().delete(ApiPath.of(noun + "s", name));
-          context.line(name);
-        });
+    return ForEachName.delete(context, arguments, name -> ApiPath.of(noun + "s", name));
   }
 }

@@ -234,8 +234,7 @@ public final class BackupCommands {
     } catch (NoSuchFileException e) {
       throw new UserError(Exit.NOT_FOUND, "there is no file " + file, "");
     } catch (IOException e) {
-      throw new UserError(
-          Exit.FAILED, "cannot read %s: %s".formatted(file, FileTrouble.reason(e)), "");
+      throw UserError.unreadable(file, e, "");
     }
   }
 }

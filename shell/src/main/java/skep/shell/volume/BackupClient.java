@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
@@ -26,12 +25,12 @@ import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
 import skep.shell.kit.UserError;
 import skep.view.SafeText;
 
 /// The API calls and transfers about the backups of one volume, which need not exist.
 record BackupClient(CommandContext context, String volume) {
-  private static final int NOT_FOUND = 404;
 
   BackupClient {
     if (!volume.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}")) {
@@ -45,17 +44,9 @@ record BackupClient(CommandContext context, String volume) {
   }
 
   VolumeBackup stored() {
-    try {
-      return context.get(VolumeBackup.class, ApiPath.of("skep", "volume-backups", volume));
-    } catch (ApiException e) {
-      if (e.status() == NOT_FOUND) {
-        throw new UserError(
-            Exit.FAILED,
-            "the swarm's version of skep does not back up volumes",
-            "upgrade it with `skep bootstrap apply`");
-      }
-      throw e;
-    }
+    return NewerManagers.requireRoute(
+        "the swarm's version of skep does not back up volumes",
+        () -> context.get(VolumeBackup.class, ApiPath.of("skep", "volume-backups", volume)));
   }
 
   Optional<VolumeInfo> info() {

@@ -4,13 +4,13 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.io.IOUtils;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
@@ -58,10 +58,10 @@ record BackupDownload(CommandContext context, String target) {
       var out = Channels.newOutputStream(channel);
       if (isArchive && (target.endsWith(".gz") || target.endsWith(".tgz"))) {
         var compressed = new GZIPOutputStream(out, BUFFER_BYTES);
-        copy(source.open(), compressed);
+        IOUtils.copy(source.open(), compressed, BUFFER_BYTES);
         compressed.finish();
       } else {
-        copy(source.open(), out);
+        IOUtils.copy(source.open(), out, BUFFER_BYTES);
       }
       channel.force(true);
       Files.move(partial, file);
@@ -78,13 +78,6 @@ record BackupDownload(CommandContext context, String target) {
     } catch (IOException e) {
       throw new UserError(
           Exit.FAILED, "cannot write %s: %s".formatted(target, FileTrouble.reason(e)), "");
-    }
-  }
-
-  private static void copy(InputStream in, OutputStream out) throws IOException {
-    var buffer = new byte[BUFFER_BYTES];
-    for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-      out.write(buffer, 0, count);
     }
   }
 

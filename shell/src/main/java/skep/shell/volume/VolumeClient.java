@@ -14,7 +14,7 @@ import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopySize;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
 import skep.shell.kit.UserError;
 import skep.view.NodeData;
 import skep.view.SafeText;
@@ -41,17 +41,9 @@ public record VolumeClient(CommandContext context) {
 
   /// An older daemon answers 404, which must not read as "no such volume".
   void requireMoves() {
-    try {
-      context.api().get(ApiPath.of("skep", "volume-moves"));
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      throw new UserError(
-          Exit.FAILED,
-          "the swarm's version of skep cannot copy volumes",
-          "upgrade it with `skep bootstrap apply`");
-    }
+    NewerManagers.requireRoute(
+        "the swarm's version of skep cannot copy volumes",
+        () -> context.api().get(ApiPath.of("skep", "volume-moves")));
   }
 
   VolumeInfo getWithSizes(String name) {
@@ -148,11 +140,6 @@ public record VolumeClient(CommandContext context) {
       // They come after a command's result, and must not turn that into a failure.
       return List.of();
     }
-  }
-
-  /// Of all services: tasks that have left the data of their bind mounts.
-  public List<DataWarning> recentWarnings() {
-    return listIfFound(DataWarning.class, ApiPath.of("skep", "data-warnings"));
   }
 
   /// Prints each line as a warning.

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.VolumeChanges.HomeChoice;
 import skep.client.VolumeChanges.VolumeCreation;
@@ -27,6 +26,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
@@ -137,17 +137,9 @@ public final class VolumeCommands {
   /// An older daemon answers 404, which must not read as "no such volume".
   private static Command.Handler supported(Command.Handler handler) {
     return (context, arguments) -> {
-      try {
-        context.api().get(ApiPath.of("skep", "volume-homes"));
-      } catch (ApiException e) {
-        if (e.status() == 404) {
-          throw new UserError(
-              Exit.FAILED,
-              "the swarm's version of skep does not manage volumes",
-              "upgrade it with `skep bootstrap apply`");
-        }
-        throw e;
-      }
+      NewerManagers.requireRoute(
+          "the swarm's version of skep does not manage volumes",
+          () -> context.api().get(ApiPath.of("skep", "volume-homes")));
       return handler.run(context, arguments);
     };
   }

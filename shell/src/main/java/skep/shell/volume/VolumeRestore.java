@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.input.CloseShieldInputStream;
 import skep.backup.VolumeArchive;
 import skep.client.ApiException;
@@ -150,10 +151,7 @@ final class VolumeRestore {
   }
 
   private static void upload(InputStream in, TransferStream stream) throws IOException {
-    var buffer = new byte[BUFFER_BYTES];
-    for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-      stream.out().write(buffer, 0, count);
-    }
+    IOUtils.copy(in, stream.out(), BUFFER_BYTES);
     stream.out().close();
   }
 

@@ -25,8 +25,7 @@ final class AddressChecks {
     }
     var wanted = inventory.network().pool();
     reports.stream()
-        .flatMap(report -> report.facts().stream())
-        .flatMap(facts -> facts.skep().membership().stream())
+        .flatMap(report -> report.membership().stream())
         .map(SwarmMembership::pool)
         .filter(actual -> !actual.ranges().isEmpty() && !wanted.orElse(actual).equals(actual))
         .findFirst()

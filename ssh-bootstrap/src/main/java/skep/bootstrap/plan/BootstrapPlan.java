@@ -91,7 +91,7 @@ public record BootstrapPlan(List<Stage> stages) {
   private static List<BootstrapStep> rolled(List<BootstrapStep> steps, List<HostReport> sights) {
     var managers =
         sights.stream()
-            .filter(sight -> member(sight).filter(SwarmMembership::isManager).isPresent())
+            .filter(sight -> sight.member().filter(SwarmMembership::isManager).isPresent())
             .map(HostReport::name)
             .toList();
     var sorted = new ArrayList<BootstrapStep>();
@@ -100,19 +100,12 @@ public record BootstrapPlan(List<Stage> stages) {
     return sorted;
   }
 
-  private static Optional<SwarmMembership> member(HostReport sight) {
-    return sight
-        .facts()
-        .flatMap(facts -> facts.skep().membership())
-        .filter(SwarmMembership::isMember);
-  }
-
   private static void membership(Inventory inventory, List<HostReport> sights, List<Stage> stages) {
     var seed = new ArrayList<BootstrapStep>();
     var managers = new ArrayList<BootstrapStep>();
     var workers = new ArrayList<BootstrapStep>();
     var labels = new ArrayList<BootstrapStep>();
-    boolean isFounded = sights.stream().anyMatch(sight -> member(sight).isPresent());
+    boolean isFounded = sights.stream().anyMatch(sight -> sight.member().isPresent());
     for (var sight : sights) {
       var facts = sight.facts();
       if (facts.isEmpty()) {
@@ -121,7 +114,7 @@ public record BootstrapPlan(List<Stage> stages) {
       var entry = sight.entry();
       var network = inventory.network();
       var address = Addressing.of(entry, facts.get(), network);
-      var member = member(sight);
+      var member = sight.member();
       boolean isManager = entry.role() == Role.MANAGER;
       if (member.isEmpty() && isManager && !isFounded) {
         isFounded = true;

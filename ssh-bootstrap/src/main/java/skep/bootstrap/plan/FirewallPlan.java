@@ -261,15 +261,11 @@ public record FirewallPlan(
   }
 
   private static boolean isMember(HostReport host) {
-    return membership(host).filter(SwarmMembership::isMember).isPresent();
+    return host.membership().filter(SwarmMembership::isMember).isPresent();
   }
 
   private static boolean isManager(HostReport host) {
-    return membership(host).filter(SwarmMembership::isManager).isPresent();
-  }
-
-  private static Optional<SwarmMembership> membership(HostReport host) {
-    return host.facts().flatMap(facts -> facts.skep().membership());
+    return host.membership().filter(SwarmMembership::isManager).isPresent();
   }
 
   private static String fact(HostReport host, String name) {

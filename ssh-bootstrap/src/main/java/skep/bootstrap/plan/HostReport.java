@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
+import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.HostEntry;
 
 /// A host of the inventory with everything that was found out about it.
@@ -37,6 +38,16 @@ public record HostReport(
 
   public String name() {
     return entry.name();
+  }
+
+  /// What its daemon reports about swarm membership, even if that is `inactive`.
+  public Optional<SwarmMembership> membership() {
+    return facts.flatMap(known -> known.skep().membership());
+  }
+
+  /// Empty unless the host is known to be in a swarm.
+  public Optional<SwarmMembership> member() {
+    return membership().filter(SwarmMembership::isMember);
   }
 
   /// Whether the host does not answer at all. A host that refuses the login or lacks something is

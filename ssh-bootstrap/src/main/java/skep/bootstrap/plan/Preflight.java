@@ -99,7 +99,7 @@ public final class Preflight {
     var swarms = new LinkedHashSet<String>();
     var hostnames = new TreeMap<String, String>();
     for (var sight : sights) {
-      sight.facts().flatMap(facts -> facts.skep().membership()).ifPresent(m -> swarm(m, swarms));
+      sight.membership().ifPresent(m -> swarm(m, swarms));
       sight
           .facts()
           .map(facts -> facts.platform().hostname())
@@ -169,8 +169,7 @@ public final class Preflight {
     }
     boolean isFounded =
         sights.stream()
-            .flatMap(sight -> sight.facts().stream())
-            .flatMap(facts -> facts.skep().membership().stream())
+            .flatMap(sight -> sight.membership().stream())
             .anyMatch(SwarmMembership::isMember);
     long managers = inventory.managers().size();
     long answering =
@@ -441,9 +440,7 @@ public final class Preflight {
 
   /// Number of managers that may fail.
   public static int tolerance(Inventory inventory) {
-    return (inventory.hosts().stream().filter(host -> host.role() == Role.MANAGER).toList().size()
-            - 1)
-        / 2;
+    return (inventory.managers().size() - 1) / 2;
   }
 
   /// A problem of a host, or a note about it.

@@ -9,7 +9,6 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Journal of a run, one line of JSON per step: a local file, and the same lines on each host. Only
@@ -67,13 +66,5 @@ public final class Journal {
                         match.group(4),
                         match.group(5))));
     return entries;
-  }
-
-  /// The last state of a step in a host's journal.
-  public static Optional<String> state(List<Entry> entries, String step) {
-    return entries.reversed().stream()
-        .filter(entry -> entry.step().equals(step))
-        .map(Entry::state)
-        .findFirst();
   }
 }

@@ -58,10 +58,6 @@ public interface SwarmAdmin {
       unready = List.copyOf(unready);
     }
 
-    public boolean isWhole() {
-      return isWholeBut(0);
-    }
-
     /// @param away how many nodes may be missing
     public boolean isWholeBut(int away) {
       return isWritable

@@ -89,9 +89,4 @@ public record SshTarget(
   public String display() {
     return user + "@" + address + (port == 22 ? "" : ":" + port);
   }
-
-  public SshTarget trusted(Trust trust) {
-    return new SshTarget(
-        word, address, port, user, identities, isOnlyThose, agent, jumps, keyFiles, trust, client);
-  }
 }

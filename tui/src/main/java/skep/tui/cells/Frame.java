@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import skep.tui.cells.Area.Size;
 import skep.view.DisplayWidth;
 
@@ -84,6 +85,21 @@ public final class Frame {
   /// Changes the style of a cell that was drawn.
   public void restyle(int x, int y, Style style) {
     styles[cell(x, y)] = style;
+  }
+
+  /// Marks the matches in a text that was drawn from column `x`, up to before column `right`.
+  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
+  public void highlight(int x, int y, int right, String text, Optional<Pattern> wanted) {
+    if (wanted.isEmpty()) {
+      return;
+    }
+    var matcher = wanted.get().matcher(text);
+    while (matcher.find() && matcher.end() > matcher.start()) {
+      int from = x + DisplayWidth.of(text.substring(0, matcher.start()));
+      for (int i = 0; i < DisplayWidth.of(matcher.group()) && from + i < right; i++) {
+        restyle(from + i, y, Style.MATCH);
+      }
+    }
   }
 
   /// A line from column `from` to column `to`, both included.

@@ -8,11 +8,19 @@ import java.util.Optional;
 /// behind [Do#ACTIONS] and [Do#COMMAND], and asks.
 public sealed interface Action {
 
+  record Label(String word, String help) {}
+
+  Label label();
+
   /// Its name in the keymap file.
-  String word();
+  default String word() {
+    return label().word();
+  }
 
   /// What it does, for people.
-  String help();
+  default String help() {
+    return label().help();
+  }
 
   /// All of them, in the order in which help lists them.
   static List<Action> all() {
@@ -44,22 +52,15 @@ public sealed interface Action {
     PANE("next-pane", "next pane"),
     PANE_BACK("previous-pane", "previous pane");
 
-    private final String word;
-    private final String help;
+    private final Label label;
 
     Move(String word, String help) {
-      this.word = word;
-      this.help = help;
+      label = new Label(word, help);
     }
 
     @Override
-    public String word() {
-      return word;
-    }
-
-    @Override
-    public String help() {
-      return help;
+    public Label label() {
+      return label;
     }
   }
 
@@ -82,22 +83,15 @@ public sealed interface Action {
     VIEW_9("map", "node map"),
     VIEWS("views", "all views: volumes, images, jobs, history ...");
 
-    private final String word;
-    private final String help;
+    private final Label label;
 
     Go(String word, String help) {
-      this.word = word;
-      this.help = help;
+      label = new Label(word, help);
     }
 
     @Override
-    public String word() {
-      return word;
-    }
-
-    @Override
-    public String help() {
-      return help;
+    public Label label() {
+      return label;
     }
   }
 
@@ -111,22 +105,15 @@ public sealed interface Action {
     SERVICE_LOGS("service-logs", "logs of the whole service"),
     SHELL("shell", "shell in a task");
 
-    private final String word;
-    private final String help;
+    private final Label label;
 
     Inspect(String word, String help) {
-      this.word = word;
-      this.help = help;
+      label = new Label(word, help);
     }
 
     @Override
-    public String word() {
-      return word;
-    }
-
-    @Override
-    public String help() {
-      return help;
+    public Label label() {
+      return label;
     }
   }
 
@@ -147,22 +134,15 @@ public sealed interface Action {
     WRAP("wrap", "wrap long lines"),
     SAVE("save", "save the text to a file");
 
-    private final String word;
-    private final String help;
+    private final Label label;
 
     ListAct(String word, String help) {
-      this.word = word;
-      this.help = help;
+      label = new Label(word, help);
     }
 
     @Override
-    public String word() {
-      return word;
-    }
-
-    @Override
-    public String help() {
-      return help;
+    public Label label() {
+      return label;
     }
   }
 
@@ -187,22 +167,15 @@ public sealed interface Action {
     QUIT("quit", "leave the view, then the dashboard (asks)"),
     INTERRUPT("interrupt", "twice: leave the dashboard");
 
-    private final String word;
-    private final String help;
+    private final Label label;
 
     Do(String word, String help) {
-      this.word = word;
-      this.help = help;
+      label = new Label(word, help);
     }
 
     @Override
-    public String word() {
-      return word;
-    }
-
-    @Override
-    public String help() {
-      return help;
+    public Label label() {
+      return label;
     }
   }
 }

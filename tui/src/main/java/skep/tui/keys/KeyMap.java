@@ -46,22 +46,6 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     return keys(action).stream().map(Key::name).collect(Collectors.joining(" "));
   }
 
-  /// The same with an action's keys replaced.
-  ///
-  /// @throws IllegalArgumentException when a key does something else already
-  public KeyMap with(Action action, List<Key> keys) {
-    var changed = new TreeMap<>(actions);
-    changed.values().removeIf(action::equals);
-    for (var key : keys) {
-      var bound = Optional.ofNullable(changed.put(key, action));
-      if (bound.filter(other -> other != action).isPresent()) {
-        throw new IllegalArgumentException(
-            "%s is bound twice: to %s and to %s".formatted(key, bound.get().word(), action.word()));
-      }
-    }
-    return new KeyMap(changed);
-  }
-
   private static KeyMap defaults() {
     var map = new TreeMap<Key, Action>();
     bind(map, Action.Move.UP, "k Up Ctrl-P");

@@ -142,7 +142,7 @@ public final class IngressTables {
     };
   }
 
-  private static String rate(double perSecond) {
+  static String rate(double perSecond) {
     return String.format(Locale.ROOT, "%.1f", perSecond);
   }
 }

@@ -3,7 +3,6 @@ package skep.tui.lists;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import skep.client.RouteInfo;
 import skep.model.Certificate;
@@ -33,7 +32,7 @@ public final class RouteTables {
                 "REQ/S",
                 6,
                 0,
-                (RouteInfo route) -> Cell.of(rate(route.requestsPerSecond())),
+                (RouteInfo route) -> Cell.of(IngressTables.rate(route.requestsPerSecond())),
                 RouteInfo::requestsPerSecond),
             Column.number(
                 "ERR/S", 5, 0, RouteTables::errors, (RouteInfo route) -> route.errorsPerSecond()),
@@ -68,7 +67,8 @@ public final class RouteTables {
 
   private static Cell errors(RouteInfo route) {
     return new Cell(
-        rate(route.errorsPerSecond()), route.errorsPerSecond() > 0 ? Style.BAD : Style.PLAIN);
+        IngressTables.rate(route.errorsPerSecond()),
+        route.errorsPerSecond() > 0 ? Style.BAD : Style.PLAIN);
   }
 
   /// `61 days`, or what is wrong; nothing for plain HTTP.
@@ -125,9 +125,5 @@ public final class RouteTables {
             route.refusesClients() || route.state().equals(RouteInfo.FAILING)
                 ? Style.BAD
                 : Style.WARN);
-  }
-
-  private static String rate(double perSecond) {
-    return String.format(Locale.ROOT, "%.1f", perSecond);
   }
 }

@@ -38,11 +38,11 @@ final class CommandPrompt {
   static DashStep pressed(DashModel model, Popup.Command prompt, Key key) {
     return switch (key.name()) {
       case "Enter" -> submitted(model, prompt.line().text().strip());
-      case "Esc" -> DashStep.of(model.with(Popup.NONE));
+      case "Esc" -> DashStep.of(model.withPopup(Popup.NONE));
       case "Up", "Ctrl-P" ->
-          DashStep.of(model.with(recalled(model, prompt, prompt.recalled() + 1)));
+          DashStep.of(model.withPopup(recalled(model, prompt, prompt.recalled() + 1)));
       case "Down", "Ctrl-N" ->
-          DashStep.of(model.with(recalled(model, prompt, prompt.recalled() - 1)));
+          DashStep.of(model.withPopup(recalled(model, prompt, prompt.recalled() - 1)));
       case "Tab" -> tab(model, prompt, 1);
       case "Shift-Tab" -> tab(model, prompt, -1);
       default -> edited(model, prompt, key);
@@ -55,7 +55,7 @@ final class CommandPrompt {
       return model;
     }
     if (candidates.isEmpty()) {
-      return model.with(new Popup.Command(prompt.line(), candidates, -1, prompt.recalled()));
+      return model.withPopup(new Popup.Command(prompt.line(), candidates, -1, prompt.recalled()));
     }
     var common = common(candidates);
     var word = word(line);
@@ -66,14 +66,15 @@ final class CommandPrompt {
                 ? replaced(prompt.line(), word, common)
                 : prompt.line();
     var left = candidates.size() == 1 ? List.<Popup.Candidate>of() : candidates;
-    return model.with(new Popup.Command(completed, left, -1, prompt.recalled()));
+    return model.withPopup(new Popup.Command(completed, left, -1, prompt.recalled()));
   }
 
   private static DashStep edited(DashModel model, Popup.Command prompt, Key key) {
     if (key.equals(Key.BACKSPACE) && prompt.line().text().isEmpty()) {
-      return DashStep.of(model.with(Popup.NONE));
+      return DashStep.of(model.withPopup(Popup.NONE));
     }
-    return DashStep.of(model.with(new Popup.Command(prompt.line().typed(key), List.of(), -1, -1)));
+    return DashStep.of(
+        model.withPopup(new Popup.Command(prompt.line().typed(key), List.of(), -1, -1)));
   }
 
   private static DashStep tab(DashModel model, Popup.Command prompt, int step) {
@@ -83,7 +84,7 @@ final class CommandPrompt {
     int next = Math.floorMod(prompt.chosen() + step, prompt.candidates().size());
     var line = replaced(prompt.line(), word(head(prompt)), prompt.candidates().get(next).text());
     return DashStep.of(
-        model.with(new Popup.Command(line, prompt.candidates(), next, prompt.recalled())));
+        model.withPopup(new Popup.Command(line, prompt.candidates(), next, prompt.recalled())));
   }
 
   private static Popup recalled(DashModel model, Popup.Command prompt, int index) {
@@ -99,7 +100,7 @@ final class CommandPrompt {
   }
 
   private static DashStep submitted(DashModel model, String typed) {
-    var closed = model.with(Popup.NONE);
+    var closed = model.withPopup(Popup.NONE);
     var line = withoutOwnName(typed);
     if (line.isEmpty()) {
       return DashStep.of(closed);
@@ -109,7 +110,7 @@ final class CommandPrompt {
     }
     var view = View.named(line);
     if (view.isPresent()) {
-      return DashStep.of(closed.with(closed.trail().to(view.get())));
+      return DashStep.of(closed.withTrail(closed.trail().to(view.get())));
     }
     if (model.settings().isReadOnly() && !isRead(line)) {
       return DashStep.of(closed.saying("read-only: `%s` was not run".formatted(line), Style.BAD));

@@ -1,5 +1,6 @@
 package skep.tui.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import skep.watch.SwarmView;
 /// @param logs the logs that are open
 /// @param lastWords of failed tasks, by their ids; empty: not known yet, or none
 /// @param history command lines typed, newest last
+@RecordBuilder
 public record DashModel(
     SwarmView swarm,
     Optional<SwarmView> held,
@@ -35,7 +37,8 @@ public record DashModel(
     KeyMap keys,
     Size size,
     Instant now,
-    Fetched fetched) {
+    Fetched fetched)
+    implements DashModelBuilder.With {
   private static final int HISTORY_KEPT = 500;
 
   /// The line that says what was done last.
@@ -146,98 +149,27 @@ public record DashModel(
     return trail.here();
   }
 
-  public DashModel with(SwarmView swarm) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
-  }
-
-  public DashModel with(Trail trail) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
-  }
-
   public DashModel with(Place place) {
-    return with(trail.with(place));
-  }
-
-  public DashModel with(Popup popup) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
-  }
-
-  public DashModel with(Echo echo) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
-  }
-
-  public DashModel with(LogBook logs) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
-  }
-
-  public DashModel with(SortedMap<String, String> lastWords) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
-  }
-
-  public DashModel with(Settings settings) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
-  }
-
-  public DashModel with(Size size) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
-  }
-
-  public DashModel with(Fetched fetched) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
+    return withTrail(trail.with(place));
   }
 
   public DashModel at(Instant now) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, history, keys, size, now,
-        fetched);
+    return withNow(now);
   }
 
   /// Says something in the last line but one.
   public DashModel saying(String text, Style style) {
-    return with(echo.saying(text, style));
+    return withEcho(echo.saying(text, style));
   }
 
   /// Pauses or resumes the screen.
   public DashModel paused() {
-    return new DashModel(
-        swarm,
-        held.isPresent() ? Optional.empty() : Optional.of(swarm),
-        trail,
-        popup,
-        echo,
-        logs,
-        lastWords,
-        settings,
-        history,
-        keys,
-        size,
-        now,
-        fetched);
+    return withHeld(held.isPresent() ? Optional.empty() : Optional.of(swarm));
   }
 
   /// With lines typed in earlier sessions.
   public DashModel remembering(List<String> lines) {
-    return new DashModel(
-        swarm, held, trail, popup, echo, logs, lastWords, settings, lines, keys, size, now,
-        fetched);
+    return withHistory(lines);
   }
 
   /// With one more line typed.

@@ -42,16 +42,16 @@ public final class DashUpdate {
           Key.parse(key).map(known -> pressed(model, known)).orElse(DashStep.of(model));
       case DashEvent.Clicked(ClickTarget.ListRow row) -> DashStep.of(clicked(model, row));
       case DashEvent.Scrolled(var isDown) -> scrolled(model, isDown ? Key.DOWN : Key.UP);
-      case DashEvent.Resized(var size) -> DashStep.of(model.with(size), new DashCall.Redraw());
+      case DashEvent.Resized(var size) -> DashStep.of(model.withSize(size), new DashCall.Redraw());
       case DashEvent.Ticked(var now) -> DashStep.of(model.at(now));
       case DashEvent.SwarmChanged(var swarm) ->
-          withRedraw(model, withAlert(model, withLastWords(model.with(swarm))));
+          withRedraw(model, withAlert(model, withLastWords(model.withSwarm(swarm))));
       case DashEvent.LastWords(var task, var text) -> DashStep.of(withTaskLog(model, task, text));
       case DashEvent.Explained(var about, var lines) -> DashStep.of(explained(model, about, lines));
       case DashEvent.Logged(var about, var entries) ->
-          DashStep.of(isOpen(model, about) ? model.with(model.logs().with(entries)) : model);
+          DashStep.of(isOpen(model, about) ? model.withLogs(model.logs().with(entries)) : model);
       case DashEvent.LogsEnded(var about, var why) ->
-          DashStep.of(isOpen(model, about) ? model.with(model.logs().saying(why)) : model);
+          DashStep.of(isOpen(model, about) ? model.withLogs(model.logs().saying(why)) : model);
       case DashEvent.Polled(var fetched) -> DashStep.of(polled(model, fetched));
       case DashEvent.Ran ran -> DashStep.of(ran(model, ran));
       case DashEvent.Completed(var line, var candidates) ->
@@ -64,7 +64,7 @@ public final class DashUpdate {
   private static DashModel noticed(DashModel model, String text) {
     return model.echo().running() > 0 || model.settings().demo() == DemoMode.NONE
         ? model.saying(text, Style.WARN)
-        : model.with(DashModel.Echo.NOTHING).saying(text, Style.WARN);
+        : model.withEcho(DashModel.Echo.NOTHING).saying(text, Style.WARN);
   }
 
   /// The manager that answers, or the failed attempt to reach one.
@@ -105,7 +105,7 @@ public final class DashUpdate {
         calls.add(new DashCall.ReadLastWords(task));
       }
     }
-    return new DashStep(model.with(words), calls);
+    return new DashStep(model.withLastWords(words), calls);
   }
 
   /// Alerts the user to the last thing that failed or finished, except when the swarm is first
@@ -132,7 +132,7 @@ public final class DashUpdate {
     }
     var words = new TreeMap<>(model.lastWords());
     words.put(task, text);
-    return model.with(words);
+    return model.withLastWords(words);
   }
 
   private static DashModel explained(DashModel model, Ref about, List<String> lines) {
@@ -150,7 +150,8 @@ public final class DashUpdate {
     calls.add(new DashCall.Poll(request));
     // An earlier rehearsal must not pass for the present one.
     boolean isOutdated = step.model().fetched().rehearsal().isPresent();
-    return new DashStep(isOutdated ? step.model().with(Fetched.NOTHING) : step.model(), calls);
+    return new DashStep(
+        isOutdated ? step.model().withFetched(Fetched.NOTHING) : step.model(), calls);
   }
 
   /// That of the open dialog, or else of the view.
@@ -167,7 +168,7 @@ public final class DashUpdate {
         model.held().isPresent() && fetched.request().equals(model.fetched().request());
     return isHeld || !fetched.request().equals(request(model))
         ? model
-        : model.with(model.fetched().then(fetched));
+        : model.withFetched(model.fetched().then(fetched));
   }
 
   /// A service's page shows its log, unless that means following very many tasks.
@@ -191,7 +192,7 @@ public final class DashUpdate {
     var calls = new ArrayList<>(step.calls());
     calls.add(wanted.<DashCall>map(DashCall.OpenLogs::new).orElseGet(DashCall.CloseLogs::new));
     var book = wanted.map(LogBook::of).orElse(LogBook.CLOSED);
-    return new DashStep(step.model().with(book), calls);
+    return new DashStep(step.model().withLogs(book), calls);
   }
 
   /// Puts the cursor on a row; a click on the cursor's own row opens it. What lies over the view is
@@ -229,7 +230,7 @@ public final class DashUpdate {
     if (isInterrupt) {
       return interrupted(model);
     }
-    var calm = model.with(model.settings().leaving(false)).with(model.echo().ignored());
+    var calm = model.withSettings(model.settings().leaving(false)).withEcho(model.echo().ignored());
     return switch (calm.popup()) {
       case Popup.None _ -> Keys.pressed(calm, key);
       case Popup.Command prompt -> CommandPrompt.pressed(calm, prompt, key);
@@ -252,8 +253,8 @@ public final class DashUpdate {
     }
     return DashStep.of(
         model
-            .with(Popup.NONE)
-            .with(model.settings().leaving(true))
+            .withPopup(Popup.NONE)
+            .withSettings(model.settings().leaving(true))
             .saying("once more to leave the dashboard", Style.WARN));
   }
 
@@ -276,7 +277,7 @@ public final class DashUpdate {
       remembered = remembered.remembering(line);
     }
     return new DashStep(
-        remembered.with(Popup.NONE).with(echo),
+        remembered.withPopup(Popup.NONE).withEcho(echo),
         lines.stream().<DashCall>map(DashCall.Run::new).toList());
   }
 
@@ -298,7 +299,7 @@ public final class DashUpdate {
             Math.max(0, echo.running() - 1),
             output,
             Instant.EPOCH);
-    var after = model.with(done);
+    var after = model.withEcho(done);
     boolean isAwaited =
         model.popup() instanceof Popup.None && model.now().isBefore(echo.awaitedUntil());
     return isAwaited && !output.lines().isEmpty() ? opened(after) : after;
@@ -309,7 +310,7 @@ public final class DashUpdate {
     var output = model.echo().output();
     return output.lines().isEmpty()
         ? model.saying("no command has printed more than this line", Style.DIM)
-        : model.with(model.trail().down(Place.of(View.OUTPUT, output)));
+        : model.withTrail(model.trail().down(Place.of(View.OUTPUT, output)));
   }
 
   /// Whether changes can be made from here now; used to grey out what cannot.

@@ -29,7 +29,7 @@ final class Keys {
     }
     var way = way(model, key);
     if (way.isPresent()) {
-      return DashStep.of(model.with(new Popup.Confirm(way.get().proposal(), EditLine.EMPTY)));
+      return DashStep.of(model.withPopup(new Popup.Confirm(way.get().proposal(), EditLine.EMPTY)));
     }
     var sorted = sortLetter(model, key);
     if (sorted.isPresent()) {
@@ -53,19 +53,19 @@ final class Keys {
     return switch (action) {
       case OPEN -> Navigation.open(model);
       case BACK -> back(model);
-      case HISTORY_BACK -> model.with(trail.back());
-      case HISTORY_FORWARD -> model.with(trail.forward());
-      case LAST_VIEW -> model.with(trail.last());
-      case VIEW_1 -> model.with(trail.to(View.OVERVIEW));
-      case VIEW_2 -> model.with(trail.to(View.NODES));
-      case VIEW_3 -> model.with(trail.to(View.SERVICES));
-      case VIEW_4 -> model.with(trail.to(View.TASKS));
-      case VIEW_5 -> model.with(trail.to(View.INGRESS));
-      case VIEW_6 -> model.with(trail.to(View.EVENTS));
-      case VIEW_7 -> model.with(trail.to(View.MANAGERS));
-      case VIEW_8 -> model.with(trail.to(View.OPERATIONS));
-      case VIEW_9 -> model.with(trail.to(View.MAP));
-      case VIEWS -> model.with(trail.to(View.VIEWS));
+      case HISTORY_BACK -> model.withTrail(trail.back());
+      case HISTORY_FORWARD -> model.withTrail(trail.forward());
+      case LAST_VIEW -> model.withTrail(trail.last());
+      case VIEW_1 -> model.withTrail(trail.to(View.OVERVIEW));
+      case VIEW_2 -> model.withTrail(trail.to(View.NODES));
+      case VIEW_3 -> model.withTrail(trail.to(View.SERVICES));
+      case VIEW_4 -> model.withTrail(trail.to(View.TASKS));
+      case VIEW_5 -> model.withTrail(trail.to(View.INGRESS));
+      case VIEW_6 -> model.withTrail(trail.to(View.EVENTS));
+      case VIEW_7 -> model.withTrail(trail.to(View.MANAGERS));
+      case VIEW_8 -> model.withTrail(trail.to(View.OPERATIONS));
+      case VIEW_9 -> model.withTrail(trail.to(View.MAP));
+      case VIEWS -> model.withTrail(trail.to(View.VIEWS));
     };
   }
 
@@ -79,7 +79,7 @@ final class Keys {
     if (!list.filter().isAll()) {
       return model.with(here.with(list.with(Filter.ALL)));
     }
-    return here.isZoomed() ? model.with(here.zoomed()) : model.with(model.trail().up());
+    return here.isZoomed() ? model.with(here.zoomed()) : model.withTrail(model.trail().up());
   }
 
   private static DashStep list(DashModel model, Action.ListAct action) {
@@ -87,7 +87,8 @@ final class Keys {
     return switch (action) {
       case FILTER ->
           DashStep.of(
-              model.with(new Popup.FilterPrompt(EditLine.of(here.list().filter().text()), "")));
+              model.withPopup(
+                  new Popup.FilterPrompt(EditLine.of(here.list().filter().text()), "")));
       case TROUBLES -> DashStep.of(troubles(model));
       case SORT -> DashStep.of(sortMenu(model));
       case MARK -> DashStep.of(marked(model));
@@ -96,15 +97,16 @@ final class Keys {
       case ZOOM -> DashStep.of(model.with(here.zoomed()));
       case SPLIT -> DashStep.of(model.with(here.split()));
       case TIME ->
-          DashStep.of(model.with(model.settings().absolute(!model.settings().isAbsolute())));
+          DashStep.of(
+              model.withSettings(model.settings().absolute(!model.settings().isAbsolute())));
       case NEXT_MATCH -> DashStep.of(Movement.toMatch(model, 1));
       case PREVIOUS_MATCH -> DashStep.of(Movement.toMatch(model, -1));
       case FOLLOW ->
           DashStep.of(
               here.pane() == Pane.LOGS
-                  ? model.with(model.logs().following(!model.logs().isFollowing()))
+                  ? model.withLogs(model.logs().following(!model.logs().isFollowing()))
                   : Movement.moved(model, Action.Move.TOP));
-      case WRAP -> DashStep.of(model.with(model.logs().wrapped()));
+      case WRAP -> DashStep.of(model.withLogs(model.logs().wrapped()));
       case SAVE -> Navigation.save(model);
     };
   }
@@ -113,11 +115,11 @@ final class Keys {
     var settings = model.settings();
     return switch (action) {
       case ACTIONS -> DashStep.of(actions(model));
-      case SEARCH_LOGS -> DashStep.of(model.with(new Popup.SearchPrompt(EditLine.EMPTY, "")));
+      case SEARCH_LOGS -> DashStep.of(model.withPopup(new Popup.SearchPrompt(EditLine.EMPTY, "")));
       case ROLL_BACK -> DashStep.of(rollBack(model));
       case RESTART -> DashStep.of(restart(model));
       case EDIT -> edit(model);
-      case COMMAND -> DashStep.of(model.with(Popup.Command.of("")));
+      case COMMAND -> DashStep.of(model.withPopup(Popup.Command.of("")));
       case COPY_COMMAND ->
           model.echo().command().isEmpty()
               ? DashStep.of(model.saying("no command was run yet", Style.DIM))
@@ -129,21 +131,22 @@ final class Keys {
       case PAUSE -> DashStep.of(model.paused());
       case READ_ONLY ->
           settings.isReadOnly()
-              ? DashStep.of(model.with(new Popup.Unlock()))
-              : DashStep.of(model.with(settings.readOnly(true)).saying("read-only", Style.WARN));
-      case HELP -> DashStep.of(model.with(new Popup.Help(0)));
+              ? DashStep.of(model.withPopup(new Popup.Unlock()))
+              : DashStep.of(
+                  model.withSettings(settings.readOnly(true)).saying("read-only", Style.WARN));
+      case HELP -> DashStep.of(model.withPopup(new Popup.Help(0)));
       case MOUSE ->
           DashStep.of(
               model
-                  .with(settings.mouse(!settings.isMouse()))
+                  .withSettings(settings.mouse(!settings.isMouse()))
                   .saying(settings.isMouse() ? "mouse off" : "mouse on", Style.DIM),
               new DashCall.Mouse(!settings.isMouse()));
       case REDRAW -> DashStep.of(model, new DashCall.Redraw());
       case SUSPEND -> DashStep.of(model, new DashCall.Suspend());
       case QUIT ->
           model.trail().isTop()
-              ? DashStep.of(model.with(new Popup.Leave()))
-              : DashStep.of(model.with(model.trail().up()));
+              ? DashStep.of(model.withPopup(new Popup.Leave()))
+              : DashStep.of(model.withTrail(model.trail().up()));
       case INTERRUPT -> DashStep.of(model);
     };
   }
@@ -164,7 +167,7 @@ final class Keys {
     }
     var proposals = new ProposedActions(sight);
     var names = String.join(" ", proposals.names(able));
-    return model.with(
+    return model.withPopup(
         new Popup.Menu(names, able, proposals.items(able, model.settings().isReadOnly()), 0));
   }
 
@@ -197,7 +200,7 @@ final class Keys {
     var targets = List.of(service.get());
     var refusal = proposals.refusal(Verb.ROLL_BACK, targets, model.settings().isReadOnly());
     return refusal.isEmpty()
-        ? model.with(
+        ? model.withPopup(
             new Popup.Confirm(proposals.proposal(Verb.ROLL_BACK, targets, ""), EditLine.EMPTY))
         : model.saying("not now: " + refusal, Style.BAD);
   }
@@ -230,7 +233,7 @@ final class Keys {
             .flatMap(ref -> sight.health().task(ref.id()))
             .map(ProposedActions::restarted)
             .orElseGet(() -> proposals.proposal(Verb.RESTART, targets, ""));
-    return model.with(new Popup.Confirm(proposal, EditLine.EMPTY));
+    return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
   }
 
   /// The editor takes the terminal; the command asks before it changes anything.
@@ -285,7 +288,7 @@ final class Keys {
 
   private static DashModel sortMenu(DashModel model) {
     var columns = titles(Panes.table(model.sight(), model.here()));
-    return columns.isEmpty() ? model : model.with(new Popup.SortMenu(columns, 0));
+    return columns.isEmpty() ? model : model.withPopup(new Popup.SortMenu(columns, 0));
   }
 
   private static List<String> titles(Table<?> table) {
@@ -333,7 +336,7 @@ final class Keys {
       var sight = model.sight();
       return Panes.chosen(sight, model.here())
           .flatMap(ref -> place(sight, ref))
-          .map(place -> model.with(model.trail().down(place)))
+          .map(place -> model.withTrail(model.trail().down(place)))
           .orElse(model);
     }
 
@@ -345,11 +348,12 @@ final class Keys {
       }
       var ref = target(sight, chosen.get());
       return switch (action) {
-        case DESCRIBE -> DashStep.of(model.with(model.trail().down(Place.of(View.DESCRIBE, ref))));
-        case YAML -> DashStep.of(model.with(model.trail().down(Place.of(View.YAML, ref))));
+        case DESCRIBE ->
+            DashStep.of(model.withTrail(model.trail().down(Place.of(View.DESCRIBE, ref))));
+        case YAML -> DashStep.of(model.withTrail(model.trail().down(Place.of(View.YAML, ref))));
         case WHY -> why(model, sight, ref);
         case EVENTS_OF ->
-            DashStep.of(model.with(model.trail().down(Place.of(View.EVENTS_OF, ref))));
+            DashStep.of(model.withTrail(model.trail().down(Place.of(View.EVENTS_OF, ref))));
         case LOGS -> DashStep.of(logs(model, sight, ref, false));
         case SERVICE_LOGS -> DashStep.of(logs(model, sight, ref, true));
         case SHELL -> shell(model, sight, ref);
@@ -358,7 +362,7 @@ final class Keys {
 
     /// What a command explains is explained by it, here too.
     private static DashStep why(DashModel model, DashRows sight, Ref ref) {
-      var place = model.with(model.trail().down(Place.of(View.WHY, ref)));
+      var place = model.withTrail(model.trail().down(Place.of(View.WHY, ref)));
       Optional<List<String>> explaining =
           switch (ref.kind()) {
             case ROUTE -> Optional.of(List.of("route", "inspect", "--pretty", ref.id()));
@@ -384,7 +388,7 @@ final class Keys {
               ? ProposedActions.serviceOf(sight, ref).orElse(ref)
               : ref;
       return about.kind() == Ref.Kind.TASK || about.kind() == Ref.Kind.SERVICE
-          ? model.with(model.trail().down(Place.of(View.LOGS, about)))
+          ? model.withTrail(model.trail().down(Place.of(View.LOGS, about)))
           : model.saying("logs are of tasks and services", Style.DIM);
     }
 
@@ -413,7 +417,7 @@ final class Keys {
               model.echo().running(),
               Place.Text.NONE,
               Instant.EPOCH);
-      return DashStep.of(model.with(echo), new DashCall.Lend(line));
+      return DashStep.of(model.withEcho(echo), new DashCall.Lend(line));
     }
 
     /// Saves what a text view shows.

@@ -18,15 +18,15 @@ final class PopupKeys {
     return switch (key.name()) {
       case "Enter" ->
           prompt.complaint().isEmpty()
-              ? DashStep.of(Movement.chosen(model).with(Popup.NONE))
+              ? DashStep.of(Movement.chosen(model).withPopup(Popup.NONE))
               : DashStep.of(model);
-      case "Esc" -> DashStep.of(filtered(model, Filter.ALL).with(Popup.NONE));
+      case "Esc" -> DashStep.of(filtered(model, Filter.ALL).withPopup(Popup.NONE));
       default -> {
         var line = prompt.line().typed(key);
         var filter = new Filter(line.text());
         var complaint = filter.complaint().orElse("");
         var shown = complaint.isEmpty() ? filtered(model, filter) : model;
-        yield DashStep.of(shown.with(new Popup.FilterPrompt(line, complaint)));
+        yield DashStep.of(shown.withPopup(new Popup.FilterPrompt(line, complaint)));
       }
     };
   }
@@ -35,7 +35,7 @@ final class PopupKeys {
   static DashModel search(DashModel model, Popup.SearchPrompt prompt, Key key) {
     var typed = prompt.line().text();
     return switch (key.name()) {
-      case "Esc" -> model.with(Popup.NONE);
+      case "Esc" -> model.withPopup(Popup.NONE);
       case "Enter" -> {
         try {
           if (typed.isBlank()) {
@@ -44,33 +44,35 @@ final class PopupKeys {
           LogPattern.of(typed);
           var place = Place.of(View.LOGS, Ref.search(typed));
           var marked = place.with(place.list().with(new Filter(typed)));
-          yield model.with(Popup.NONE).with(model.trail().down(marked));
+          yield model.withPopup(Popup.NONE).withTrail(model.trail().down(marked));
         } catch (IllegalArgumentException e) {
-          yield model.with(new Popup.SearchPrompt(prompt.line(), String.valueOf(e.getMessage())));
+          yield model.withPopup(
+              new Popup.SearchPrompt(prompt.line(), String.valueOf(e.getMessage())));
         }
       }
-      default -> model.with(new Popup.SearchPrompt(prompt.line().typed(key), ""));
+      default -> model.withPopup(new Popup.SearchPrompt(prompt.line().typed(key), ""));
     };
   }
 
   static DashModel help(DashModel model, Popup.Help help, Key key) {
     return switch (key.name()) {
-      case "Down", "j" -> model.with(new Popup.Help(help.first() + 1));
-      case "Up", "k" -> model.with(new Popup.Help(Math.max(0, help.first() - 1)));
-      case "PageDown", "Space" -> model.with(new Popup.Help(help.first() + 10));
-      case "PageUp" -> model.with(new Popup.Help(Math.max(0, help.first() - 10)));
-      default -> model.with(Popup.NONE);
+      case "Down", "j" -> model.withPopup(new Popup.Help(help.first() + 1));
+      case "Up", "k" -> model.withPopup(new Popup.Help(Math.max(0, help.first() - 1)));
+      case "PageDown", "Space" -> model.withPopup(new Popup.Help(help.first() + 10));
+      case "PageUp" -> model.withPopup(new Popup.Help(Math.max(0, help.first() - 10)));
+      default -> model.withPopup(Popup.NONE);
     };
   }
 
   static DashModel menu(DashModel model, Popup.Menu menu, Key key) {
     int count = menu.items().size();
     return switch (key.name()) {
-      case "Down", "j", "Tab" -> model.with(moved(menu, Math.floorMod(menu.index() + 1, count)));
+      case "Down", "j", "Tab" ->
+          model.withPopup(moved(menu, Math.floorMod(menu.index() + 1, count)));
       case "Up", "k", "Shift-Tab" ->
-          model.with(moved(menu, Math.floorMod(menu.index() - 1, count)));
+          model.withPopup(moved(menu, Math.floorMod(menu.index() - 1, count)));
       case "Enter" -> chosen(model, menu, menu.items().get(menu.index()));
-      case "Esc", "q" -> model.with(Popup.NONE);
+      case "Esc", "q" -> model.withPopup(Popup.NONE);
       default ->
           menu.items().stream()
               .filter(item -> key.name().equals(String.valueOf(item.verb().letter())))
@@ -82,17 +84,17 @@ final class PopupKeys {
 
   static DashModel ask(DashModel model, Popup.Ask ask, Key key) {
     return switch (key.name()) {
-      case "Esc" -> model.with(Popup.NONE);
+      case "Esc" -> model.withPopup(Popup.NONE);
       case "Enter" -> {
         var typed = ask.line().text().strip();
         var complaint = ask.verb().complaint(typed);
         yield complaint.isEmpty()
             ? proposed(model, ask, typed)
-            : model.with(
+            : model.withPopup(
                 new Popup.Ask(ask.verb(), ask.targets(), ask.label(), ask.line(), complaint));
       }
       default ->
-          model.with(
+          model.withPopup(
               new Popup.Ask(ask.verb(), ask.targets(), ask.label(), ask.line().typed(key), ""));
     };
   }
@@ -101,14 +103,16 @@ final class PopupKeys {
     int count = menu.columns().size();
     return switch (key.name()) {
       case "Down", "j" ->
-          model.with(new Popup.SortMenu(menu.columns(), Math.floorMod(menu.index() + 1, count)));
+          model.withPopup(
+              new Popup.SortMenu(menu.columns(), Math.floorMod(menu.index() + 1, count)));
       case "Up", "k" ->
-          model.with(new Popup.SortMenu(menu.columns(), Math.floorMod(menu.index() - 1, count)));
+          model.withPopup(
+              new Popup.SortMenu(menu.columns(), Math.floorMod(menu.index() - 1, count)));
       case "Enter" -> {
         var list = model.here().list().sortedBy(menu.columns().get(menu.index()));
-        yield model.with(model.here().with(list)).with(Popup.NONE);
+        yield model.with(model.here().with(list)).withPopup(Popup.NONE);
       }
-      default -> model.with(Popup.NONE);
+      default -> model.withPopup(Popup.NONE);
     };
   }
 
@@ -126,20 +130,23 @@ final class PopupKeys {
           confirm.line().text().equals(proposal.name())
               ? DashUpdate.run(model, proposal.commands())
               : DashStep.of(cancelled(model));
-      default -> DashStep.of(model.with(new Popup.Confirm(proposal, confirm.line().typed(key))));
+      default ->
+          DashStep.of(model.withPopup(new Popup.Confirm(proposal, confirm.line().typed(key))));
     };
   }
 
   static DashStep leave(DashModel model, Key key) {
     return key.name().equals("y")
-        ? DashStep.of(model.with(Popup.NONE), new DashCall.Quit())
-        : DashStep.of(model.with(Popup.NONE));
+        ? DashStep.of(model.withPopup(Popup.NONE), new DashCall.Quit())
+        : DashStep.of(model.withPopup(Popup.NONE));
   }
 
   static DashModel unlock(DashModel model, Key key) {
-    var closed = model.with(Popup.NONE);
+    var closed = model.withPopup(Popup.NONE);
     return key.name().equals("y")
-        ? closed.with(model.settings().readOnly(false)).saying("changes are possible", Style.WARN)
+        ? closed
+            .withSettings(model.settings().readOnly(false))
+            .saying("changes are possible", Style.WARN)
         : closed;
   }
 
@@ -149,16 +156,16 @@ final class PopupKeys {
 
   private static DashModel chosen(DashModel model, Popup.Menu menu, Popup.Menu.Item item) {
     if (!item.refusal().isEmpty()) {
-      return model.with(Popup.NONE).saying("not now: " + item.refusal(), Style.BAD);
+      return model.withPopup(Popup.NONE).saying("not now: " + item.refusal(), Style.BAD);
     }
     if (!item.verb().question().isEmpty()) {
       var initial = initial(model, menu, item.verb());
-      return model.with(
+      return model.withPopup(
           new Popup.Ask(
               item.verb(), menu.targets(), item.verb().question(), EditLine.of(initial), ""));
     }
     var proposal = new ProposedActions(model.sight()).proposal(item.verb(), menu.targets(), "");
-    return model.with(new Popup.Confirm(proposal, EditLine.EMPTY));
+    return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
   }
 
   /// What it is now, to be changed.
@@ -195,11 +202,11 @@ final class PopupKeys {
 
   private static DashModel proposed(DashModel model, Popup.Ask ask, String typed) {
     var proposal = new ProposedActions(model.sight()).proposal(ask.verb(), ask.targets(), typed);
-    return model.with(new Popup.Confirm(proposal, EditLine.EMPTY));
+    return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
   }
 
   private static DashModel cancelled(DashModel model) {
-    return model.with(Popup.NONE).saying("cancelled, nothing was changed", Style.DIM);
+    return model.withPopup(Popup.NONE).saying("cancelled, nothing was changed", Style.DIM);
   }
 
   private static DashModel filtered(DashModel model, Filter filter) {

@@ -323,7 +323,7 @@ public final class DashView {
       }
       for (int i = 0; i < rows.size(); i++) {
         rows.get(i).draw(frame, text.x() + 1, text.y() + i, text.right());
-        mark(frame, text, text.y() + i, rows.get(i), wanted);
+        frame.highlight(text.x() + 1, text.y() + i, text.right(), rows.get(i).text(), wanted);
       }
     }
 
@@ -397,21 +397,6 @@ public final class DashView {
     /// Programs write escape sequences that would be drawn as letters.
     private static String printable(String text) {
       return text.replaceAll("\u001b\\[[0-9;?]*[A-Za-z]", "").replace('\t', ' ');
-    }
-
-    @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-    private static void mark(Frame frame, Area area, int y, Line line, Optional<Pattern> wanted) {
-      if (wanted.isEmpty()) {
-        return;
-      }
-      var text = line.text();
-      var matcher = wanted.get().matcher(text);
-      while (matcher.find() && matcher.end() > matcher.start()) {
-        int x = area.x() + 1 + DisplayWidth.of(text.substring(0, matcher.start()));
-        for (int k = 0; k < DisplayWidth.of(matcher.group()) && x + k < area.right(); k++) {
-          frame.restyle(x + k, y, Style.MATCH);
-        }
-      }
     }
 
     private static Map<String, Style> styles(List<LogEntry> entries) {

@@ -2,8 +2,6 @@ package skep.tui.screens;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Frame;
@@ -124,7 +122,7 @@ final class TablePane {
       }
       var cell = cells.get(i);
       cell(frame, new Area(x, line.y(), Math.min(widths[i], line.right() - x), 1), cell, table, i);
-      highlight(frame, x, line, cell, list.filter().highlight());
+      frame.highlight(x, line.y(), line.right(), cell.text(), list.filter().highlight());
       x += widths[i] + GAP;
     }
   }
@@ -136,23 +134,6 @@ final class TablePane {
     frame.put(x, area.y(), area.right(), cell.text(), cell.style());
     if (width > area.width() && area.width() > 0) {
       frame.put(area.right() - 1, area.y(), area.right(), "…", Style.DIM);
-    }
-  }
-
-  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private static void highlight(
-      Frame frame, int x, Area line, Cell cell, Optional<Pattern> wanted) {
-    if (wanted.isEmpty()) {
-      return;
-    }
-    var matcher = wanted.get().matcher(cell.text());
-    while (matcher.find() && matcher.end() > matcher.start()) {
-      int from = x + DisplayWidth.of(cell.text().substring(0, matcher.start()));
-      for (int i = 0; i < DisplayWidth.of(matcher.group()); i++) {
-        if (from + i < line.right()) {
-          frame.restyle(from + i, line.y(), Style.MATCH);
-        }
-      }
     }
   }
 

@@ -19,12 +19,12 @@ final class AlertTest {
         model.swarm().after(List.of(new SwarmNews.Changed(SampleSwarm.down(2))), SampleSwarm.NOW);
 
     assertThat(alerts(model, lost)).singleElement().asString().contains("node m2 DOWN");
-    assertThat(alerts(model.with(lost), lost)).isEmpty();
+    assertThat(alerts(model.withSwarm(lost), lost)).isEmpty();
   }
 
   @Test
   void the_first_load_causes_no_alert() {
-    assertThat(alerts(model.with(SwarmView.UNKNOWN), model.swarm())).isEmpty();
+    assertThat(alerts(model.withSwarm(SwarmView.UNKNOWN), model.swarm())).isEmpty();
   }
 
   private static List<DashCall> alerts(DashModel before, SwarmView after) {

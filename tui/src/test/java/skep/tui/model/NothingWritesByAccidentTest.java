@@ -45,7 +45,7 @@ final class NothingWritesByAccidentTest {
                 case PORT -> new Ref(Ref.Kind.PORT, "8080/tcp");
                 default -> new Ref(Ref.Kind.LINE, "");
               };
-          places.add(model.with(model.trail().down(Place.of(view, about).focused(pane))));
+          places.add(model.withTrail(model.trail().down(Place.of(view, about).focused(pane))));
         }
       }
       places.add(model);
@@ -147,13 +147,14 @@ final class NothingWritesByAccidentTest {
     assertThat(pressed(model, "4", "s").calls())
         .containsExactly(new DashCall.Lend("service exec -it api.1 sh"));
     assertThat(pressed(model, "2", "s").calls()).isEmpty();
-    assertThat(pressed(model.with(model.settings().readOnly(true)), "3", "s").calls()).isEmpty();
+    assertThat(pressed(model.withSettings(model.settings().readOnly(true)), "3", "s").calls())
+        .isEmpty();
   }
 
   @Test
   void read_only_refuses_actions_and_commands_that_change_something() {
     var model = SampleSwarm.dashboard(SIZE);
-    var locked = model.with(model.settings().readOnly(true));
+    var locked = model.withSettings(model.settings().readOnly(true));
 
     assertThat(pressed(locked, "2", "a", "d").model().popup()).isEqualTo(Popup.NONE);
     assertThat(pressed(locked, "2", "a", "d", "y").calls()).isEmpty();
@@ -179,7 +180,7 @@ final class NothingWritesByAccidentTest {
       })
   void read_only_checks_every_command_of_a_line(String line) {
     var locked = SampleSwarm.dashboard(SIZE);
-    locked = locked.with(locked.settings().readOnly(true));
+    locked = locked.withSettings(locked.settings().readOnly(true));
 
     var typed = pressed(locked, typing(line));
 
@@ -192,7 +193,7 @@ final class NothingWritesByAccidentTest {
   @ValueSource(strings = {"node ls", "service why web", "events --since 10m", "node wait m1"})
   void read_only_allows_reading(String line) {
     var locked = SampleSwarm.dashboard(SIZE);
-    locked = locked.with(locked.settings().readOnly(true));
+    locked = locked.withSettings(locked.settings().readOnly(true));
 
     assertThat(pressed(locked, typing(line)).calls()).containsExactly(new DashCall.Run(line));
   }

@@ -158,7 +158,7 @@ final class ListScreensTest {
   void the_header_names_the_context() {
     var model = SampleSwarm.dashboard(SMALL);
 
-    assertThat(screen(model.with(model.settings().of("staging", DemoMode.NONE))))
+    assertThat(screen(model.withSettings(model.settings().of("staging", DemoMode.NONE))))
         .startsWith("┌─ staging ─");
   }
 
@@ -180,14 +180,14 @@ final class ListScreensTest {
   @Test
   void only_the_demo_kills_nodes() {
     var nodes = SampleShop.after(SMALL, "2 j j");
-    var demo = nodes.with(nodes.settings().of("demo", DemoMode.FIRST_SCREEN));
+    var demo = nodes.withSettings(nodes.settings().of("demo", DemoMode.FIRST_SCREEN));
 
     assertThat(pressed(nodes, "K").calls()).isEmpty();
     assertThat(pressed(demo, "K").calls()).containsExactly(new DashCall.KillNode("m3"));
     assertThat(pressed(pressed(demo, "3").model(), "K").calls())
         .containsExactly(new DashCall.KillNode("n7"));
     assertThat(pressed(demo, "R").calls()).containsExactly(new DashCall.ReviveNodes());
-    assertThat(pressed(demo.with(demo.settings().readOnly(true)), "K").calls()).isEmpty();
+    assertThat(pressed(demo.withSettings(demo.settings().readOnly(true)), "K").calls()).isEmpty();
     Golden.check("demo-80x24", pressed(demo, "q").model());
   }
 
