@@ -27,6 +27,13 @@ final class BuildKit {
         "{\"cliPluginsExtraDirs\": [\"%s\"]}".formatted(plugins));
   }
 
+  /// Call this before an image is built again. The containerd store can collect the snapshots of a
+  /// replaced image while it unpacks the next one, and the build then fails with "parent snapshot
+  /// does not exist". A second name keeps them.
+  static void keepImage(Host host, String image) {
+    host.exec("docker", "tag", image, "previous-build").ok();
+  }
+
   /// The legacy builder leaves nothing in the build cache.
   static void assertHasBuiltOn(Host host) {
     assertThat(host.exec("docker", "system", "df", "--format", "{{.Type}}={{.TotalCount}}").ok())

@@ -56,6 +56,7 @@ final class PushedImagesTest {
 
     assertThat(up(skep, operator, "one")).containsPattern("[23] of 3 layers new");
     assertThat(version(skep, 2)).isEqualTo("one");
+    BuildKit.keepImage(skep.host(3), "shop-web");
     assertThat(up(skep, operator, "two")).containsPattern("1 of 3 layers new, \\d+B sent");
     assertThat(version(skep, 2)).isEqualTo("two");
 

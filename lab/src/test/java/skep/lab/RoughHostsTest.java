@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +26,7 @@ final class RoughHostsTest {
 
   private static final Pattern WARNING = Pattern.compile("(?i)\\bwarn(ings?)?\\b");
 
+  private final List<String> warnings = new ArrayList<>();
   @TempDir Path home;
   private Lab lab;
 
@@ -65,6 +67,7 @@ final class RoughHostsTest {
       assertThat(host.exec("ufw", "status", "verbose").ok()).contains("deny (incoming)");
     }
     assertEachManagerAnswers();
+    assertThat(warnings).isEmpty();
   }
 
   private void assertEachManagerAnswers() {
@@ -114,6 +117,7 @@ final class RoughHostsTest {
           .contains("X-Guestbook: first", "<h1>Guestbook", "<li>hello");
     }
 
+    BuildKit.keepImage(lab.host(4), "guestbook-web");
     type("cd examples/guestbook; sed -i s/first/second/ nginx.conf").ok();
     type("cd examples/guestbook; sed -i 's/\"Guestbook\"/\"Changed\"/' web/app.py").ok();
     assertThat(type(up).ok()).doesNotContainPattern("update +service +guestbook_db");
@@ -162,7 +166,7 @@ final class RoughHostsTest {
     var node = type("skep service ps --format '{{.Node}}' guestbook_db").ok();
     type("skep service create --name client --network guestbook_default --constraint node.hostname!="
             + node
-            + " postgres:15 sleep 3600")
+            + " --mount type=tmpfs,dst=/var/lib/postgresql/data postgres:15 sleep 3600")
         .ok();
 
     var query = "psql -h db -Atc \"select repeat(chr(120), 10000000)\" | wc -c";
@@ -193,11 +197,14 @@ final class RoughHostsTest {
     return output.toString();
   }
 
-  /// Runs a line, and fails if it warns.
+  /// Runs a line, and collects its warnings.
   private Result type(String line) {
     var result = inOperatorsShell(line);
     System.out.printf("$ %s%n%s%s", line, result.stdout(), result.stderr());
-    assertThat(result.stdout() + result.stderr()).as(line).doesNotContainPattern(WARNING);
+    (result.stdout() + "\n" + result.stderr())
+        .lines()
+        .filter(WARNING.asPredicate())
+        .forEach(warning -> warnings.add(line + ": " + warning));
     return result;
   }
 
