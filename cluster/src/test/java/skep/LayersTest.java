@@ -25,6 +25,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -120,34 +121,11 @@ class LayersTest {
     "skep.spec..",
     "skep.view.."
   };
-  private static final String[] PURE_PACKAGES = {
-    "skep.text..",
-    "skep.model..",
-    "skep.store..",
-    "skep.cron",
-    "skep.firewall.rules..",
-    "skep.orchestrator..",
-    "skep.allocator..",
-    "skep.scheduler..",
-    "skep.reconcile..",
-    "skep.ingress.table..",
-    "skep.routing",
-    "skep.ingress.http..",
-    "skep.ingress.http2..",
-    "skep.certificates..",
-    "skep.notices..",
-    "skep.images",
-    "skep.history",
-    "skep.rehearse..",
-    "skep.revisions",
-    "skep.data.volumes..",
-    "skep.overlay.plan..",
-    "skep.overlay.table..",
-    "skep.template..",
-    "skep.view..",
-    "skep.compose..",
-    "skep.spec.."
-  };
+  private static final String[] PURE_PACKAGES =
+      Stream.concat(
+              Stream.of("skep.text..", "skep.model..", "skep.store.."),
+              Stream.of(DECISION_PACKAGES))
+          .toArray(String[]::new);
 
   private static final JavaClasses CLASSES =
       new ClassFileImporter()

@@ -34,4 +34,9 @@ public final class SampleGroup {
     var sinceContact = Optional.of(Duration.ZERO).filter(_ -> answers);
     return new GroupView.Member(id, isVoter, answers, sinceContact, sinceContact, Optional.empty());
   }
+
+  /// The manager r1, which leads a group of one.
+  public static GroupView alone() {
+    return group("r1", RaftRole.LEADER, 1, Optional.of("r1"), 1, List.of(member("r1", true, true)));
+  }
 }

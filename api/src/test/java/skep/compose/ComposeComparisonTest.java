@@ -1,6 +1,5 @@
 package skep.compose;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -9,18 +8,19 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.Subprocess;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
 import skep.text.JsonText;
@@ -97,21 +97,17 @@ class ComposeComparisonTest {
             .filter(Files::isExecutable)
             .findFirst()
             .orElseGet(() -> abort("docker-compose is not installed"));
-    var output = project.resolveSibling("config.json");
-    var command = new ProcessBuilder(program.toString(), "config", "--format", "json");
-    command.environment().clear();
-    command.environment().putAll(ENVIRONMENT);
-    var process =
-        command
-            .directory(project.toFile())
-            .redirectOutput(output.toFile())
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-    if (process.exitValue() != 0) {
+    var result =
+        Subprocess.of(program.toString(), "config", "--format", "json")
+            .onlyEnvironment(ENVIRONMENT)
+            .in(project)
+            .timeout(Duration.ofSeconds(30))
+            .run()
+            .requireExit();
+    if (!result.isOk()) {
       return REFUSED;
     }
-    var config = JsonText.read(Files.readString(output, UTF_8));
+    var config = JsonText.read(result.stdout());
     return summary(config.get("name").text(), config);
   }
 

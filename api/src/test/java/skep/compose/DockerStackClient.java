@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import skep.base.Subprocess;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -45,15 +44,8 @@ final class DockerStackClient {
   }
 
   /// Whether a program is installed that is new enough to be compared with.
-  static boolean isInstalled() throws IOException, InterruptedException {
-    boolean isOnPath =
-        Stream.of(System.getenv("PATH").split(Pattern.quote(File.pathSeparator), -1))
-            .anyMatch(entry -> new File(entry, "docker").canExecute());
-    if (!isOnPath) {
-      return false;
-    }
-    var process = new ProcessBuilder("docker", "--version").start();
-    var version = VERSION.matcher(new String(process.getInputStream().readAllBytes(), UTF_8));
+  static boolean isInstalled() {
+    var version = VERSION.matcher(Subprocess.of("docker", "--version").noTimeout().run().stdout());
     return version.matches() && Integer.parseInt(version.group(1)) >= OLDEST;
   }
 
@@ -80,17 +72,17 @@ final class DockerStackClient {
         command.addAll(List.of("-c", file));
       }
       command.add("demo");
-      var builder =
-          new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
-      builder.environment().clear();
-      builder.environment().putAll(environment);
-      builder.environment().put("PATH", System.getenv("PATH"));
-      builder.environment().put("DOCKER_CONFIG", directory.resolve(".docker").toString());
-      var process = builder.start();
-      process.getOutputStream().close();
-      var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-      int exitCode = process.waitFor();
-      return new Deployed(document(), exitCode, output);
+      var result =
+          Subprocess.of(command)
+              .in(directory)
+              .mergeStderr()
+              .onlyEnvironment(environment)
+              .environment(
+                  Map.of("PATH", System.getenv("PATH"), "DOCKER_CONFIG", directory + "/.docker"))
+              .noTimeout()
+              .run()
+              .requireExit();
+      return new Deployed(document(), result.code(), result.stdout());
     } finally {
       server.stop(0);
     }

@@ -39,15 +39,7 @@ class PublishedPortsTest {
   }
 
   private static ServiceSpec spec(String name, EndpointSpec endpoint) {
-    var plain = World.spec(name, ServiceMode.replicated(1));
-    return new ServiceSpec(
-        plain.name(),
-        plain.labels(),
-        plain.taskTemplate(),
-        plain.mode(),
-        plain.updateConfig(),
-        plain.rollbackConfig(),
-        endpoint);
+    return World.spec(name, ServiceMode.replicated(1)).withEndpointSpec(endpoint);
   }
 
   private void publish(String service, String ports) {

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import skep.delivery.ImageSweeper.NodeImageList;
 import skep.delivery.PulledImages.PulledImage;
@@ -15,14 +15,9 @@ import skep.engine.embedded.EmbeddedEngine;
 import skep.model.ImageSync.ImageOrders;
 
 class ImageSweeperTest {
-  private final EmbeddedEngine engine = new EmbeddedEngine("node", "test");
+  @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("node", "test");
   private Instant now = Instant.EPOCH;
   private final ImageSweeper sweeper = new ImageSweeper(engine.images().orElseThrow(), () -> now);
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
 
   private static ImageOrders unnamed(String... names) {
     return new ImageOrders(List.of(), List.of(), List.of(), List.of(names));

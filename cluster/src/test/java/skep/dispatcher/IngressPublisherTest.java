@@ -27,8 +27,6 @@ import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
 import skep.model.Service;
 import skep.model.Service.Endpoint;
-import skep.model.ServiceMode;
-import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.PortStatus;
@@ -72,16 +70,7 @@ class IngressPublisherTest {
   }
 
   private static Service web(long replicas) {
-    var plain = StoredObjects.spec("web", replicas);
-    var spec =
-        new ServiceSpec(
-            plain.name(),
-            new TreeMap<>(),
-            plain.taskTemplate(),
-            ServiceMode.replicated(replicas),
-            Optional.empty(),
-            Optional.empty(),
-            ENDPOINT);
+    var spec = StoredObjects.spec("web", replicas).withEndpointSpec(ENDPOINT);
     return StoredObjects.service("s1", "web")
         .withSpec(spec)
         .withEndpoint(Optional.of(new Endpoint(ENDPOINT, List.of(PORT))));

@@ -48,19 +48,11 @@ import skep.store.Draft;
 import skep.store.StoreCodec;
 import skep.store.StoredObjects;
 import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
 import skep.view.NodeHealth;
 
 /// What the history records of requests and failures, what it hides, and what it keeps.
 class ChangeHistoryTest {
-  private static final GroupView GROUP =
-      SampleGroup.group(
-          "r1",
-          RaftRole.LEADER,
-          1,
-          Optional.of("r1"),
-          1,
-          List.of(SampleGroup.member("r1", true, true)));
+  private static final GroupView GROUP = SampleGroup.alone();
   private static final Author ANN = new Author("root", "ann", "m1");
 
   private ClusterState state = ClusterState.EMPTY;

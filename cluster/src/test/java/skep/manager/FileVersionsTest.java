@@ -34,7 +34,6 @@ import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
 import skep.store.StoredObjects;
-import skep.view.GroupView.RaftRole;
 
 /// New data under the name of a secret or config: who reads it when, and how long the old stays.
 class FileVersionsTest {
@@ -47,14 +46,7 @@ class FileVersionsTest {
   /// Commits a request and what the leader deletes afterwards.
   private void ask(ControlRequest request) {
     var draft = new Draft(state);
-    var group =
-        SampleGroup.group(
-            "r1",
-            RaftRole.LEADER,
-            1,
-            Optional.of("r1"),
-            1,
-            List.of(SampleGroup.member("r1", true, true)));
+    var group = SampleGroup.alone();
     new ControlHandler(draft, StoredObjects.T, () -> "id" + ++ids, group).handle(request);
     state = StoredObjects.applied(state, draft.batch());
     reap();

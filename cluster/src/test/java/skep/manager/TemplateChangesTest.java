@@ -21,21 +21,13 @@ import skep.model.TaskSpec;
 import skep.reconcile.World;
 import skep.store.Draft;
 import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
 
 /// Which updates of a service replace its tasks.
 final class TemplateChangesTest {
   private static final String OLD = "sha256:" + "a".repeat(64);
   private static final String NEW = "sha256:" + "b".repeat(64);
 
-  private static final GroupView GROUP =
-      SampleGroup.group(
-          "r1",
-          RaftRole.LEADER,
-          1,
-          Optional.of("r1"),
-          1,
-          List.of(SampleGroup.member("r1", true, true)));
+  private static final GroupView GROUP = SampleGroup.alone();
 
   private final World world = new World().nodes("n1");
 

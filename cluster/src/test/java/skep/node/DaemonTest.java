@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static skep.Await.LIMIT_SECONDS;
+import static skep.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,12 +12,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +23,6 @@ import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.api.SampleSwarm;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.SwarmRequests.InitRequest;
 import skep.engine.embedded.EmbeddedEngine;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -64,11 +61,7 @@ final class DaemonTest {
   }
 
   private static String init(Daemon daemon, String address) throws Exception {
-    return daemon.node().init(request(address)).get(LIMIT_SECONDS, TimeUnit.SECONDS);
-  }
-
-  private static InitRequest request(String address) {
-    return new InitRequest(address, address, false, false, Optional.empty(), Optional.empty());
+    return daemon.node().init(EmbeddedNodes.init(address)).get(LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static LocalState stateOf(Daemon daemon) {
@@ -87,7 +80,8 @@ final class DaemonTest {
           .isThrownBy(
               () ->
                   ApiClient.unix(socket())
-                      .post("/swarm/init", ModelJson.write(request("127.0.0.1")), "again"))
+                      .post(
+                          "/swarm/init", ModelJson.write(EmbeddedNodes.init("127.0.0.1")), "again"))
           .withMessageStartingWith("This node is already part of a swarm.");
     }
     try (var second = start()) {
@@ -145,7 +139,9 @@ final class DaemonTest {
       for (int i = 0; i < 2; i++) {
         var broken = daemon.node().manager().orElseThrow();
         daemon.node().meet(new IllegalStateException("a bug"));
-        await(() -> daemon.node().manager().filter(now -> !now.equals(broken)).isPresent());
+        await(
+            "the manager is replaced",
+            () -> daemon.node().manager().filter(now -> !now.equals(broken)).isPresent());
         create("after" + i);
       }
 
@@ -177,25 +173,19 @@ final class DaemonTest {
       init(daemon, Demo.address());
       var manager = daemon.node().manager();
 
-      await(() -> calls.get() > 1);
+      await("it is called again", () -> calls.get() > 1);
 
       assertThat(daemon.node().manager()).isEqualTo(manager);
       create("web");
-      await(() -> ApiClient.unix(socket()).get("/tasks").body().contains("\"running\""));
+      await(
+          "a task runs",
+          () -> ApiClient.unix(socket()).get("/tasks").body().contains("\"running\""));
     }
   }
 
   private void create(String name) {
     var spec = ModelJson.write(SampleSwarm.service("-", name, 1).spec());
     ApiClient.unix(socket()).post("/services/create", spec, "create-" + name);
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("not in time").isLessThan(deadline);
-      LockSupport.parkNanos(20_000_000);
-    }
   }
 
   @Test
@@ -205,7 +195,7 @@ final class DaemonTest {
     try (var daemon = start()) {
       for (int taken : List.of(port, Addresses.raftPort(port))) {
         try (var _ = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
-          assertThat(daemon.node().init(request(address)))
+          assertThat(daemon.node().init(EmbeddedNodes.init(address)))
               .failsWithin(LIMIT_SECONDS, TimeUnit.SECONDS)
               .withThrowableThat()
               .withMessageContaining(String.valueOf(taken));

@@ -1,6 +1,5 @@
 package skep.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static skep.Await.await;
@@ -11,17 +10,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.Await;
-import skep.agent.Ingress;
+import skep.StackFile;
 import skep.api.CommandHandler;
 import skep.api.JsonList;
 import skep.api.NodeControl.NodeInfo.LocalState;
@@ -32,9 +30,7 @@ import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.compose.ComposeProject.Source;
 import skep.compose.StackSpecs;
-import skep.engine.embedded.EmbeddedEngine;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Feature;
 import skep.model.ModelJson;
@@ -43,20 +39,19 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.node.state.NodeSettings;
 import skep.text.JsonText;
 import skep.watch.SwarmWatch;
 
 /// A whole swarm in this process: three managers and two workers.
 final class DemoTest {
   private static final int LAST_WORKER = 5;
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
 
   @TempDir private Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Optional.of(openToWorkers());
+    demo = openToWorkers();
   }
 
   /// A demo whose workers take all requests.
@@ -70,19 +65,12 @@ final class DemoTest {
     return demo;
   }
 
-  @AfterAll
-  static void stop() throws IOException {
-    if (demo.isPresent()) {
-      demo.get().close();
-    }
-  }
-
   private static Daemon daemon(int number) {
-    return demo.orElseThrow().daemon(number);
+    return demo.daemon(number);
   }
 
   private static ApiClient api(int number) {
-    return ApiClient.unix(demo.orElseThrow().socket(number)).withTimeout(Await.LIMIT);
+    return ApiClient.unix(demo.socket(number)).withTimeout(Await.LIMIT);
   }
 
   private static void createAt(int node, String name, int replicas) {
@@ -192,15 +180,10 @@ final class DemoTest {
 
   /// What a deployment changes: `create service shop_web`.
   private static List<String> deploy(String how, String yaml) throws ComposeException {
-    var source =
-        new Source(
-            List.of("stack.yml"),
-            "/",
-            new TreeMap<>(),
-            List.of(),
-            path -> Optional.of(yaml.getBytes(UTF_8)).filter(_ -> path.equals("/stack.yml")));
     var document =
-        yaml.isEmpty() ? "{}" : JsonText.write(StackSpecs.read("shop", source).toValue());
+        yaml.isEmpty()
+            ? "{}"
+            : JsonText.write(StackSpecs.read("shop", StackFile.of(yaml)).toValue());
     var id = "deploy-" + how + yaml.hashCode();
     var response = api(2).post("/skep/stacks/shop?" + how, document, id).body();
     return ModelJson.read(StackChanges.class, response).changes().stream()
@@ -356,14 +339,7 @@ final class DemoTest {
   @Test
   void a_wrong_token_and_a_malformed_one_leave_the_node_outside() throws IOException {
     var socket = directory.resolve("s");
-    var settings =
-        new NodeSettings(
-            directory.resolve("state"),
-            socket,
-            "outsider",
-            _ -> new EmbeddedEngine("outsider", "test"),
-            _ -> Ingress.NONE,
-            "test");
+    var settings = EmbeddedNodes.settings(directory.resolve("state"), socket, "outsider");
     var manager = daemon(1).node().info().join().remoteManagers().getFirst().addr();
     var good =
         daemon(1).node().manager().orElseThrow().state().cluster().orElseThrow().joinTokens();

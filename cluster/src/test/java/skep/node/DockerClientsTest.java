@@ -1,8 +1,8 @@
 package skep.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static skep.Programs.isOnPath;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ContainerSpec;
@@ -17,32 +17,28 @@ import com.github.dockerjava.api.model.TaskSpec;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.agent.Ingress;
+import skep.Programs;
+import skep.StackFile;
+import skep.base.Subprocess;
 import skep.client.ApiClient;
 import skep.client.ChangeHistory;
 import skep.client.StackDocument.StackChanges;
-import skep.compose.ComposeProject.Source;
 import skep.compose.StackSpecs;
-import skep.engine.embedded.EmbeddedEngine;
 import skep.model.ModelJson;
 import skep.model.Service;
-import skep.node.state.NodeSettings;
 import skep.text.JsonText;
 
 /// Docker's own clients against daemons in this process: the docker program, the Python library and
@@ -66,15 +62,7 @@ final class DockerClientsTest {
   /// A daemon in no swarm.
   private URI start(String name) throws IOException {
     var socket = directory.resolve(name + ".sock");
-    daemons.add(
-        new Daemon(
-            new NodeSettings(
-                directory.resolve(name),
-                socket,
-                name,
-                _ -> new EmbeddedEngine(name, "test"),
-                _ -> Ingress.NONE,
-                "test")));
+    daemons.add(new Daemon(EmbeddedNodes.settings(directory.resolve(name), socket, name)));
     return URI.create("unix://" + socket);
   }
 
@@ -84,24 +72,13 @@ final class DockerClientsTest {
   }
 
   /// What the command prints; it must succeed.
-  private String run(URI daemon, String... command) throws IOException, InterruptedException {
-    var builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("DOCKER_CONFIG", directory.toString());
-    builder.environment().put("DOCKER_HOST", daemon.toString());
-    var process = builder.start();
-    process.getOutputStream().close();
-    var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as("%s: %s", List.of(command), output).isZero();
-    return output;
+  private String run(URI daemon, String... command) {
+    var variables = Map.of("DOCKER_CONFIG", directory.toString(), "DOCKER_HOST", daemon.toString());
+    return Programs.output(Subprocess.of(command).environment(variables));
   }
 
-  private String docker(URI daemon, String arguments) throws IOException, InterruptedException {
+  private String docker(URI daemon, String arguments) {
     return run(daemon, ("docker " + arguments).split(" ", -1));
-  }
-
-  private static boolean isOnPath(String program) {
-    return Stream.of(System.getenv("PATH").split(Pattern.quote(File.pathSeparator), -1))
-        .anyMatch(directory -> new File(directory, program).canExecute());
   }
 
   @Test
@@ -235,14 +212,7 @@ final class DockerClientsTest {
 
   /// What `skep stack diff` finds.
   private static List<String> differences(URI daemon, String yaml) throws Exception {
-    var source =
-        new Source(
-            List.of("stack.yml"),
-            "/",
-            new TreeMap<>(),
-            List.of(),
-            path -> Optional.of(yaml.getBytes(UTF_8)).filter(_ -> path.equals("/stack.yml")));
-    var document = JsonText.write(StackSpecs.read("shop", source).toValue());
+    var document = JsonText.write(StackSpecs.read("shop", StackFile.of(yaml)).toValue());
     var response =
         ApiClient.unix(Path.of(daemon.getPath()))
             .post("/skep/stacks/shop?dryRun=1", document, "diff");
@@ -254,9 +224,7 @@ final class DockerClientsTest {
   @Test
   void the_python_library_scales_from_three_to_four() throws Exception {
     assumeTrue(
-        new File(PYTHON).canExecute()
-            && new ProcessBuilder(PYTHON, "-c", "import docker").start().waitFor() == 0,
-        "no python3-docker");
+        Subprocess.of(PYTHON, "-c", "import docker").noTimeout().run().isOk(), "no python3-docker");
     var daemon = start("alpha");
 
     var script =

@@ -2,13 +2,8 @@ package skep.node;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import skep.agent.Ingress;
-import skep.client.SwarmRequests.InitRequest;
-import skep.engine.embedded.EmbeddedEngine;
 import skep.node.address.HostPort;
-import skep.node.state.NodeSettings;
 
 /// A process with a swarm of one manager, for tests that measure a daemon from outside. Prints its
 /// port once it leads; ends with its standard input.
@@ -17,18 +12,11 @@ final class LoneManager {
 
   public static void main(String[] directory) throws Exception {
     var settings =
-        new NodeSettings(
-            Path.of(directory[0], "state"),
-            Path.of(directory[0], "skep.sock"),
-            "host1",
-            _ -> new EmbeddedEngine("host1", "test"),
-            _ -> Ingress.NONE,
-            "test");
+        EmbeddedNodes.settings(
+            Path.of(directory[0], "state"), Path.of(directory[0], "skep.sock"), "host1");
     try (var daemon = new Daemon(settings)) {
       var address = Demo.address();
-      var init =
-          new InitRequest(address, address, false, false, Optional.empty(), Optional.empty());
-      var _ = daemon.node().init(init).get(60, TimeUnit.SECONDS);
+      var _ = daemon.node().init(EmbeddedNodes.init(address)).get(60, TimeUnit.SECONDS);
       System.out.println(HostPort.parse(address, 0).port());
       waitForEnd();
     }

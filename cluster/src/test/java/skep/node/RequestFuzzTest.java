@@ -33,15 +33,11 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.agent.Ingress;
 import skep.api.server.Endpoints;
 import skep.ca.SwarmTls;
 import skep.client.ApiClient;
-import skep.client.SwarmRequests.InitRequest;
-import skep.engine.embedded.EmbeddedEngine;
 import skep.model.Node.NodeRole;
 import skep.node.address.HostPort;
-import skep.node.state.NodeSettings;
 
 /// Requests that are nearly right, and garbage, to every endpoint of a running manager: from an
 /// operator, from a member, and from anybody. Each gets a response in Docker's form, soon, and none
@@ -82,18 +78,10 @@ final class RequestFuzzTest {
     var log = new BugLog();
     Logger.getLogger("").addHandler(log);
     var settings =
-        new NodeSettings(
-            directory.resolve("state"),
-            directory.resolve("skep.sock"),
-            "host1",
-            _ -> new EmbeddedEngine("host1", "test"),
-            _ -> Ingress.NONE,
-            "test");
+        EmbeddedNodes.settings(directory.resolve("state"), directory.resolve("skep.sock"), "host1");
     try (var daemon = new Daemon(settings)) {
       var address = Demo.address();
-      var init =
-          new InitRequest(address, address, false, false, Optional.empty(), Optional.empty());
-      var id = daemon.node().init(init).get(60, TimeUnit.SECONDS);
+      var id = daemon.node().init(EmbeddedNodes.init(address)).get(60, TimeUnit.SECONDS);
       var client = ApiClient.unix(settings.socket());
       client.post("/services/create", service("web"), "web");
       attack(requests, daemon, settings.socket(), address, List.of(id, "web", "nothing"));

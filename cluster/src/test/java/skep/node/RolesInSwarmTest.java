@@ -6,8 +6,7 @@ import static skep.Await.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,22 +28,15 @@ import skep.view.GroupView;
 @Tag("lab")
 class RolesInSwarmTest {
   private static final int NODES = 5;
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
   private static int requests;
 
   @BeforeAll
   static void form() throws IOException {
-    demo = Optional.of(DemoTest.openToWorkers());
+    demo = DemoTest.openToWorkers();
     var spec = ModelJson.write(SampleSwarm.service("-", "web", 10).spec());
     api(1).post("/services/create", spec, "create-web");
     await("the service runs", () -> running(1).size() == 10);
-  }
-
-  @AfterAll
-  static void end() throws IOException {
-    if (demo.isPresent()) {
-      demo.get().close();
-    }
   }
 
   @Test
@@ -88,11 +80,11 @@ class RolesInSwarmTest {
   }
 
   private static Daemon daemon(int number) {
-    return demo.orElseThrow().daemon(number);
+    return demo.daemon(number);
   }
 
   private static ApiClient api(int number) {
-    return ApiClient.unix(demo.orElseThrow().socket(number));
+    return ApiClient.unix(demo.socket(number));
   }
 
   private static String id(int number) {
@@ -139,11 +131,7 @@ class RolesInSwarmTest {
 
   private static boolean hasLog(int number) {
     return Files.exists(
-        demo.orElseThrow()
-            .socket(number)
-            .resolveSibling("node" + number)
-            .resolve("raft")
-            .resolve("raft.log"));
+        demo.socket(number).resolveSibling("node" + number).resolve("raft").resolve("raft.log"));
   }
 
   /// Ids of the service's running tasks, as any manager tells.

@@ -7,10 +7,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import skep.Await;
@@ -27,11 +26,11 @@ import skep.transfer.Transfers;
 
 /// Transfers in a swarm of three managers (nodes 1 to 3) and two workers.
 final class TransfersTest {
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Optional.of(DemoTest.openToWorkers());
+    demo = DemoTest.openToWorkers();
     for (int number = 1; number <= 5; number++) {
       transfers(number)
           .register(
@@ -56,13 +55,8 @@ final class TransfersTest {
                 == 5);
   }
 
-  @AfterAll
-  static void stop() throws IOException {
-    demo.orElseThrow().close();
-  }
-
   private static SwarmNode node(int number) {
-    return demo.orElseThrow().daemon(number).node();
+    return demo.daemon(number).node();
   }
 
   private static Transfers transfers(int number) {
@@ -70,7 +64,7 @@ final class TransfersTest {
   }
 
   private static ApiClient client(int number) {
-    return ApiClient.unix(demo.orElseThrow().socket(number));
+    return ApiClient.unix(demo.socket(number));
   }
 
   private static TransferRequest request(String node, String kind) {

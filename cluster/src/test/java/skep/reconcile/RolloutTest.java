@@ -190,15 +190,7 @@ final class RolloutTest {
   void a_slot_that_waits_for_its_rollback_runs_one_task() {
     var all = new UpdateConfig(0, Optional.empty(), "rollback", Optional.empty(), 0, "start-first");
     var plain = World.spec("web", ServiceMode.replicated(3));
-    world.service(
-        new ServiceSpec(
-            plain.name(),
-            plain.labels(),
-            plain.taskTemplate(),
-            plain.mode(),
-            Optional.of(all),
-            Optional.empty(),
-            plain.endpointSpec()));
+    world.service(plain.withUpdateConfig(Optional.of(all)));
     world.run();
     world.image("web", "web:2");
     world.settle();
@@ -340,15 +332,7 @@ final class RolloutTest {
     var config =
         Optional.of(
             new UpdateConfig(1, Optional.empty(), failureAction, Optional.empty(), ratio, order));
-    var plain = World.spec("web", mode);
-    return new ServiceSpec(
-        plain.name(),
-        plain.labels(),
-        plain.taskTemplate(),
-        mode,
-        config,
-        config,
-        plain.endpointSpec());
+    return World.spec("web", mode).withUpdateConfig(config).withRollbackConfig(config);
   }
 
   /// An update whose first task ends badly.

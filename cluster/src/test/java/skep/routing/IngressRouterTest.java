@@ -26,7 +26,6 @@ import skep.model.PortConfig.IngressAddress;
 import skep.model.PortConfig.IngressOptions;
 import skep.model.Service;
 import skep.model.ServiceMode;
-import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.PortStatus;
@@ -51,15 +50,7 @@ class IngressRouterTest {
 
   private void publish(PortConfig... ports) {
     var plain = World.spec("web", ServiceMode.replicated(2));
-    world.service(
-        new ServiceSpec(
-            plain.name(),
-            plain.labels(),
-            plain.taskTemplate(),
-            plain.mode(),
-            plain.updateConfig(),
-            plain.rollbackConfig(),
-            new EndpointSpec("vip", List.of(ports))));
+    world.service(plain.withEndpointSpec(new EndpointSpec("vip", List.of(ports))));
   }
 
   private Task task(String id) {
@@ -212,13 +203,7 @@ class IngressRouterTest {
     world.update(
         "web",
         spec ->
-            new ServiceSpec(
-                spec.name(),
-                spec.labels(),
-                spec.taskTemplate(),
-                spec.mode(),
-                spec.updateConfig(),
-                spec.rollbackConfig(),
+            spec.withEndpointSpec(
                 new EndpointSpec(
                     "vip",
                     List.of(new PortConfig("", "tcp", 80, 0, "ingress", Optional.of(options))))));

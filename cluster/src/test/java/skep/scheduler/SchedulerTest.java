@@ -52,14 +52,9 @@ final class SchedulerTest {
   }
 
   private static ServiceSpec publishing(ServiceSpec spec, int port) {
-    return new ServiceSpec(
-        spec.name(),
-        spec.labels(),
-        spec.taskTemplate(),
-        spec.mode(),
-        Optional.empty(),
-        Optional.empty(),
-        new EndpointSpec("vip", List.of(PortConfig.of("tcp", 80, port, "host"))));
+    return spec.withUpdateConfig(Optional.empty())
+        .withRollbackConfig(Optional.empty())
+        .withEndpointSpec(new EndpointSpec("vip", List.of(PortConfig.of("tcp", 80, port, "host"))));
   }
 
   private String err(String task) {

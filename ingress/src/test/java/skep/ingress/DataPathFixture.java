@@ -3,6 +3,7 @@ package skep.ingress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,11 +14,14 @@ import org.junit.jupiter.api.BeforeEach;
 import skep.ingress.DataPath.AppliedTable;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.DataPath.PortTraffic;
+import skep.ingress.boring.BoringTls;
+import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.ingress.tls.TlsLibrary;
 
 /// A data path with short times and one port.
 abstract class DataPathFixture {
@@ -31,7 +35,17 @@ abstract class DataPathFixture {
   private final List<Throwable> bugs = new CopyOnWriteArrayList<>();
   private long version;
 
-  abstract DataPath open(DataPathSettings settings);
+  DataPath open(DataPathSettings settings) {
+    return new LinuxDataPath(settings);
+  }
+
+  static TlsLibrary boringTls(Path directory) {
+    try {
+      return BoringTls.load(directory);
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
 
   @BeforeEach
   void open() throws IOException {

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import skep.ingress.DataPath.DataPathSettings;
-import skep.ingress.boring.BoringTls;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.linux.LinuxDataPath;
@@ -37,7 +36,6 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.ingress.tls.HostCertificates;
-import skep.ingress.tls.TlsLibrary;
 import skep.model.RouteLabels;
 
 /// Floods of each protocol against a small memory budget. Their connections are closed before any
@@ -50,20 +48,12 @@ class FloodTest extends DataPathFixture {
 
   @TempDir private static Path directory;
 
-  private final HostCertificates certificates = new HostCertificates(FloodTest::library);
+  private final HostCertificates certificates = new HostCertificates(() -> boringTls(directory));
   private final List<SocketChannel> flood = new ArrayList<>();
   private int tlsPort;
   private int tcpPort;
   private int udpPort;
   private Socket quiet;
-
-  private static TlsLibrary library() {
-    try {
-      return BoringTls.load(directory);
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
-  }
 
   @Override
   DataPath open(DataPathSettings settings) {

@@ -11,13 +11,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.http2.Http2Stream;
 import skep.ingress.http2.Http2Violation;
-import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
@@ -27,11 +25,6 @@ import skep.model.RouteLabels;
 /// Routes to tasks that speak HTTP/2, as servers of gRPC do, over real sockets.
 class GrpcRoutesTest extends DataPathFixture {
   private final AtomicInteger connections = new AtomicInteger();
-
-  @Override
-  DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings);
-  }
 
   private void serve(String label) throws IOException {
     var task = started(new TcpTask("t1", this::echo));

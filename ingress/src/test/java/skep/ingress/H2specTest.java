@@ -1,6 +1,5 @@
 package skep.ingress;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,8 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import skep.ingress.DataPath.DataPathSettings;
-import skep.ingress.linux.LinuxDataPath;
+import skep.base.Subprocess;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
@@ -33,11 +31,6 @@ class H2specTest extends DataPathFixture {
 
   @TempDir private Path directory;
 
-  @Override
-  DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings);
-  }
-
   @Test
   void every_case_passes() throws Exception {
     var task = List.of(TcpTask.backend("web", webServer()));
@@ -45,10 +38,8 @@ class H2specTest extends DataPathFixture {
     path.apply(new IngressTable(1, List.of(), new HttpPorts(port, port + 1), List.of(route)));
 
     var h2spec =
-        new ProcessBuilder(program(), "-h", "127.0.0.1", "-p", "" + port, "--strict", "-o", "5")
-            .redirectErrorStream(true)
-            .start();
-    var report = new String(h2spec.getInputStream().readAllBytes(), UTF_8).strip();
+        Subprocess.of(program(), "-h", "127.0.0.1", "-p", "" + port, "--strict", "-o", "5");
+    var report = h2spec.mergeStderr().noTimeout().run().requireExit().stdout().strip();
 
     var summary = report.substring(report.lastIndexOf('\n') + 1);
     System.out.println("h2spec: " + summary);

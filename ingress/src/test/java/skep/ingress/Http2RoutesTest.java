@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.Await.await;
 
-import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpHandler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.ingress.DataPath.DataPathSettings;
-import skep.ingress.boring.BoringTls;
 import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
@@ -44,7 +43,6 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
-import skep.ingress.tls.TlsLibrary;
 import skep.model.RouteLabels;
 
 /// HTTP/2 over real sockets, seen by the JDK's client and by hostile ones.
@@ -54,20 +52,12 @@ class Http2RoutesTest extends DataPathFixture {
 
   @TempDir private static Path directory;
 
-  private final HostCertificates certificates = new HostCertificates(Http2RoutesTest::library);
+  private final HostCertificates certificates = new HostCertificates(() -> boringTls(directory));
   private final CountDownLatch reached = new CountDownLatch(2);
   private final CountDownLatch isReading = new CountDownLatch(1);
   private final Semaphore answered = new Semaphore(0);
   private int proxyPort;
   private HttpClient client;
-
-  private static TlsLibrary library() {
-    try {
-      return BoringTls.load(directory);
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
-  }
 
   @Override
   DataPath open(DataPathSettings settings) {
@@ -141,10 +131,7 @@ class Http2RoutesTest extends DataPathFixture {
 
   /// Answers what it was asked, sends back what it gets, or 5 MB.
   private Backend web() throws IOException {
-    var server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.createContext(
-        "/",
+    HttpHandler handler =
         exchange -> {
           var target = exchange.getRequestURI().toString();
           var body = exchange.getRequestBody().readAllBytes();
@@ -170,10 +157,8 @@ class Http2RoutesTest extends DataPathFixture {
           exchange.sendResponseHeaders(200, target.equals("/chunks") ? 0 : response.length);
           exchange.getResponseBody().write(response);
           exchange.close();
-        });
-    server.start();
-    started(() -> server.stop(0));
-    return TcpTask.backend("t1", server.getAddress().getPort());
+        };
+    return TcpTask.backend("t1", started(new LoopbackWeb(handler)).port());
   }
 
   private static HttpRequest.Builder to(String target) {

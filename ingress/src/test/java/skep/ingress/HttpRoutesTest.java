@@ -5,17 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpHandler;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,10 +43,7 @@ class HttpRoutesTest extends DataPathFixture {
 
   /// A web server that answers as `NAME METHOD PATH`, or does what the path says.
   private Backend web(String name) throws IOException {
-    var server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.createContext(
-        "/",
+    HttpHandler handler =
         exchange -> {
           var path = exchange.getRequestURI().toString();
           var text = name + " " + exchange.getRequestMethod() + " " + path;
@@ -65,10 +59,8 @@ class HttpRoutesTest extends DataPathFixture {
           exchange.sendResponseHeaders(200, isChunked ? 0 : response.length);
           exchange.getResponseBody().write(response);
           exchange.close();
-        });
-    server.start();
-    started(() -> server.stop(0));
-    return TcpTask.backend(name, server.getAddress().getPort());
+        };
+    return TcpTask.backend(name, started(new LoopbackWeb(handler)).port());
   }
 
   private void serve(HttpRoute... routes) {

@@ -4,14 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpHandler;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -25,7 +24,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SNIHostName;
@@ -41,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.ca.web.WebKey;
 import skep.ingress.DataPath.DataPathSettings;
-import skep.ingress.boring.BoringTls;
 import skep.ingress.jdktls.JdkTls;
 import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.table.IngressTable;
@@ -64,17 +61,9 @@ class HttpsRoutesTest extends DataPathFixture {
 
   @TempDir private static Path directory;
 
-  private final HostCertificates certificates = new HostCertificates(HttpsRoutesTest::library);
+  private final HostCertificates certificates = new HostCertificates(() -> boringTls(directory));
 
   private int tlsPort;
-
-  private static TlsLibrary library() {
-    try {
-      return BoringTls.load(directory);
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
-  }
 
   @Override
   DataPath open(DataPathSettings settings) {
@@ -92,10 +81,7 @@ class HttpsRoutesTest extends DataPathFixture {
 
   /// Sends back what it gets, or 20 MB.
   private Backend echo() throws IOException {
-    var server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.createContext(
-        "/",
+    HttpHandler handler =
         exchange -> {
           var body = exchange.getRequestBody().readAllBytes();
           var response =
@@ -105,10 +91,8 @@ class HttpsRoutesTest extends DataPathFixture {
           exchange.sendResponseHeaders(200, response.length);
           exchange.getResponseBody().write(response);
           exchange.close();
-        });
-    server.start();
-    started(() -> server.stop(0));
-    return TcpTask.backend("t1", server.getAddress().getPort());
+        };
+    return TcpTask.backend("t1", started(new LoopbackWeb(handler)).port());
   }
 
   private void serve(String... hosts) throws IOException {
@@ -368,11 +352,11 @@ class HttpsRoutesTest extends DataPathFixture {
     serve("a.test");
     ask(client);
 
-    serveByAnother(HttpsRoutesTest::library, certificate);
+    serveByAnother(() -> boringTls(directory), certificate);
     ask(client);
     assertThat(trust.shown).as("certificates shown").isEqualTo(1);
 
-    serveByAnother(HttpsRoutesTest::library, certificate("a.test"));
+    serveByAnother(() -> boringTls(directory), certificate("a.test"));
     ask(client);
     assertThat(trust.shown).as("certificates shown").isEqualTo(2);
   }

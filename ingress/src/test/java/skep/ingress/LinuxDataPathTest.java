@@ -16,8 +16,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import skep.ingress.DataPath.DataPathSettings;
-import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -25,10 +23,6 @@ import skep.ingress.table.IngressTable.RouteOptions;
 
 @EnabledOnOs(OS.LINUX)
 class LinuxDataPathTest extends DataPathContract {
-  @Override
-  DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings);
-  }
 
   @Test
   void after_load_no_file_stays_open() throws IOException {

@@ -14,8 +14,6 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.ingress.DataPath.DataPathSettings;
-import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
@@ -24,10 +22,6 @@ import skep.model.RouteLabels;
 /// Harmless deviations from HTTP pass a route, for clients of HTTP/1.1 and HTTP/2.
 @EnabledOnOs(OS.LINUX)
 class SloppyHttpTest extends DataPathFixture {
-  @Override
-  DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings);
-  }
 
   /// @param response for a request line
   private void serve(UnaryOperator<String> response) throws IOException {

@@ -3,7 +3,7 @@ package skep.lab;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,13 +22,16 @@ final class ApplicationTest {
 
   private static final Duration RECOVERED = Duration.ofSeconds(60);
 
-  private Optional<Skep> hosts = Optional.empty();
+  private Skep skep;
+
+  @BeforeEach
+  void form() {
+    skep = Skep.onFreshHosts();
+    skep.form("manager", "manager");
+  }
 
   @Test
   void an_application_answers_while_all_parts_of_each_host_fail_in_turn() {
-    var skep = Skep.onFreshHosts();
-    hosts = Optional.of(skep);
-    skep.form("manager", "manager");
     skep.ok(1, "network", "create", "app");
     skep.ok(1, "network", "create", "--attachable", "tools");
     create("db", List.of(), List.of());
@@ -75,9 +78,9 @@ final class ApplicationTest {
     var words = new ArrayList<>(List.of("service", "create", "--name", name, "--network", "app"));
     words.addAll(List.of("--stop-signal", "KILL"));
     words.addAll(options);
-    words.add(skep().image("nginx"));
+    words.add(skep.image("nginx"));
     words.addAll(command);
-    skep().ok(1, words.toArray(String[]::new));
+    skep.ok(1, words.toArray(String[]::new));
   }
 
   /// A web server whose page is its name and the page of `next`.
@@ -105,7 +108,7 @@ final class ApplicationTest {
   private boolean isSteady(List<Integer> hosts) {
     for (int i = 0; i < IN_A_ROW; i++) {
       for (int host : hosts) {
-        var url = "http://%s:%d/cgi-bin/page".formatted(skep().host(host).address(), PORT);
+        var url = "http://%s:%d/cgi-bin/page".formatted(skep.host(host).address(), PORT);
         var page = Result.of(Duration.ofSeconds(5), List.of("curl", "-sm", "2", url)).stdout();
         if (!page.startsWith("web: api: this is")) {
           return false;
@@ -120,14 +123,9 @@ final class ApplicationTest {
         RECOVERED,
         "all managers take part",
         () ->
-            skep()
-                .run(1, "swarm", "status", "--format", "json")
+            skep.run(1, "swarm", "status", "--format", "json")
                 .stdout()
                 .contains("\"State\":\"HEALTHY\""));
     awaitAnswers("all hosts are back", HOSTS);
-  }
-
-  private Skep skep() {
-    return hosts.orElseThrow();
   }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,17 +22,12 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class ClientsTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Path RESOURCES = Path.of("src", "test", "resources").toAbsolutePath();
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   @BeforeAll
   static void form() {
-    var skep = Skep.onFreshHosts();
-    hosts = Optional.of(skep);
+    skep = Skep.onFreshHosts();
     skep.form("worker", "worker");
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
   }
 
   private static void assumeInstalled(String program) {
@@ -42,8 +36,7 @@ final class ClientsTest {
 
   private static String play() {
     var socket = "unix:///run/skep/skep.sock";
-    return skep()
-        .host(1)
+    return skep.host(1)
         .exec(
             LIMIT,
             "env",
@@ -57,7 +50,7 @@ final class ClientsTest {
             "-e",
             "socket=" + socket,
             "-e",
-            "image=" + skep().image("nginx"),
+            "image=" + skep.image("nginx"),
             RESOURCES.resolve("swarm.yml").toString())
         .ok();
   }
@@ -76,19 +69,19 @@ final class ClientsTest {
   void prometheus_finds_nodes_services_and_tasks_and_reads_the_metrics() {
     assumeInstalled("prometheus");
     // It asks for addresses in networks, where it would reach the tasks.
-    skep().typed(1, "network create monitored").ok();
-    skep().typed(1, "swarm update --metrics-addr 127.0.0.1:9323").ok();
-    skep().typed(1, "service create --name seen --network monitored " + skep().image("nginx")).ok();
+    skep.typed(1, "network create monitored").ok();
+    skep.typed(1, "swarm update --metrics-addr 127.0.0.1:9323").ok();
+    skep.typed(1, "service create --name seen --network monitored " + skep.image("nginx")).ok();
     var command =
         "setsid prometheus --config.file=%s --storage.tsdb.path=/tmp/tsdb >/tmp/prometheus.log 2>&1 &"
             .formatted(RESOURCES.resolve("prometheus.yml"));
-    skep().shell(1, command).ok();
+    skep.shell(1, command).ok();
 
     Await.within(
         Duration.ofSeconds(30),
         "targets of all kinds",
         () -> {
-          var targets = skep().shell(1, "curl -s localhost:9090/api/v1/targets").stdout();
+          var targets = skep.shell(1, "curl -s localhost:9090/api/v1/targets").stdout();
           return targets.contains("\"__meta_dockerswarm_node_hostname\":\"docker-node03\"")
               && targets.contains("\"__meta_dockerswarm_service_name\":\"seen\"")
               && targets.contains("\"__meta_dockerswarm_task_state\":\"running\"");
@@ -97,10 +90,9 @@ final class ClientsTest {
     Await.within(
         Skep.SOON,
         "numbers of the service",
-        () -> skep().shell(1, query).stdout().contains("skep_service_tasks_running"));
-    assertThat(skep().shell(1, "grep -c level=error /tmp/prometheus.log").stdout())
-        .isEqualTo("0\n");
-    skep().shell(1, "kill $(pgrep -x prometheus)").ok();
+        () -> skep.shell(1, query).stdout().contains("skep_service_tasks_running"));
+    assertThat(skep.shell(1, "grep -c level=error /tmp/prometheus.log").stdout()).isEqualTo("0\n");
+    skep.shell(1, "kill $(pgrep -x prometheus)").ok();
   }
 
   /// Portainer, swarmpit and dozzle ask from inside a container, at the socket that it mounts.
@@ -116,18 +108,17 @@ final class ClientsTest {
                 "/var/run/docker.sock:/var/run/docker.sock")
             .map(each -> "--mount type=bind,src=%s,dst=%s ".formatted((Object[]) each.split(":")))
             .collect(Collectors.joining());
-    skep()
-        .typed(
+    skep.typed(
             1,
             "service create --name dashboard --label skep.socket-access=full"
                 + " --constraint node.role==manager "
                 + mounts
-                + skep().image("nginx"))
+                + skep.image("nginx"))
         .ok();
 
     var script =
         "docker exec %s /usr/bin/python3 /requests/dashboards.py /var/run/docker.sock %s"
-            .formatted(skep().containers(1, "dashboard").getFirst(), skep().image("nginx"));
-    assertThat(skep().host(1).exec(LIMIT, "sh", "-c", script).ok()).isEqualTo("ok");
+            .formatted(skep.containers(1, "dashboard").getFirst(), skep.image("nginx"));
+    assertThat(skep.host(1).exec(LIMIT, "sh", "-c", script).ok()).isEqualTo("ok");
   }
 }

@@ -22,21 +22,20 @@ import org.junit.jupiter.api.Test;
 final class DashTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration MOVED = Duration.ofSeconds(60);
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   private Optional<Tmux> terminal = Optional.empty();
 
   @BeforeAll
   static void form() {
     assumeTrue(Tmux.isThere(), "no tmux on this machine");
-    var skep = Skep.onFreshHosts(3);
-    hosts = Optional.of(skep);
+    skep = Skep.onFreshHosts(3);
     skep.form("manager", "manager");
   }
 
   @BeforeEach
   void open() {
-    var socket = skep().host(1).root().resolve("run/skep/skep.sock");
+    var socket = skep.host(1).root().resolve("run/skep/skep.sock");
     terminal =
         Optional.of(
             Tmux.open(
@@ -57,7 +56,7 @@ final class DashTest {
     tmux()
         .type(
             "service create --detach --no-resolve-image --name web --replicas 3 "
-                + skep().image("nginx"));
+                + skep.image("nginx"));
     tmux().press("Enter");
     tmux().press("3");
     awaitRow("web +3/3 +running");
@@ -69,7 +68,7 @@ final class DashTest {
     tmux().press("9");
     var before = tmux().await(SOON, "●web.6");
     print("six tasks on three nodes", before);
-    skep().host(3).kill();
+    skep.host(3).kill();
     print("a host is dead", tmux().await(SOON, "DOWN"));
     Await.within(
         MOVED,
@@ -80,7 +79,7 @@ final class DashTest {
         });
     print("its tasks have moved", tmux().screen());
     leave("q", "y");
-    skep().host(3).start();
+    skep.host(3).start();
     start(3);
   }
 
@@ -89,8 +88,8 @@ final class DashTest {
     dash();
     tmux().await(MOVED, "quorum 3/3");
 
-    skep().killDaemon(2);
-    skep().killDaemon(3);
+    skep.killDaemon(2);
+    skep.killDaemon(3);
 
     var lost = tmux().await(SOON, "NO QUORUM");
     Await.within(SOON, "it says who is missing", () -> tmux().screen().contains("UNREACHABLE"));
@@ -117,7 +116,7 @@ final class DashTest {
     dash();
     tmux().await(MOVED, "HEALTHY");
 
-    skep().killDaemon(1);
+    skep.killDaemon(1);
 
     print("no daemon", tmux().await(SOON, "OFFLINE, try"));
     start(1);
@@ -149,8 +148,8 @@ final class DashTest {
 
   /// Slower than elsewhere: the dashboard and the terminal want the machine too.
   private static void start(int number) {
-    skep().launchDaemon(number);
-    Await.within(MOVED, "the daemon of h" + number + " answers", () -> skep().isAnswering(number));
+    skep.launchDaemon(number);
+    Await.within(MOVED, "the daemon of h" + number + " answers", () -> skep.isAnswering(number));
   }
 
   private void awaitRow(String pattern) {
@@ -221,9 +220,5 @@ final class DashTest {
 
   private Tmux tmux() {
     return terminal.orElseThrow();
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
   }
 }

@@ -2,7 +2,6 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,25 +12,20 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class DockerSocketTest {
   private static final String DOCKER = "export DOCKER_HOST=unix:///run/skep/skep.sock; docker ";
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   @BeforeAll
   static void form() {
-    var skep = Skep.onFreshHosts();
-    hosts = Optional.of(skep);
+    skep = Skep.onFreshHosts();
     skep.form("worker");
   }
 
-  private static Skep skep() {
-    return hosts.orElseThrow();
-  }
-
   private static String docker(int host, String arguments) {
-    return skep().shell(host, DOCKER + image(arguments)).ok();
+    return skep.shell(host, DOCKER + image(arguments)).ok();
   }
 
   private static String image(String arguments) {
-    return arguments.replace("IMAGE", skep().image("nginx"));
+    return arguments.replace("IMAGE", skep.image("nginx"));
   }
 
   @Test
@@ -41,9 +35,9 @@ final class DockerSocketTest {
     docker(1, "run -d --name own IMAGE sh -c 'echo first; sleep 1; echo second'");
     assertThat(docker(1, "logs -f own")).isEqualTo("first\nsecond");
     docker(1, "start own");
-    assertThat(skep().shell(1, "seq 1 50000 | (" + DOCKER + "exec -i own md5sum)").ok())
-        .isEqualTo(skep().shell(1, "seq 1 50000 | md5sum").ok());
-    assertThat(skep().shell(1, DOCKER + "exec own sh -c 'exit 7'").exit()).isEqualTo(7);
+    assertThat(skep.shell(1, "seq 1 50000 | (" + DOCKER + "exec -i own md5sum)").ok())
+        .isEqualTo(skep.shell(1, "seq 1 50000 | md5sum").ok());
+    assertThat(skep.shell(1, DOCKER + "exec own sh -c 'exit 7'").exit()).isEqualTo(7);
     assertThat(docker(1, "rm -f own")).isEqualTo("own");
   }
 
@@ -62,7 +56,7 @@ final class DockerSocketTest {
     Await.within(
         Skep.SOON,
         "both hosts have the network",
-        () -> skep().shell(2, "docker network inspect app").exit() == 0);
+        () -> skep.shell(2, "docker network inspect app").exit() == 0);
 
     for (int host : new int[] {1, 2}) {
       assertThat(docker(host, "network ls --format '{{.Name}} {{.Driver}} {{.Scope}}'").lines())
@@ -87,18 +81,16 @@ final class DockerSocketTest {
             .map(each -> "--mount type=bind,src=%s,dst=%s ".formatted((Object[]) each.split(":")))
             .collect(Collectors.joining());
     var reader = "service create -d --constraint node.role==manager --name %s %s IMAGE";
-    assertThat(skep().shell(1, DOCKER + image(reader.formatted("reader", programs))).stderr())
+    assertThat(skep.shell(1, DOCKER + image(reader.formatted("reader", programs))).stderr())
         .contains("reader can read the swarm", "skep.socket-access=full");
     docker(1, reader.formatted("writer --label skep.socket-access=full", programs));
     Await.within(
-        Skep.SOON,
-        "both run",
-        () -> skep().running("reader", 1) + skep().running("writer", 1) == 2);
+        Skep.SOON, "both run", () -> skep.running("reader", 1) + skep.running("writer", 1) == 2);
 
     assertThat(asked("reader", "GET", "services")).contains("\"Name\":\"reader\"");
     assertThat(asked("reader", "POST", "services/create")).contains("skep.socket-access=full");
-    skep().stopDaemon(1);
-    skep().startDaemon(1);
+    skep.stopDaemon(1);
+    skep.startDaemon(1);
 
     assertThat(asked("reader", "GET", "services")).contains("\"Name\":\"reader\"");
     assertThat(asked("writer", "DELETE", "services/reader")).isEmpty();
@@ -112,22 +104,22 @@ final class DockerSocketTest {
         1,
         "service create -d --constraint node.role==manager --name old --label skep.socket-access=engine"
             + " --mount type=bind,src=/var/run/docker.sock,dst=/var/run/docker.sock IMAGE");
-    Await.within(Skep.SOON, "it runs", () -> skep().running("old", 1) == 1);
-    assertThat(skep().run(1, "doctor").stdout()).doesNotContain("old has the Docker Engine");
+    Await.within(Skep.SOON, "it runs", () -> skep.running("old", 1) == 1);
+    assertThat(skep.run(1, "doctor").stdout()).doesNotContain("old has the Docker Engine");
 
-    skep().typed(1, "service update -d --label-rm skep.socket-access old").ok();
-    assertThat(skep().run(1, "doctor").stdout())
+    skep.typed(1, "service update -d --label-rm skep.socket-access old").ok();
+    assertThat(skep.run(1, "doctor").stdout())
         .contains("old has the Docker Engine's socket", "skep service update --force old");
 
-    skep().typed(1, "service update --force old").ok();
-    assertThat(skep().run(1, "doctor").stdout()).doesNotContain("old has the Docker Engine");
+    skep.typed(1, "service update --force old").ok();
+    assertThat(skep.run(1, "doctor").stdout()).doesNotContain("old has the Docker Engine");
   }
 
   private static String asked(String service, String method, String path) {
     return docker(
         1,
         "exec %s /usr/bin/curl -s -X %s --unix-socket /var/run/docker.sock http://docker/%s"
-            .formatted(skep().containers(1, service).getFirst(), method, path));
+            .formatted(skep.containers(1, service).getFirst(), method, path));
   }
 
   @Test

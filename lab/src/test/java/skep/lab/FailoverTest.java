@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,12 +20,11 @@ import org.junit.jupiter.api.Timeout;
 final class FailoverTest {
   private static final int KILLS = Integer.getInteger("skep.kills", 20);
   private static final Duration BACK = Duration.ofSeconds(60);
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   @BeforeAll
   static void form() {
-    var skep = Skep.onFreshHosts();
-    hosts = Optional.of(skep);
+    skep = Skep.onFreshHosts();
     skep.form("manager", "manager");
   }
 
@@ -37,21 +35,21 @@ final class FailoverTest {
 
     for (int kill = 0; kill < KILLS; kill++) {
       awaitThreeManagers();
-      int leader = skep().leader();
-      var client = skep().socket(leader % 3 + 1);
+      int leader = skep.leader();
+      var client = skep.socket(leader % 3 + 1);
       write(client, "before-" + kill, refused);
 
-      skep().killDaemon(leader);
+      skep.killDaemon(leader);
       long died = System.nanoTime();
       write(client, "after-" + kill, refused);
 
       waits.add(Duration.ofNanos(System.nanoTime() - died));
-      assertThat(skep().ok(leader % 3 + 1, "service", "ls", "--format", "{{.Name}}").lines())
+      assertThat(skep.ok(leader % 3 + 1, "service", "ls", "--format", "{{.Name}}").lines())
           .contains("before-" + kill, "after-" + kill);
       client.remove("before-" + kill);
       client.remove("after-" + kill);
       // The next round waits until it is back in the group.
-      skep().launchDaemon(leader);
+      skep.launchDaemon(leader);
     }
 
     waits.sort(null);
@@ -72,7 +70,7 @@ final class FailoverTest {
   private static void write(SwarmSocket client, String name, List<String> refused) {
     for (int attempt = 0; attempt < 10; attempt++) {
       try {
-        client.create(name, 0, skep().image("nginx"));
+        client.create(name, 0, skep.image("nginx"));
         return;
       } catch (IllegalStateException | UncheckedIOException e) {
         refused.add(name + ": " + e.getMessage());
@@ -92,12 +90,8 @@ final class FailoverTest {
             IntStream.rangeClosed(1, 3)
                 .allMatch(
                     number -> {
-                      var status = skep().typed(number, "swarm status --format {{.State}}");
+                      var status = skep.typed(number, "swarm status --format {{.State}}");
                       return status.stdout().startsWith("HEALTHY");
                     }));
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
   }
 }

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -21,48 +20,47 @@ final class FailureTest {
   private static final Duration NEW_LEADER = Duration.ofSeconds(10);
   private static final Duration FAILOVER = Duration.ofSeconds(12);
   private static final Duration BACK = Duration.ofSeconds(30);
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   @BeforeAll
   static void form() {
-    var skep = Skep.onFreshHosts();
-    hosts = Optional.of(skep);
+    skep = Skep.onFreshHosts();
     skep.form("manager", "manager");
   }
 
   @Test
   void the_leaders_death_is_survived_by_the_service_and_by_its_users() {
-    skep().typed(1, "service create --replicas 6 --name web " + skep().image("nginx")).ok();
-    int leader = skep().leader();
+    skep.typed(1, "service create --replicas 6 --name web " + skep.image("nginx")).ok();
+    int leader = skep.leader();
     int[] others = others(leader);
 
     long died = System.nanoTime();
-    skep().host(leader).kill();
+    skep.host(leader).kill();
 
-    var client = skep().socket(others[0]);
+    var client = skep.socket(others[0]);
     Await.within(
         NEW_LEADER, "a service is created", () -> isDone(() -> create(client, "afterwards")));
     var left = FAILOVER.minusNanos(System.nanoTime() - died);
-    Await.within(left, "all tasks run elsewhere", () -> skep().running("web", others) == 6);
-    skep().host(leader).start();
-    skep().startDaemon(leader);
+    Await.within(left, "all tasks run elsewhere", () -> skep.running("web", others) == 6);
+    skep.host(leader).start();
+    skep.startDaemon(leader);
     awaitThreeManagers(others[0]);
-    assertThat(skep().containers(leader, "web")).isEmpty();
-    skep().ok(leader, "service", "rm", "web", "afterwards");
+    assertThat(skep.containers(leader, "web")).isEmpty();
+    skep.ok(leader, "service", "rm", "web", "afterwards");
     awaitNothingRuns();
   }
 
   @Test
   void what_was_acknowledged_while_the_leader_was_killed_is_there() {
-    int leader = skep().leader();
-    var client = skep().socket(others(leader)[0]);
+    int leader = skep.leader();
+    var client = skep.socket(others(leader)[0]);
     var acknowledged = new ArrayList<String>();
 
     writeUntil(20, client, acknowledged);
-    skep().killDaemon(leader);
+    skep.killDaemon(leader);
     writeUntil(40, client, acknowledged);
 
-    skep().startDaemon(leader);
+    skep.startDaemon(leader);
     awaitThreeManagers(leader);
     for (int number = 1; number <= 3; number++) {
       assertThat(names(number)).containsAll(acknowledged);
@@ -72,12 +70,12 @@ final class FailureTest {
 
   @Test
   void a_full_disk_loses_nothing_that_was_acknowledged() {
-    int follower = others(skep().leader())[0];
+    int follower = others(skep.leader())[0];
     int other = IntStream.of(others(follower)).max().orElseThrow();
-    var client = skep().socket(other);
+    var client = skep.socket(other);
     assertThat(isDone(() -> create(client, "before"))).isTrue();
 
-    Lab.run(Duration.ofSeconds(30), List.of("fill", skep().host(follower).name())).ok();
+    Lab.run(Duration.ofSeconds(30), List.of("fill", skep.host(follower).name())).ok();
 
     var acknowledged = new ArrayList<>(List.of("before"));
     for (int number = 0; number < 20; number++) {
@@ -87,10 +85,10 @@ final class FailureTest {
       }
     }
     assertThat(acknowledged).as("two of three managers have room").hasSizeGreaterThan(15);
-    Lab.run(Duration.ofSeconds(30), List.of("unfill", skep().host(follower).name())).ok();
+    Lab.run(Duration.ofSeconds(30), List.of("unfill", skep.host(follower).name())).ok();
     // A manager whose disk failed stops voting; its daemon may have ended or may still answer.
-    skep().shell(follower, "kill -9 $(pgrep -f '[s]kep.Main daemon')");
-    skep().startDaemon(follower);
+    skep.shell(follower, "kill -9 $(pgrep -f '[s]kep.Main daemon')");
+    skep.startDaemon(follower);
     awaitThreeManagers(other);
     for (int number = 1; number <= 3; number++) {
       assertThat(names(number)).containsAll(acknowledged);
@@ -98,12 +96,8 @@ final class FailureTest {
     removeAll(1);
   }
 
-  private static Skep skep() {
-    return hosts.orElseThrow();
-  }
-
   private static boolean create(SwarmSocket client, String name) {
-    client.create(name, 0, skep().image("nginx"));
+    client.create(name, 0, skep.image("nginx"));
     return true;
   }
 
@@ -140,7 +134,7 @@ final class FailureTest {
         BACK,
         "three managers are ready and one leads",
         () -> {
-          var rows = skep().typed(asked, "node ls").stdout().lines().toList();
+          var rows = skep.typed(asked, "node ls").stdout().lines().toList();
           return rows.stream().filter(row -> row.contains(" Ready ")).count() == 3
               && rows.stream().filter(row -> row.contains(" Reachable ")).count() == 2
               && rows.stream().anyMatch(row -> row.contains(" Leader "));
@@ -148,17 +142,17 @@ final class FailureTest {
   }
 
   private static List<String> names(int asked) {
-    return skep().ok(asked, "service", "ls", "--format", "{{.Name}}").lines().toList();
+    return skep.ok(asked, "service", "ls", "--format", "{{.Name}}").lines().toList();
   }
 
   private static void removeAll(int asked) {
     for (var name : names(asked)) {
-      skep().socket(asked).remove(name);
+      skep.socket(asked).remove(name);
     }
     assertThat(names(asked)).isEmpty();
   }
 
   private static void awaitNothingRuns() {
-    Await.within(Skep.SOON, "nothing runs", () -> skep().running("web", 1, 2, 3) == 0);
+    Await.within(Skep.SOON, "nothing runs", () -> skep.running("web", 1, 2, 3) == 0);
   }
 }

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ final class HttpsTest {
   /// A certificate is renewed after two thirds of it.
   private static final Duration VALIDITY = Duration.ofSeconds(45);
 
-  private static Optional<LabCa> ca = Optional.empty();
+  private static LabCa ca;
 
   @BeforeAll
   static void form() {
@@ -29,19 +28,19 @@ final class HttpsTest {
     skep.form("manager", "manager");
     var started = LabCa.start(skep, 2, VALIDITY, List.of("app.test.example.com"));
     started.useAt(LabCa.PORT);
-    ca = Optional.of(started);
+    ca = started;
   }
 
   private static Skep skep() {
-    return ca.orElseThrow().skep();
+    return ca.skep();
   }
 
   private static Result https(int host, String name) {
-    return ca.orElseThrow().https(host, name);
+    return ca.https(host, name);
   }
 
   private static long orders() {
-    return ca.orElseThrow().orders();
+    return ca.orders();
   }
 
   private static String certificate(String name) {

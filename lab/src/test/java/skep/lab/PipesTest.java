@@ -3,7 +3,6 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,12 +11,11 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class PipesTest {
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   @BeforeAll
   static void form() {
-    hosts = Optional.of(Skep.onFreshHosts(2));
-    var skep = hosts.orElseThrow();
+    skep = Skep.onFreshHosts(2);
     skep.form("worker");
     sh(
         """
@@ -31,11 +29,7 @@ final class PipesTest {
 
   private static String sh(String script) {
     var prefix = "set -e; mkdir -p /tmp/pipes; cd /tmp/pipes\n";
-    return hosts
-        .orElseThrow()
-        .host(1)
-        .exec(Duration.ofSeconds(60), "bash", "-c", prefix + script)
-        .ok();
+    return skep.host(1).exec(Duration.ofSeconds(60), "bash", "-c", prefix + script).ok();
   }
 
   @Test

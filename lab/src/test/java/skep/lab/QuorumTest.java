@@ -3,7 +3,6 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,12 +19,11 @@ final class QuorumTest {
   private static final int LEFT = 1;
   private static final int WORKER = 4;
   private static final Pattern CURL = Pattern.compile("(\\d+) ([0-9.]+)");
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   @BeforeAll
   static void form() {
-    var skep = Skep.onFreshHosts(4);
-    hosts = Optional.of(skep);
+    skep = Skep.onFreshHosts(4);
     skep.form("manager", "manager", "worker");
     skep.ok(1, "swarm", "update", "--worker-access", "full");
   }
@@ -34,17 +32,17 @@ final class QuorumTest {
   void two_of_three_managers_killed_and_stopped() {
     awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
 
-    skep().killDaemon(2);
-    skep().pauseDaemon(3);
+    skep.killDaemon(2);
+    skep.pauseDaemon(3);
 
     everyNodeTells();
-    skep().resumeDaemon(3);
+    skep.resumeDaemon(3);
     awaitState(LEFT, 0, "DEGRADED  2/3 managers, can lose 0");
     awaitState(WORKER, 0, "DEGRADED  2/3 managers, can lose 0");
     everyNodeWrites();
-    skep().startDaemon(2);
+    skep.startDaemon(2);
     awaitState(2, 0, "HEALTHY  3/3 managers, can lose 1");
-    assertThat(skep().shell(LEFT, "grep -a 'quorum ' /var/log/skep.log").ok())
+    assertThat(skep.shell(LEFT, "grep -a 'quorum ' /var/log/skep.log").ok())
         .contains("quorum NO QUORUM 1/3: docker-node0")
         .contains("unreachable (last seen ");
   }
@@ -54,13 +52,13 @@ final class QuorumTest {
   void two_of_three_managers_cut_off() {
     awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
 
-    skep().host(2).cut();
-    skep().host(3).cut();
+    skep.host(2).cut();
+    skep.host(3).cut();
 
     everyNodeTells();
     awaitState(2, 6, "NO QUORUM  1/3 managers, 2 needed");
-    skep().host(2).heal();
-    skep().host(3).heal();
+    skep.host(2).heal();
+    skep.host(3).heal();
     awaitState(LEFT, 0, "HEALTHY  3/3 managers, can lose 1");
     awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
     everyNodeWrites();
@@ -70,29 +68,29 @@ final class QuorumTest {
   void acknowledged_writes_survive_a_power_cut_of_all_managers() {
     awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
     var names = IntStream.range(0, 20).mapToObj(number -> "written-" + number).toList();
-    var client = skep().socket(LEFT);
-    names.forEach(name -> client.create(name, 0, skep().image("nginx")));
+    var client = skep.socket(LEFT);
+    names.forEach(name -> client.create(name, 0, skep.image("nginx")));
 
-    IntStream.rangeClosed(1, 3).forEach(manager -> skep().host(manager).kill());
-    IntStream.rangeClosed(1, 3).forEach(manager -> skep().host(manager).start());
-    IntStream.rangeClosed(1, 3).parallel().forEach(skep()::startDaemon);
+    IntStream.rangeClosed(1, 3).forEach(manager -> skep.host(manager).kill());
+    IntStream.rangeClosed(1, 3).forEach(manager -> skep.host(manager).start());
+    IntStream.rangeClosed(1, 3).parallel().forEach(skep::startDaemon);
 
     awaitState(LEFT, 0, "HEALTHY  3/3 managers, can lose 1");
-    assertThat(skep().typed(LEFT, "service ls --format {{.Name}}").ok().lines())
+    assertThat(skep.typed(LEFT, "service ls --format {{.Name}}").ok().lines())
         .containsExactlyInAnyOrderElementsOf(names);
-    names.forEach(skep().socket(LEFT)::remove);
+    names.forEach(skep.socket(LEFT)::remove);
   }
 
   private static void everyNodeTells() {
     for (int node : new int[] {LEFT, WORKER}) {
       awaitState(node, 6, "NO QUORUM  1/3 managers, 2 needed");
-      var rows = skep().typed(node, "node ls");
+      var rows = skep.typed(node, "node ls");
       assertThat(rows.ok()).contains("docker-node01", "docker-node04");
       assertThat(rows.stderr())
           .matches("warning: no quorum: as of [0-9.]+[sm] ago, from docker-node01\n");
       assertThat(seconds(node, "GET", "/nodes", 200)).as("a read").isLessThan(1.5);
       assertThat(seconds(node, "DELETE", "/services/x", 503)).as("a refusal").isLessThan(1.0);
-      var refused = skep().typed(node, "service rm x");
+      var refused = skep.typed(node, "service rm x");
       assertThat(refused.exit()).isEqualTo(6);
       assertThat(refused.stderr())
           .contains("1 of 3 managers answer, 2 are needed: docker-node0")
@@ -103,7 +101,7 @@ final class QuorumTest {
 
   private static void everyNodeWrites() {
     for (int node : new int[] {LEFT, WORKER}) {
-      skep().typed(node, "node update --label-add from=h" + node + " docker-node04").ok();
+      skep.typed(node, "node update --label-add from=h" + node + " docker-node04").ok();
     }
   }
 
@@ -112,7 +110,7 @@ final class QuorumTest {
         exit == 0 ? BACK : NOTICED,
         "h" + node + " says " + words,
         () -> {
-          var status = skep().typed(node, "swarm status");
+          var status = skep.typed(node, "swarm status");
           return status.exit() == exit && status.stdout().contains(words);
         });
   }
@@ -120,8 +118,7 @@ final class QuorumTest {
   /// How long the daemon of a node took to answer, without a command's own start.
   private static double seconds(int node, String method, String path, int status) {
     var response =
-        skep()
-            .shell(
+        skep.shell(
                 node,
                 "curl -s -m 20 -o /dev/null -w '%{http_code} %{time_total}' -X "
                     + method
@@ -132,9 +129,5 @@ final class QuorumTest {
     assertThat(matcher.matches()).as(response).isTrue();
     assertThat(matcher.group(1)).isEqualTo(String.valueOf(status));
     return Double.parseDouble(matcher.group(2));
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
   }
 }

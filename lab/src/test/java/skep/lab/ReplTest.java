@@ -7,8 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,21 +22,16 @@ final class ReplTest {
   private static final String PROMPT = "^local ●3/3 ›";
 
   @TempDir static Path directory;
-  private static Optional<DemoSwarm> demo = Optional.empty();
+  @AutoClose private static DemoSwarm demo;
 
   @BeforeAll
   static void startSwarm() {
     assumeTrue(Screen.isThere(), "lab: there is no tmux");
-    demo = Optional.of(DemoSwarm.start(directory));
-  }
-
-  @AfterAll
-  static void stopSwarm() {
-    demo.ifPresent(DemoSwarm::close);
+    demo = DemoSwarm.start(directory);
   }
 
   private static String socket() {
-    return demo.orElseThrow().socket();
+    return demo.socket();
   }
 
   @Test

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,12 +15,12 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class ReplTutorialTest {
   private static final Duration LONG = Duration.ofSeconds(60);
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   @BeforeAll
   static void prepare() {
     assumeTrue(Screen.isThere(), "lab: there is no tmux");
-    hosts = Optional.of(Skep.onFreshHosts());
+    skep = Skep.onFreshHosts();
   }
 
   @Test
@@ -39,13 +38,13 @@ final class ReplTutorialTest {
   }
 
   private static void formASwarm(Screen one, Screen two, Screen three) {
-    var address = skep().host(1).address();
+    var address = skep.host(1).address();
     one.shows("local .*no daemon ›");
     one.line("docker swarm init --advertise-addr " + address)
         .shows(LONG, "Swarm initialized: current node \\(\\w{25}\\) is now a manager")
         .shows(LONG, "^local ●1/1 ›");
     one.line("docker swarm join-token worker").shows("To add a worker to this swarm, run");
-    var token = skep().ok(1, "swarm", "join-token", "-q", "worker");
+    var token = skep.ok(1, "swarm", "join-token", "-q", "worker");
     for (var other : List.of(two, three)) {
       other
           .line("docker swarm join --token " + token + " " + address + ":2377")
@@ -87,10 +86,10 @@ final class ReplTutorialTest {
   private static void leave(Screen one, Screen three) {
     one.line("clear").line("docker node rm docker-node03").shows("is not down").shows("✗4");
     three.line("docker swarm leave").shows(LONG, "Node left the swarm");
-    Await.within(Skep.SOON, "it is down", () -> skep().ok(1, "node", "ls").contains(" Down "));
+    Await.within(Skep.SOON, "it is down", () -> skep.ok(1, "node", "ls").contains(" Down "));
     one.line("clear").line("docker node rm docker-node03").shows("^docker-node03$");
     one.line("docker node ls -q | wc -l").shows("^2$");
-    assertThat(skep().ok(1, "node", "ls")).doesNotContain("docker-node03");
+    assertThat(skep.ok(1, "node", "ls")).doesNotContain("docker-node03");
   }
 
   /// `skep` alone, on a terminal of an ssh session.
@@ -106,10 +105,6 @@ final class ReplTutorialTest {
   }
 
   private static String image() {
-    return skep().image("nginx");
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
+    return skep.image("nginx");
   }
 }

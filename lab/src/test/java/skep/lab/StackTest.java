@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -24,17 +23,16 @@ final class StackTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static final Duration CONVERGED = Duration.ofSeconds(60);
   private static final List<String> PARTS = List.of("vote", "redis", "worker", "db", "result");
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   /// @param port where votes are cast; the results are on the next one
   private record Stack(String name, String client, int port) {
     /// Runs a command with `stack.yml`, as it is on host 1.
     String run(String command, String image) {
-      return skep()
-          .shell(
+      return skep.shell(
               1,
               "cd /tmp/votes; IMAGE=%s VOTES=%d RESULTS=%d %s -c stack.yml %s 2>&1"
-                  .formatted(skep().image(image), port, port + 1, command, name))
+                  .formatted(skep.image(image), port, port + 1, command, name))
           .ok();
     }
 
@@ -56,8 +54,7 @@ final class StackTest {
     }
 
     private static String page(int host, int port, String path) {
-      return skep()
-          .shell(host, "curl -sm 3 http://localhost:%d/cgi-bin/%s".formatted(port, path))
+      return skep.shell(host, "curl -sm 3 http://localhost:%d/cgi-bin/%s".formatted(port, path))
           .stdout();
     }
 
@@ -67,7 +64,7 @@ final class StackTest {
           .flatMap(
               part ->
                   Stream.of(1, 2, 3)
-                      .flatMap(host -> skep().containers(host, name + "_" + part).stream()))
+                      .flatMap(host -> skep.containers(host, name + "_" + part).stream()))
           .toList();
     }
   }
@@ -77,16 +74,11 @@ final class StackTest {
 
   @BeforeAll
   static void form() throws IOException {
-    var skep = Skep.onFreshHosts();
-    hosts = Optional.of(skep);
+    skep = Skep.onFreshHosts();
     skep.form("manager", "manager");
     try (var files = Files.list(Path.of("src", "test", "resources", "votes").toAbsolutePath())) {
       files.forEach(file -> skep.host(1).install(file, "/tmp/votes/" + file.getFileName()));
     }
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
   }
 
   @Test
@@ -118,8 +110,7 @@ final class StackTest {
   @Test
   @Order(3)
   void another_image_config_and_secret_are_rolled_out_and_back() {
-    skep()
-        .shell(1, "cd /tmp/votes; printf sesame2 > key; sed -i 's/, votes/, all, votes/' result")
+    skep.shell(1, "cd /tmp/votes; printf sesame2 > key; sed -i 's/, votes/, all, votes/' result")
         .ok();
     assertThat(OURS.run("skep stack diff", "nginx:2"))
         .contains("Secrets.key: other data")
@@ -127,7 +118,7 @@ final class StackTest {
     for (var stack : List.of(OURS, THEIRS)) {
       stack.deploy(stack.client, "nginx:2");
       stack.awaitVote(1, "dogs", 2, "2", "sesame2, all");
-      skep().shell(1, stack.client + " service rollback " + stack.name + "_result").ok();
+      skep.shell(1, stack.client + " service rollback " + stack.name + "_result").ok();
       stack.awaitVote(1, "birds", 2, "1", "sesame1");
     }
   }
@@ -135,33 +126,33 @@ final class StackTest {
   @Test
   @Order(4)
   void it_survives_a_killed_host() {
-    skep().host(3).kill();
+    skep.host(3).kill();
 
     for (var stack : List.of(OURS, THEIRS)) {
       stack.awaitVote(1, "fish", 2, "1", "sesame1");
     }
-    skep().host(3).start();
-    skep().startDaemon(3);
+    skep.host(3).start();
+    skep.startDaemon(3);
   }
 
   @Test
   @Order(5)
   void nothing_is_left_when_it_is_removed() {
-    assertThat(skep().shell(1, "grep -rlE 'sesame|c2VzYW1l' /var/lib/skep /var/log").stdout())
+    assertThat(skep.shell(1, "grep -rlE 'sesame|c2VzYW1l' /var/lib/skep /var/log").stdout())
         .isEmpty();
 
-    skep().shell(1, DOCKER + "stack rm ours").ok();
-    skep().shell(1, "skep stack rm theirs").ok();
+    skep.shell(1, DOCKER + "stack rm ours").ok();
+    skep.shell(1, "skep stack rm theirs").ok();
 
     var lists =
         Stream.of("service", "secret", "config", "network")
             .map(kind -> DOCKER + kind + " ls -qf label=com.docker.stack.namespace")
             .toList();
-    assertThat(skep().shell(1, String.join("; ", lists)).ok()).isEmpty();
+    assertThat(skep.shell(1, String.join("; ", lists)).ok()).isEmpty();
     var onHost = "docker ps -aq; find /run/skep/files -type f; ip -br link | grep -o 'sk-[0-9]*'";
     Await.within(
         CONVERGED,
         "no host has a container, a file or a bridge of it",
-        () -> Stream.of(1, 2, 3).allMatch(host -> skep().shell(host, onHost).stdout().isEmpty()));
+        () -> Stream.of(1, 2, 3).allMatch(host -> skep.shell(host, onHost).stdout().isEmpty()));
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,44 +15,39 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class UpdatesTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
 
   @BeforeAll
   static void form() {
-    hosts = Optional.of(Skep.onFreshHosts(2));
-    skep().form("worker");
+    skep = Skep.onFreshHosts(2);
+    skep.form("worker");
   }
 
   @AfterEach
   void removed() {
-    skep().shell(1, DOCKER + "service ls -q | xargs -r " + DOCKER + "service rm");
-    Await.within(Skep.SOON, "it is gone", () -> skep().running("web", 1, 2) == 0);
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
+    skep.shell(1, DOCKER + "service ls -q | xargs -r " + DOCKER + "service rm");
+    Await.within(Skep.SOON, "it is gone", () -> skep.running("web", 1, 2) == 0);
   }
 
   private static Result service(String line) {
-    var result = skep().typed(1, "service " + line);
+    var result = skep.typed(1, "service " + line);
     var _ = result.ok();
     return result;
   }
 
   private static List<String> containers() {
-    return Stream.of(1, 2).flatMap(host -> skep().containers(host, "web").stream()).toList();
+    return Stream.of(1, 2).flatMap(host -> skep.containers(host, "web").stream()).toList();
   }
 
   /// The image ids of the containers of `web`, as the Engines have them.
   private static List<String> images() {
     var script = "docker ps -q -f name=web | xargs -r docker inspect -f '{{.Image}}'";
-    return Stream.of(1, 2).flatMap(host -> skep().shell(host, script).ok().lines()).toList();
+    return Stream.of(1, 2).flatMap(host -> skep.shell(host, script).ok().lines()).toList();
   }
 
   private static String imageId(String version) {
-    var image = skep().image("nginx:" + version);
-    return skep()
-        .shell(
+    var image = skep.image("nginx:" + version);
+    return skep.shell(
             1, "docker pull -q %s >/dev/null && docker inspect -f '{{.Id}}' %1$s".formatted(image))
         .ok();
   }
@@ -63,9 +57,9 @@ final class UpdatesTest {
     var first = imageId("1");
     var second = imageId("2");
     String image;
-    try (var registry = new RegistryProxy(skep().lab())) {
+    try (var registry = new RegistryProxy(skep.lab())) {
       image = registry.image();
-      skep().shell(2, "docker pull " + image).ok();
+      skep.shell(2, "docker pull " + image).ok();
       registry.moveTo("2");
       service("create --name web --mode global --no-resolve-image " + image);
       assertThat(images()).containsExactly(second, second).doesNotContain(first);
@@ -82,7 +76,7 @@ final class UpdatesTest {
   void an_update_gets_the_digest_of_a_slow_or_rate_limiting_registry() throws IOException {
     var first = imageId("1");
     var second = imageId("2");
-    try (var registry = new RegistryProxy(skep().lab())) {
+    try (var registry = new RegistryProxy(skep.lab())) {
       var update = "update --image " + registry.image() + " web";
       service("create --name web --update-monitor 1s --no-resolve-image " + registry.image());
       var kept = containers();
@@ -101,8 +95,7 @@ final class UpdatesTest {
       assertThat(images()).containsExactly(first);
 
       registry.moveTo("2");
-      skep()
-          .shell(
+      skep.shell(
               1, DOCKER + "service update --no-resolve-image --image " + registry.image() + " web")
           .ok();
       Await.within(Skep.SOON, "it runs the new image", () -> images().equals(List.of(second)));
@@ -116,14 +109,14 @@ final class UpdatesTest {
 
   @Test
   void a_loopback_port_stays_there_and_other_clients_replace_no_task() {
-    service("create --name web -p 127.0.0.1:5432:80 -p [::1]:5432:80 " + skep().image("nginx"));
+    service("create --name web -p 127.0.0.1:5432:80 -p [::1]:5432:80 " + skep.image("nginx"));
     var kept = containers();
     assertOnLoopback(5432);
 
-    skep().shell(1, DOCKER + "service update -d --publish-rm 80 --publish-add 5433:80 web").ok();
+    skep.shell(1, DOCKER + "service update -d --publish-rm 80 --publish-add 5433:80 web").ok();
     var scale =
         "import docker; docker.DockerClient('unix:///run/skep/skep.sock').services.get('web').scale(2)";
-    skep().host(1).exec("/usr/bin/python3", "-c", scale).ok();
+    skep.host(1).exec("/usr/bin/python3", "-c", scale).ok();
     service("wait web");
 
     assertOnLoopback(5433);
@@ -134,9 +127,8 @@ final class UpdatesTest {
     for (int host : List.of(1, 2)) {
       var fetch =
           "curl -sf -m 2 http://127.0.0.1:%d/ && curl -sfg -m 2 http://[::1]:%1$d/".formatted(port);
-      Await.within(Skep.SOON, "the port answers", () -> skep().shell(host, fetch).exit() == 0);
-      assertThat(
-              skep().shell(host, "ss -Hltn sport = :" + port + " | awk '{print $4}'").ok().lines())
+      Await.within(Skep.SOON, "the port answers", () -> skep.shell(host, fetch).exit() == 0);
+      assertThat(skep.shell(host, "ss -Hltn sport = :" + port + " | awk '{print $4}'").ok().lines())
           .containsExactlyInAnyOrder("127.0.0.1:" + port, "[::1]:" + port);
     }
   }
@@ -146,20 +138,20 @@ final class UpdatesTest {
   void a_start_first_update_takes_over_a_host_port() {
     service(
         "create --name web --mode global --update-order start-first --update-monitor 1s -p mode=host,host-ip=127.0.0.1,published=81,target=80 "
-            + skep().image("nginx:1"));
+            + skep.image("nginx:1"));
 
-    service("update --image " + skep().image("nginx:2") + " web");
+    service("update --image " + skep.image("nginx:2") + " web");
 
     assertThat(images()).containsExactly(imageId("2"), imageId("2"));
     assertThat(service("ps web").stdout()).contains("127.0.0.1:81->80").doesNotContain("Failed");
-    assertThat(skep().shell(2, "ss -Hltn sport = :81 | awk '{print $4}'").ok())
+    assertThat(skep.shell(2, "ss -Hltn sport = :81 | awk '{print $4}'").ok())
         .isEqualTo("127.0.0.1:81");
   }
 
   @Test
   @Tag("slow")
   void a_restart_of_the_engine_completes_no_task() {
-    var on = " --constraint node.role==worker --restart-delay 1s " + skep().image("nginx");
+    var on = " --constraint node.role==worker --restart-delay 1s " + skep.image("nginx");
     service("create --name web --restart-condition on-failure" + on);
     service("create -d --name job --mode replicated-job" + on);
     service("create --name done --mode replicated-job --entrypoint /bin/true" + on);
@@ -167,19 +159,18 @@ final class UpdatesTest {
     // The second time as in a reboot: the daemon does not see it happen.
     for (boolean isWatched : List.of(true, false)) {
       Await.within(
-          Skep.SOON, "both run", () -> skep().running("web", 2) + skep().running("job", 2) == 2);
+          Skep.SOON, "both run", () -> skep.running("web", 2) + skep.running("job", 2) == 2);
       if (!isWatched) {
-        skep().stopDaemon(2);
+        skep.stopDaemon(2);
       }
-      skep().host(2).stopEngine();
-      skep().host(2).startEngine();
+      skep.host(2).stopEngine();
+      skep.host(2).startEngine();
       if (!isWatched) {
-        skep().startDaemon(2);
+        skep.startDaemon(2);
       }
     }
 
-    Await.within(
-        Skep.SOON, "both run", () -> skep().running("web", 2) + skep().running("job", 2) == 2);
+    Await.within(Skep.SOON, "both run", () -> skep.running("web", 2) + skep.running("job", 2) == 2);
     assertThat(service("ps --no-trunc web job").stdout())
         .contains("stopped from outside")
         .doesNotContain("Complete");
@@ -194,28 +185,27 @@ final class UpdatesTest {
   @Tag("slow")
   void a_range_of_ports_needs_no_process_without_the_userland_proxy() {
     var config = "/etc/docker/daemon.json";
-    skep()
-        .shell(
+    skep.shell(
             2,
             "cp %s /tmp/daemon.json && sed -i 's/^{/{\"userland-proxy\": false, /' %1$s"
                 .formatted(config))
         .ok();
     try {
-      skep().host(2).stopEngine();
-      skep().host(2).startEngine();
+      skep.host(2).stopEngine();
+      skep.host(2).startEngine();
       service(
           "create --name web --constraint node.role==worker -p 8000-8099:80-179 "
-              + skep().image("nginx"));
+              + skep.image("nginx"));
 
-      assertThat(skep().shell(2, "pgrep -c docker-proxy").stdout().strip()).isEqualTo("0");
+      assertThat(skep.shell(2, "pgrep -c docker-proxy").stdout().strip()).isEqualTo("0");
       for (int host : List.of(1, 2)) {
-        var fetch = "curl -sf -m 2 http://%s:8000/".formatted(skep().host(host).address());
-        Await.within(Skep.SOON, "the port answers", () -> skep().shell(1, fetch).exit() == 0);
+        var fetch = "curl -sf -m 2 http://%s:8000/".formatted(skep.host(host).address());
+        Await.within(Skep.SOON, "the port answers", () -> skep.shell(1, fetch).exit() == 0);
       }
     } finally {
-      skep().shell(2, "cp /tmp/daemon.json " + config).ok();
-      skep().host(2).stopEngine();
-      skep().host(2).startEngine();
+      skep.shell(2, "cp /tmp/daemon.json " + config).ok();
+      skep.host(2).stopEngine();
+      skep.host(2).startEngine();
     }
   }
 }

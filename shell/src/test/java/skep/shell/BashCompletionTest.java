@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.Subprocess;
 import skep.shell.docs.BashCompletion;
 import skep.shell.kit.Shell;
 
@@ -19,7 +19,6 @@ import skep.shell.kit.Shell;
 /// too.
 class BashCompletionTest {
   private static final Path BASH = Path.of("/bin/bash");
-  private static final int TIMEOUT_SECONDS = 10;
 
   @TempDir Path directory;
 
@@ -57,11 +56,10 @@ class BashCompletionTest {
     var program =
         "source \"$1\"; shift; COMP_WORDS=(\"$@\"); COMP_CWORD=$(($# - 1)); _skep;"
             + " echo \"${COMPREPLY[*]}\"";
-    var builder = new ProcessBuilder(BASH.toString(), "--norc", "-c", program, "bash");
-    builder.command().add(script.toString());
-    builder.command().addAll(List.of(words.split(" ")));
-    var process = builder.redirectErrorStream(true).start();
-    assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("bash ended").isTrue();
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    var command =
+        new ArrayList<>(
+            List.of(BASH.toString(), "--norc", "-c", program, "bash", script.toString()));
+    command.addAll(List.of(words.split(" ")));
+    return Subprocess.of(command).mergeStderr().run().requireExit().stdout().strip();
   }
 }

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +25,8 @@ class CurrentContextTest {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-  private FakeDaemon one;
-  private FakeDaemon two;
+  @AutoClose private FakeDaemon one;
+  @AutoClose private FakeDaemon two;
 
   @BeforeEach
   void start() throws IOException {
@@ -36,12 +36,6 @@ class CurrentContextTest {
     line("context create two --host " + url("two"));
     line("context create both --host " + url("none") + " --host " + url("two"));
     out.reset();
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    one.close();
-    two.close();
   }
 
   private FakeDaemon daemon(String name) throws IOException {

@@ -26,9 +26,7 @@ import skep.client.NodeUsage;
 import skep.client.NodeUsage.TaskUsage;
 import skep.client.NodeUsage.UsageReport;
 import skep.client.SwarmStatus;
-import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
-import skep.model.ClusterSpec;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -209,20 +207,10 @@ final class DashBenchmark {
     for (int i = 0; i < tasks; i++) {
       allTasks.add(task(i, nodes, TaskState.RUNNING, "", 1));
     }
-    var cluster =
-        new Cluster(
-            "c",
-            Version.NONE,
-            Instant.EPOCH,
-            Instant.EPOCH,
-            ClusterSpec.defaults(),
-            Optional.empty(),
-            false,
-            Optional.empty());
     daemon.answer("/nodes", ModelJson.write(allNodes));
     daemon.answer("/services", ModelJson.write(allServices));
     daemon.answer("/tasks", ModelJson.write(allTasks));
-    daemon.answer("/swarm", ModelJson.write(cluster));
+    daemon.answer("/swarm", ModelJson.write(DashRunTest.cluster()));
     daemon.answer("/skep/status", ModelJson.write(status()));
     daemon.answer("/skep/stats", ModelJson.write(usage(nodes, allTasks)));
     return daemon;

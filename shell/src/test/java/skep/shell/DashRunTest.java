@@ -261,7 +261,7 @@ final class DashRunTest {
     daemon.orElseThrow().answer(path, json);
   }
 
-  private static Cluster cluster() {
+  static Cluster cluster() {
     return new Cluster(
         "c",
         Version.NONE,

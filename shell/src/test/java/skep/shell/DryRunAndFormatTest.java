@@ -6,10 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,11 +84,11 @@ final class DryRunAndFormatTest {
       Pattern.compile("\\b(table TEMPLATE|TEMPLATE|table|wide|json|yaml|name)\\b");
 
   @TempDir static Path directory;
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
+    demo = Demo.start(false, "test", CommandHandler.NONE);
     Files.writeString(directory.resolve("stack.yml"), "services: {db: {image: registry.test/db}}");
     Files.writeString(directory.resolve("traefik.toml"), "[http.middlewares.gzip.compress]");
     SampleImages.write(directory.resolve("image.tar"), "layer");
@@ -115,21 +114,11 @@ final class DryRunAndFormatTest {
     """
         .lines()
         .forEach(line -> skep(line).exits(0));
-    Run.live(
-            ApiClient.unix(demo.orElseThrow().socket()),
-            "registry login registry.test",
-            "me",
-            "hush")
-        .exits(0);
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    demo.orElseThrow().close();
+    Run.live(ApiClient.unix(demo.socket()), "registry login registry.test", "me", "hush").exits(0);
   }
 
   private static Run skep(String line) {
-    var client = ApiClient.unix(demo.orElseThrow().socket());
+    var client = ApiClient.unix(demo.socket());
     return Run.live(client, line.replace("DIR", directory.toString()));
   }
 

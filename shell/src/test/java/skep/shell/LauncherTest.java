@@ -7,22 +7,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.Subprocess;
 import skep.node.Demo;
 
 /// `launch.sh` has the daemon of a real swarm run what only reads. In Java's place is a program
@@ -33,7 +34,7 @@ class LauncherTest {
 
   @TempDir static Path directory;
   private static Path jar;
-  private static Demo swarm;
+  @AutoClose private static Demo swarm;
 
   private record Result(int exit, String out, String err) {}
 
@@ -56,11 +57,6 @@ class LauncherTest {
             new DaemonCommands(jar.toString(), InstantSource.system(), () -> "test"));
   }
 
-  @AfterAll
-  static void stop() throws IOException {
-    swarm.close();
-  }
-
   private static Result run(String shell, String... words) throws Exception {
     return run(
         shell, Map.of("SKEP_HOST", "unix://" + swarm.socket(), "SKEP_JAR", jar.toString()), words);
@@ -71,16 +67,15 @@ class LauncherTest {
     var line = new ArrayList<>(List.of(shell.split(" ")));
     line.add(LAUNCHER.toString());
     line.addAll(List.of(words));
-    var out = directory.resolve("out");
-    var err = directory.resolve("err");
-    var builder = new ProcessBuilder(line);
-    builder.environment().put("SKEP_AOT", "0");
-    builder.environment().putAll(environment);
-    builder.environment().put("HOME", directory.toString());
-    builder.environment().put("JAVA_HOME", directory.toString());
-    var process = builder.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
+    var result =
+        Subprocess.of(line)
+            .environment(Map.of("SKEP_AOT", "0"))
+            .environment(environment)
+            .environment(Map.of("HOME", directory.toString(), "JAVA_HOME", directory.toString()))
+            .timeout(Duration.ofSeconds(60))
+            .run()
+            .requireExit();
+    return new Result(result.code(), result.stdout(), result.stderr());
   }
 
   private static List<String> shells() {

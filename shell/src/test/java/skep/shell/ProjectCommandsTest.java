@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,23 +15,18 @@ import skep.node.Demo;
 
 /// `skep up` and `skep down` against a swarm in this process, whose containers are simulated.
 final class ProjectCommandsTest {
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
+    demo = Demo.start(false, "test", CommandHandler.NONE);
     skep("node wait node1 node2 node3 node4 node5").exits(0);
   }
 
-  @AfterAll
-  static void stop() throws IOException {
-    demo.orElseThrow().close();
-  }
-
   private static Run skep(String line) {
-    return Run.live(ApiClient.unix(demo.orElseThrow().socket()), line);
+    return Run.live(ApiClient.unix(demo.socket()), line);
   }
 
   private Run project(String command, String text) throws IOException {

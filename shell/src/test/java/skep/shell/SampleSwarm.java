@@ -1,6 +1,5 @@
 package skep.shell;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ import skep.model.Service;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
 import skep.shell.kit.Console;
-import skep.shell.kit.Pacer;
 import skep.shell.kit.Shell;
 import skep.shell.line.LineShell.CommandRunner;
 import skep.shell.rehearse.MadeUpState;
@@ -267,7 +265,8 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
 
   @Override
   public int run(List<String> words, Console console) {
-    var context = new CommandContext(console, api, new Standing(), () -> {}, this, () -> "1.2.3");
+    var context =
+        new CommandContext(console, api, new FakePacer(NOW), () -> {}, this, () -> "1.2.3");
     return new Shell(Commands.table(), context).run(words);
   }
 
@@ -279,25 +278,5 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
   @Override
   public int demo(List<String> arguments) {
     return 0;
-  }
-
-  /// Time stands still until somebody waits.
-  private static final class Standing implements Pacer {
-    private Instant now = NOW;
-
-    @Override
-    public Instant now() {
-      return now;
-    }
-
-    @Override
-    public void pause(Duration length) {
-      now = now.plus(length);
-    }
-
-    @Override
-    public Watch onInterrupt(Runnable farewell) {
-      return () -> {};
-    }
   }
 }

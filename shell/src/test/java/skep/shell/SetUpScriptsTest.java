@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.Hashes;
+import skep.base.Subprocess;
 
 /// `.mvn/fetch-jdk` and `mvnw` with a local server, whose JDK and Maven are stubs.
 final class SetUpScriptsTest {
@@ -112,10 +114,8 @@ final class SetUpScriptsTest {
 
   private Started start(String... command) throws IOException {
     var output = Files.createTempFile(home, "output", "");
-    var builder = new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);
-    builder.environment().clear();
-    builder.environment().putAll(environment);
-    return new Started(builder.redirectOutput(output.toFile()).start(), output);
+    var program = Subprocess.of(command).in(home).onlyEnvironment(environment).mergeStderr();
+    return new Started(program.stdout(Redirect.to(output.toFile())).start(), output);
   }
 
   private Started fetch() throws IOException {
@@ -128,8 +128,8 @@ final class SetUpScriptsTest {
     }
   }
 
-  private static String sha256(byte[] bytes) throws Exception {
-    return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+  private static String sha256(byte[] bytes) {
+    return HexFormat.of().formatHex(Hashes.sha256(bytes));
   }
 
   /// Publishes a JDK for one platform, between entries that must not be taken.

@@ -1,5 +1,7 @@
 package skep.tui;
 
+import static skep.tui.SampleSwarm.pressed;
+
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -15,14 +17,12 @@ import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
 import skep.model.Task.TaskState;
 import skep.tui.cells.Area.Size;
-import skep.tui.keys.Key;
 import skep.tui.keys.KeyMap;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView;
-import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
 
 /// A story in six screens: an update breaks a service, the dashboard says so, and a key takes the
@@ -91,12 +91,7 @@ public final class BadUpdate {
     model =
         SampleSwarm.withNews(
             model,
-            new SwarmNews.Observed(
-                SampleSwarm.status(),
-                List.of(),
-                List.of(),
-                List.of(),
-                new DaemonConnection.Live("m2", Duration.ofMillis(8), "")),
+            SampleSwarm.observed(List.of()),
             new SwarmNews.Loaded(SwarmObjects.of(100, objects)));
     for (int sample = 0; sample < 8; sample++) {
       var nodes = new ArrayList<NodeUsage>();
@@ -139,9 +134,5 @@ public final class BadUpdate {
         ticked,
         new SwarmView.SwarmNews.Observed(
             swarm.status().orElseThrow(), swarm.ports(), swarm.routes(), swarm.problems(), live));
-  }
-
-  private static DashModel pressed(DashModel model, String key) {
-    return SampleSwarm.after(model, new DashEvent.Pressed(new Key(key)));
   }
 }

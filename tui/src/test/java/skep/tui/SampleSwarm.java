@@ -13,6 +13,7 @@ import skep.client.NetworkProblem;
 import skep.client.NodeUsage;
 import skep.client.NodeUsage.TaskUsage;
 import skep.client.NodeUsage.UsageReport;
+import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
@@ -50,6 +51,7 @@ import skep.model.TaskSpec;
 import skep.model.TaskSpec.NetworkTarget;
 import skep.model.TaskSpec.Placement;
 import skep.tui.cells.Area.Size;
+import skep.tui.keys.Key;
 import skep.tui.keys.KeyMap;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
@@ -124,8 +126,26 @@ public final class SampleSwarm {
     return after(model, new DashEvent.Ticked(NOW));
   }
 
+  public static DashModel pressed(DashModel model, String... keys) {
+    var now = model;
+    for (var key : keys) {
+      now = after(now, new DashEvent.Pressed(new Key(key)));
+    }
+    return now;
+  }
+
   public static DashModel after(DashModel model, DashEvent event) {
     return DashUpdate.update(model, event).model();
+  }
+
+  /// A healthy swarm with these routes.
+  public static SwarmNews.Observed observed(List<RouteInfo> routes) {
+    return new SwarmNews.Observed(
+        status(),
+        List.of(),
+        routes,
+        List.of(),
+        new DaemonConnection.Live("m2", Duration.ofMillis(8), ""));
   }
 
   /// The dashboard after news from the swarm.

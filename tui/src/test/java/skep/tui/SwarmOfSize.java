@@ -1,6 +1,5 @@
 package skep.tui;
 
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +12,6 @@ import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.model.DashModel;
 import skep.view.SwarmObjects;
-import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
 
 /// A healthy swarm with as many nodes, services and tasks as a test wants.
@@ -42,12 +40,7 @@ public final class SwarmOfSize {
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW);
     return SampleSwarm.withNews(
         model,
-        new SwarmNews.Observed(
-            SampleSwarm.status(),
-            List.of(),
-            List.of(),
-            List.of(),
-            new DaemonConnection.Live("m2", Duration.ofMillis(8), "")),
+        SampleSwarm.observed(List.of()),
         new SwarmNews.Loaded(SwarmObjects.of(100, objects)));
   }
 

@@ -1,28 +1,25 @@
 package skep.api.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static skep.Await.LIMIT_SECONDS;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.Programs;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
 import skep.api.SampleSwarm;
+import skep.base.Subprocess;
 import skep.client.LogLine;
 import skep.manager.requests.ControlRequest;
 import skep.model.ModelJson;
@@ -30,35 +27,25 @@ import skep.model.ModelJson;
 /// Docker's own command line against skep's API. Skipped where there is no `docker` program.
 class DockerCliTest {
   private @TempDir Path directory;
-  private ApiOnSocket api;
+  @AutoClose private ApiOnSocket api;
 
   @BeforeEach
   void serve() throws IOException {
-    assumeTrue(
-        Stream.of(System.getenv("PATH").split(Pattern.quote(File.pathSeparator), -1))
-            .anyMatch(dir -> new File(dir, "docker").canExecute()),
-        "no docker program on the PATH");
+    assumeTrue(Programs.isOnPath("docker"), "no docker program on the PATH");
     api = new ApiOnSocket(directory);
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    if (api != null) {
-      api.close();
-    }
   }
 
   private String docker(String... arguments) throws IOException, InterruptedException {
     var command = new ArrayList<String>();
     command.addAll(List.of("docker", "-H", "unix://" + api.socket));
     command.addAll(List.of(arguments));
-    var builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("DOCKER_CONFIG", directory.toString());
-    var process = builder.start();
-    process.getOutputStream().close();
-    var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor(LIMIT_SECONDS, SECONDS)).isTrue();
-    return output;
+    return Subprocess.of(command)
+        .environment(Map.of("DOCKER_CONFIG", directory.toString()))
+        .mergeStderr()
+        .noTimeout()
+        .run()
+        .requireExit()
+        .stdout();
   }
 
   @Test

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.Await;
@@ -32,9 +32,6 @@ import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Node.NodeRole;
-import skep.session.AgentMessage;
-import skep.session.SessionLink;
-import skep.session.SessionLink.SessionHandler;
 import skep.transport.WebSocketConnector;
 import skep.transport.WebSocketLink.LinkSettings;
 
@@ -42,28 +39,11 @@ import skep.transport.WebSocketLink.LinkSettings;
 class NodeServerTest {
   private static final RenewAsk RENEWAL = new RenewAsk("csr", "10.0.0.9:2377", "");
 
-  private static final SessionHandler NOBODY =
-      new SessionHandler() {
-        @Override
-        public void opened(SessionLink link) {}
-
-        @Override
-        public void received(SessionLink link, AgentMessage message) {}
-
-        @Override
-        public void closed(SessionLink link) {}
-      };
-
-  private NodePair pair;
+  @AutoClose private NodePair pair;
 
   @BeforeEach
   void serve() throws Exception {
-    pair = new NodePair(NOBODY, LinkSettings.DEFAULT);
-  }
-
-  @AfterEach
-  void stop() {
-    pair.close();
+    pair = new NodePair(new IgnoredSessions(), LinkSettings.DEFAULT);
   }
 
   private static JoinAsk ask(String token) {
@@ -282,7 +262,10 @@ class NodeServerTest {
     var tls = SwarmTls.trusting(pair.ca.certificate(), NodePair.CLOCK);
     try (var connector = new WebSocketConnector(tls, pair.clientLoop)) {
       assertThatThrownBy(
-              () -> connector.connect(pair.address(), NOBODY).get(LIMIT_SECONDS, SECONDS))
+              () ->
+                  connector
+                      .connect(pair.address(), new IgnoredSessions())
+                      .get(LIMIT_SECONDS, SECONDS))
           .isInstanceOf(ExecutionException.class);
     }
   }

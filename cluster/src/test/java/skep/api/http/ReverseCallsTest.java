@@ -24,8 +24,6 @@ import skep.api.ApiResponse.LineSource;
 import skep.api.SampleSwarm;
 import skep.manager.requests.ControlException;
 import skep.session.AgentMessage;
-import skep.session.SessionLink;
-import skep.session.SessionLink.SessionHandler;
 import skep.transport.WebSocketLink.LinkSettings;
 
 /// A node that listens on nothing is asked and responds, over real TLS.
@@ -37,7 +35,7 @@ class ReverseCallsTest {
 
   @BeforeEach
   void serve() throws Exception {
-    pair = new NodePair(new Nobody(), LinkSettings.DEFAULT);
+    pair = new NodePair(new IgnoredSessions(), LinkSettings.DEFAULT);
     worker = new ReverseCallClient(pair.workerTls("w1")::forManagers);
   }
 
@@ -172,16 +170,5 @@ class ReverseCallsTest {
     public void close() {
       closed.countDown();
     }
-  }
-
-  private static final class Nobody implements SessionHandler {
-    @Override
-    public void opened(SessionLink link) {}
-
-    @Override
-    public void received(SessionLink link, AgentMessage message) {}
-
-    @Override
-    public void closed(SessionLink link) {}
   }
 }

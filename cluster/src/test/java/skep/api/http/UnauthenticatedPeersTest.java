@@ -30,25 +30,11 @@ import skep.api.SampleSwarm;
 import skep.ca.SwarmTls;
 import skep.model.Limits;
 import skep.model.Node.NodeRole;
-import skep.session.AgentMessage;
-import skep.session.SessionLink;
-import skep.session.SessionLink.SessionHandler;
 import skep.transport.WebSocketLink.LinkSettings;
 
 /// What hosts that show no certificate can do to the swarm port.
 @Timeout(60)
 class UnauthenticatedPeersTest {
-  private static final SessionHandler NOBODY =
-      new SessionHandler() {
-        @Override
-        public void opened(SessionLink link) {}
-
-        @Override
-        public void received(SessionLink link, AgentMessage message) {}
-
-        @Override
-        public void closed(SessionLink link) {}
-      };
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private NodePair pair;
@@ -56,7 +42,7 @@ class UnauthenticatedPeersTest {
 
   @BeforeEach
   void serve() throws Exception {
-    pair = new NodePair(NOBODY, LinkSettings.DEFAULT);
+    pair = new NodePair(new IgnoredSessions(), LinkSettings.DEFAULT);
     outsider = client(outsiderTls());
   }
 

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,18 +38,13 @@ import skep.model.ModelJson;
 /// The real server and the real client over a real socket.
 class UnixApiServerTest {
   private @TempDir Path directory;
-  private ApiOnSocket api;
+  @AutoClose private ApiOnSocket api;
   private ApiClient client;
 
   @BeforeEach
   void serve() throws IOException {
     api = new ApiOnSocket(directory);
     client = ApiClient.unix(api.socket);
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    api.close();
   }
 
   @Test

@@ -1,9 +1,6 @@
 package skep.data.backups;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -12,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import skep.Programs;
+import skep.base.Subprocess;
 import skep.client.TransferGrant;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
@@ -62,15 +61,8 @@ final class BackupNode implements AutoCloseable {
   }
 
   /// The output of a script that must succeed.
-  static String sh(Path directory, String script) throws IOException, InterruptedException {
-    var process =
-        new ProcessBuilder("sh", "-ec", script)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .start();
-    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output;
+  static String sh(Path directory, String script) {
+    return Programs.output(Subprocess.of("sh", "-ec", script).in(directory));
   }
 
   @Override

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,7 @@ class NodeBackupsTest {
       """;
 
   @TempDir Path directory;
-  private BackupNode node;
+  @AutoClose private BackupNode node;
   private Path data;
   private String original;
 
@@ -70,13 +70,6 @@ class NodeBackupsTest {
         setfattr -n user.note -v kept file 2>/dev/null || true
         """;
     original = sh(data, script + DESCRIBE);
-  }
-
-  @AfterEach
-  void close() {
-    if (node != null) {
-      node.close();
-    }
   }
 
   private byte[] export(String command) throws IOException {

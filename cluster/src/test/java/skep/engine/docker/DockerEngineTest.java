@@ -1,11 +1,9 @@
 package skep.engine.docker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static skep.Await.LIMIT_SECONDS;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.Await;
+import skep.base.Subprocess;
 import skep.engine.Engine;
 import skep.engine.Engine.Connection;
 import skep.engine.Engine.EngineException;
@@ -209,12 +208,10 @@ class DockerEngineTest implements TaskStreamsContract {
     EngineContract.get(engine.remove(id));
   }
 
-  private Value inspected(String id) throws IOException {
+  private Value inspected(String id) {
     var socket = host.socket().toString();
-    var docker = new ProcessBuilder("docker", "-H", socket, "inspect", id).start();
-    return JsonText.read(new String(docker.getInputStream().readAllBytes(), UTF_8))
-        .items()
-        .getFirst();
+    var docker = Subprocess.of("docker", "-H", socket, "inspect", id).noTimeout().run();
+    return JsonText.read(docker.stdout()).items().getFirst();
   }
 
   @Test

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import skep.base.Directories;
+import skep.base.Subprocess;
 
 /// A Docker Engine for tests: the one that answers already, or a private `dockerd` in a directory
 /// of its own without network, started for this JVM and ended with it. It has one image, made of
@@ -90,15 +90,9 @@ final class DockerHost {
   private static Optional<URI> answering() {
     var named = Optional.ofNullable(System.getenv("DOCKER_HOST"));
     var socket = URI.create(named.orElse("unix:///var/run/docker.sock"));
-    try {
-      return run(List.of("docker", "-H", socket.toString(), "info")) == 0
-          ? Optional.of(socket)
-          : Optional.empty();
-    } catch (IOException noDocker) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+    return run(List.of("docker", "-H", socket.toString(), "info")) == 0
+        ? Optional.of(socket)
+        : Optional.empty();
   }
 
   /// Where a private Engine finds plugins. It has its own `/etc/docker`, so no other Engine does.
@@ -164,37 +158,20 @@ final class DockerHost {
     if (run(List.of("docker", "-H", socket.toString(), "import", tar.toString(), IMAGE)) != 0) {
       throw new IllegalStateException("docker import failed");
     }
-    delete(root);
+    Directories.deleteTree(root);
     Files.delete(tar);
   }
 
   private void destroy() {
     try {
       stopDaemon();
-      delete(directory.orElseThrow());
+      Directories.deleteTree(directory.orElseThrow());
     } catch (IOException | InterruptedException e) {
       throw new IllegalStateException("left behind: " + directory, e);
     }
   }
 
-  private static void delete(Path directory) throws IOException {
-    try (var files = Files.walk(directory)) {
-      for (var file : new ArrayList<>(files.sorted(Comparator.reverseOrder()).toList())) {
-        Files.deleteIfExists(file);
-      }
-    }
-  }
-
-  private static int run(List<String> command) throws IOException, InterruptedException {
-    var process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    if (!process.waitFor(20, TimeUnit.SECONDS)) {
-      process.destroyForcibly();
-      return -1;
-    }
-    return process.exitValue();
+  private static int run(List<String> command) {
+    return Subprocess.of(command).timeout(Duration.ofSeconds(20)).run().code();
   }
 }

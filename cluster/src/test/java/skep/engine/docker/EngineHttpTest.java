@@ -15,23 +15,18 @@ import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// {@link DockerEngineTest} has the transport work with a real engine. This one is an engine that
 /// stops in the middle of a response.
 class EngineHttpTest {
-  private ServerSocket engine;
+  @AutoClose private ServerSocket engine;
 
   @BeforeEach
   void listen() throws IOException {
     engine = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    engine.close();
   }
 
   /// Asks an engine that answers with `text` and then keeps the connection open, or ends it.

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import skep.engine.Engine;
 import skep.engine.EngineContract;
@@ -30,12 +30,7 @@ class EmbeddedEngineTest implements TaskStreamsContract {
        "Services":[{"ID":"s2","Name":"api","VirtualIPs":["10.0.1.3"],
          "Tasks":[{"ID":"api","Slot":"1","IPs":["10.0.1.8"]}]}]}]}""";
 
-  private final EmbeddedEngine engine = new EmbeddedEngine("host1", "0.1");
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
+  @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("host1", "0.1");
 
   @Override
   public Engine engine() {

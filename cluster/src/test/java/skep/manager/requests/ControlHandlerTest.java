@@ -48,18 +48,10 @@ import skep.store.Draft;
 import skep.store.StoreAction;
 import skep.store.StoredObjects;
 import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
 
 class ControlHandlerTest {
   private static final Instant NOW = StoredObjects.T.plusSeconds(60);
-  private static final GroupView GROUP =
-      SampleGroup.group(
-          "r1",
-          RaftRole.LEADER,
-          1,
-          Optional.of("r1"),
-          1,
-          List.of(SampleGroup.member("r1", true, true)));
+  private static final GroupView GROUP = SampleGroup.alone();
   private static final ServiceSpec WEB = StoredObjects.spec("web", 1);
 
   private final Draft draft = new Draft(ClusterState.EMPTY);
@@ -534,14 +526,7 @@ class ControlHandlerTest {
   private static ServiceSpec labelled(ServiceSpec spec, EndpointSpec endpoint) {
     var labels = new TreeMap<String, String>();
     labels.put("tier", "front");
-    return new ServiceSpec(
-        spec.name(),
-        labels,
-        spec.taskTemplate(),
-        spec.mode(),
-        spec.updateConfig(),
-        spec.rollbackConfig(),
-        endpoint);
+    return spec.withLabels(labels).withEndpointSpec(endpoint);
   }
 
   @ParameterizedTest

@@ -37,18 +37,10 @@ import skep.store.Draft;
 import skep.store.StoreAction;
 import skep.store.StoredObjects;
 import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
 
 /// Which revisions are kept, with what, and what a rollback to one changes.
 class RollbacksTest {
-  private static final GroupView GROUP =
-      SampleGroup.group(
-          "r1",
-          RaftRole.LEADER,
-          1,
-          Optional.of("r1"),
-          1,
-          List.of(SampleGroup.member("r1", true, true)));
+  private static final GroupView GROUP = SampleGroup.alone();
 
   private ClusterState state =
       StoredObjects.applied(

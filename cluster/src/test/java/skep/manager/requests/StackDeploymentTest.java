@@ -1,6 +1,5 @@
 package skep.manager.requests;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +7,6 @@ import com.github.dockerjava.api.model.Capability;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -18,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.StackFile;
 import skep.client.StackDocument;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.compose.ComposeProject.Source;
 import skep.compose.StackSpecs;
 import skep.manager.LeaderLoop;
 import skep.manager.MemoryStore;
@@ -59,14 +56,7 @@ class StackDeploymentTest {
   }
 
   private CompletableFuture<String> submit(String stack, String yaml) throws ComposeException {
-    var source =
-        new Source(
-            List.of("stack.yml"),
-            "/",
-            new TreeMap<>(),
-            List.of(),
-            path -> Optional.of(yaml.getBytes(UTF_8)).filter(_ -> path.equals("/stack.yml")));
-    var value = StackSpecs.read(stack, source).toValue();
+    var value = StackSpecs.read(stack, StackFile.of(yaml)).toValue();
     var document =
         ModelJson.read(
             StackDocument.class, JsonText.write(value.with("networks", Value.nothing())));

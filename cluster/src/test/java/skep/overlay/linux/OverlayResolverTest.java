@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,7 +78,7 @@ class OverlayResolverTest {
 
   private final int port = freePort();
   @TempDir private Path directory;
-  private OverlayResolver resolver;
+  @AutoClose private OverlayResolver resolver;
 
   @BeforeEach
   void serve() throws IOException {
@@ -93,11 +93,6 @@ class OverlayResolverTest {
               throw new AssertionError(bug);
             });
     serve(List.of(WEB, API), true);
-  }
-
-  @AfterEach
-  void close() {
-    resolver.close();
   }
 
   @Test

@@ -7,10 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,25 +35,20 @@ final class ImageCommandsTest {
       """;
 
   @TempDir static Path directory;
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
+    demo = Demo.start(false, "test", CommandHandler.NONE);
     assertThat(Files.writeString(directory.resolve("docker"), DOCKER).toFile().setExecutable(true))
         .isTrue();
     skep("node wait node1 node2 node3 node4 node5").exits(0);
   }
 
-  @AfterAll
-  static void stop() throws IOException {
-    demo.orElseThrow().close();
-  }
-
   private static Run skep(String line) {
     return Run.live(
         Map.of("HOME", "/nowhere", "PATH", directory + ":/usr/bin:/bin"),
-        ApiClient.unix(demo.orElseThrow().socket()),
+        ApiClient.unix(demo.socket()),
         line.replace("DIR", directory.toString()));
   }
 

@@ -10,7 +10,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import skep.base.Directories;
 import skep.shell.CommandsForTests;
 import skep.shell.SampleSwarm;
 import skep.shell.kit.Command;
@@ -135,14 +135,10 @@ class ThreeFacesTest {
   /// Always the same, and as if nobody had used it yet.
   private String home() {
     var home = directory.resolve("home");
-    if (Files.exists(home)) {
-      try (var paths = Files.walk(home)) {
-        for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      } catch (IOException e) {
-        throw new AssertionError(e);
-      }
+    try {
+      Directories.deleteTree(home);
+    } catch (IOException e) {
+      throw new AssertionError(e);
     }
     return home.toString();
   }

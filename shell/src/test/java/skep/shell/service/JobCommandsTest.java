@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,20 +19,15 @@ final class JobCommandsTest {
   private static final String RARELY = "0 3 29 2 *";
 
   @TempDir static Path directory;
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    demo.orElseThrow().close();
+    demo = Demo.start(false, "test", CommandHandler.NONE);
   }
 
   private static Run skep(String line) {
-    return Run.live(ApiClient.unix(demo.orElseThrow().socket()), line.replace("RARELY", RARELY));
+    return Run.live(ApiClient.unix(demo.socket()), line.replace("RARELY", RARELY));
   }
 
   @Test

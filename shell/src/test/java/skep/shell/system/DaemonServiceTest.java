@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.bootstrap.host.FactsScript;
 import skep.client.ApiClient;
 import skep.shell.FakeApi;
-import skep.shell.kit.Pacer;
+import skep.shell.FakePacer;
 import skep.shell.system.Finding.Grade;
 
 /// A host with systemd, whose daemon is started by hand for the first time.
@@ -44,26 +43,6 @@ class DaemonServiceTest {
     return true;
   }
 
-  /// Time that only waiting moves.
-  private static final class Waiting implements Pacer {
-    private Instant now = Instant.EPOCH;
-
-    @Override
-    public Instant now() {
-      return now;
-    }
-
-    @Override
-    public void pause(Duration length) {
-      now = now.plus(length);
-    }
-
-    @Override
-    public Watch onInterrupt(Runnable farewell) {
-      return () -> {};
-    }
-  }
-
   @BeforeEach
   void boot() throws IOException {
     Files.createDirectories(root.resolve("run/systemd/system"));
@@ -80,7 +59,7 @@ class DaemonServiceTest {
   private DaemonService service(boolean isRoot) {
     var nobody = ApiClient.unix(root.resolve("nobody"));
     var api = new FakeApi().on("GET /_ping", () -> isRunning ? "OK" : nobody.get("/").body());
-    var detached = new DetachedDaemon(api, new Waiting(), Map.of());
+    var detached = new DetachedDaemon(api, new FakePacer(Instant.EPOCH), Map.of());
     return new DaemonService(detached, unit(), isRoot, notes::add);
   }
 

@@ -6,8 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,21 +21,16 @@ import skep.shell.Run;
 /// Moves and standby copies as users see them, in a swarm of five nodes in this process.
 @Timeout(120)
 final class MoveCommandsTest {
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
+    demo = Demo.start(false, "test", CommandHandler.NONE);
     skep("node wait node1 node2 node3 node4 node5").exits(0);
   }
 
-  @AfterAll
-  static void stop() throws IOException {
-    demo.orElseThrow().close();
-  }
-
   private static Run skep(String line, String... typed) {
-    return Run.live(ApiClient.unix(demo.orElseThrow().socket()), line, typed);
+    return Run.live(ApiClient.unix(demo.socket()), line, typed);
   }
 
   private static String inspect(String volume, String template) {

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,21 +19,16 @@ import skep.shell.Run;
 /// What users see of volumes, in a swarm of five nodes in this process.
 @Tag("lab")
 final class VolumeCommandsTest {
-  private static Optional<Demo> demo = Optional.empty();
+  @AutoClose private static Demo demo;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Optional.of(Demo.start(false, "test", CommandHandler.NONE));
+    demo = Demo.start(false, "test", CommandHandler.NONE);
     skep("node wait node1 node2 node3 node4 node5").exits(0);
   }
 
-  @AfterAll
-  static void stop() throws IOException {
-    demo.orElseThrow().close();
-  }
-
   private static Run skep(String line, String... typed) {
-    return Run.live(ApiClient.unix(demo.orElseThrow().socket()), line, typed);
+    return Run.live(ApiClient.unix(demo.socket()), line, typed);
   }
 
   private static String field(String volume, String field) {

@@ -1,6 +1,5 @@
 package skep.bootstrap.host;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import skep.base.Subprocess;
 
 class FactsScriptTest {
   private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
@@ -91,12 +90,6 @@ class FactsScriptTest {
   }
 
   private static String sh(String script) throws IOException, InterruptedException {
-    var process = new ProcessBuilder("/bin/sh", "-s").start();
-    try (var in = process.getOutputStream()) {
-      in.write(script.getBytes(UTF_8));
-    }
-    var out = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    return out;
+    return Subprocess.of("/bin/sh", "-s").input(script).noTimeout().run().requireExit().stdout();
   }
 }

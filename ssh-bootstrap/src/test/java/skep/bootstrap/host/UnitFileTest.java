@@ -1,6 +1,5 @@
 package skep.bootstrap.host;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,11 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.Subprocess;
 
 /// The systemd unit, as systemd itself reads it.
 class UnitFileTest {
@@ -30,12 +29,9 @@ class UnitFileTest {
   }
 
   private static String output(List<String> command) throws IOException, InterruptedException {
-    var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    assertThat(process.exitValue()).as(output).isZero();
-    return output;
+    var result = Subprocess.of(command).mergeStderr().noTimeout().run().requireExit();
+    assertThat(result.code()).as(result.stdout()).isZero();
+    return result.stdout();
   }
 
   private String analyzed(String... words) throws IOException, InterruptedException {

@@ -159,14 +159,10 @@ class KilledRunTest {
           inventory.hosts().stream()
               .map(
                   entry ->
-                      new HostReport(
+                      Reports.of(
                           entry,
-                          1,
-                          "known",
-                          List.of(),
                           java.util.Optional.ofNullable(hosts.get(entry.name()))
-                              .map(host -> host.facts(release)),
-                          java.util.Optional.empty()))
+                              .map(host -> host.facts(release))))
               .toList();
       assertThat(Preflight.faults(inventory, sights, List.of(), release, false)).isEmpty();
       return BootstrapPlan.of(inventory, sights, release);

@@ -1,6 +1,5 @@
 package skep.bootstrap.plan;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.Subprocess;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.Script.Outcome;
@@ -59,11 +60,10 @@ class PowerCutTest {
 
   private Outcome run(String script) throws Exception {
     var text = script.replaceAll("(?<![\\w/])/(opt|run|var|etc)/", root + "/$1/");
-    var builder = new ProcessBuilder("sh", "-c", text).directory(root.toFile());
-    builder.environment().put("PATH", root + "/bin:" + System.getenv("PATH"));
-    var process = builder.redirectError(root.resolve("err").toFile()).start();
-    var out = new String(process.getInputStream().readAllBytes(), UTF_8);
-    return new Outcome(process.waitFor(), out, Files.readString(root.resolve("err")));
+    var path = Map.of("PATH", root + "/bin:" + System.getenv("PATH"));
+    var result =
+        Subprocess.of("sh", "-c", text).in(root).environment(path).noTimeout().run().requireExit();
+    return new Outcome(result.code(), result.stdout(), result.stderr());
   }
 
   private void succeed(String script) throws Exception {

@@ -44,13 +44,8 @@ class PreflightTest {
             .map(
                 entry -> {
                   var facts = Facts.of(entry.name(), Facts.DOCKER, Facts.NO_SKEP);
-                  return new HostReport(
-                      entry,
-                      1,
-                      "known",
-                      List.of(),
-                      Optional.of(entry.name().equals("h2") ? change.apply(facts) : facts),
-                      Optional.empty());
+                  return Reports.of(
+                      entry, Optional.of(entry.name().equals("h2") ? change.apply(facts) : facts));
                 })
             .toList();
     return texts(Preflight.faults(inventory, sights, List.of(), RELEASE, false));
@@ -228,11 +223,8 @@ class PreflightTest {
         inventory.hosts().stream()
             .map(
                 entry ->
-                    new HostReport(
+                    Reports.of(
                         entry,
-                        1,
-                        "known",
-                        List.of(),
                         Optional.of(
                             Facts.of(entry.name(), Facts.DOCKER, Facts.NO_SKEP)
                                 .withMembership(
@@ -243,8 +235,7 @@ class PreflightTest {
                                         true,
                                         "1",
                                         "",
-                                        new TreeMap<>()))),
-                        Optional.empty()))
+                                        new TreeMap<>())))))
             .toList();
 
     assertThat(texts(Preflight.faults(inventory, sights, List.of(), RELEASE, false)))
@@ -256,18 +247,7 @@ class PreflightTest {
   @Test
   void ports_that_do_not_answer_are_one_problem_for_each_pair() {
     var inventory = inventory("h1", "h2", "h3");
-    var sights =
-        inventory.hosts().stream()
-            .map(
-                entry ->
-                    new HostReport(
-                        entry,
-                        1,
-                        "known",
-                        List.of(),
-                        Optional.of(Facts.of(entry.name(), Facts.DOCKER, Facts.NO_SKEP)),
-                        Optional.empty()))
-            .toList();
+    var sights = inventory.hosts().stream().map(entry -> seen(entry, Facts.NO_SKEP)).toList();
     var tries =
         List.of(
             new PortTry("h3", "h2", PortTry.Purpose.RAFT, 7800, true, Reach.REFUSED),
@@ -309,7 +289,7 @@ class PreflightTest {
 
   private static HostReport seen(HostEntry entry, HostFacts.SkepFacts skep) {
     var facts = Facts.of(entry.name(), Facts.DOCKER, skep);
-    return new HostReport(entry, 1, "known", List.of(), Optional.of(facts), Optional.empty());
+    return Reports.of(entry, Optional.of(facts));
   }
 
   private static HostReport away(HostEntry entry) {
@@ -360,13 +340,7 @@ class PreflightTest {
         inventory.hosts().stream()
             .map(
                 entry ->
-                    new HostReport(
-                        entry,
-                        1,
-                        "known",
-                        List.of(),
-                        Optional.of(Facts.of(entry.name(), none, Facts.NO_SKEP)),
-                        Optional.empty()))
+                    Reports.of(entry, Optional.of(Facts.of(entry.name(), none, Facts.NO_SKEP))))
             .toList();
 
     assertThat(

@@ -38,6 +38,10 @@ final class Reports {
     var entry =
         new HostEntry(
             name, address, Role.MANAGER, HostEntry.Login.BY_CONFIGURATION, "", "", new TreeMap<>());
-    return new HostReport(entry, 1, "known", List.of(), Optional.of(facts), Optional.empty());
+    return of(entry, Optional.of(facts));
+  }
+
+  static HostReport of(HostEntry entry, Optional<HostFacts> facts) {
+    return new HostReport(entry, 1, "known", List.of(), facts, Optional.empty());
   }
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.Subprocess;
 
 class RuntimeArchiveTest {
   @TempDir Path directory;
@@ -23,11 +24,8 @@ class RuntimeArchiveTest {
         ISO_8859_1);
     Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"" + version + "\"\n");
     var file = directory.resolve("my jre.tar.gz");
-    assertThat(
-            new ProcessBuilder("tar", "-C", root.toString(), "-czf", file.toString(), home)
-                .start()
-                .waitFor())
-        .isZero();
+    var tar = Subprocess.of("tar", "-C", root.toString(), "-czf", file.toString(), home);
+    assertThat(tar.noTimeout().run().code()).isZero();
     return file;
   }
 

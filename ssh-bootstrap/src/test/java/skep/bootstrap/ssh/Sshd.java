@@ -1,7 +1,5 @@
 package skep.bootstrap.ssh;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import skep.base.Subprocess;
 
 /// OpenSSH's own server on a port of loopback, with keys made by `ssh-keygen`, for tests.
 ///
@@ -126,20 +125,15 @@ record Sshd(Process process, Path directory, int port) implements AutoCloseable 
         List.of("IdentitiesOnly=yes", "BatchMode=yes", "UserKnownHostsFile=" + knownHosts()));
     all.forEach(option -> words.addAll(List.of("-o", option)));
     words.addAll(List.of("-p", Integer.toString(port), "127.0.0.1", "true"));
-    var process = new ProcessBuilder(words).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    process.getInputStream().readAllBytes();
-    return process.waitFor(20, TimeUnit.SECONDS) ? process.exitValue() : -1;
+    return Subprocess.of(words).noTimeout().run().requireExit().code();
   }
 
   static String run(String... words) throws IOException, InterruptedException {
-    var process = new ProcessBuilder(words).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    var text = new String(process.getInputStream().readAllBytes(), UTF_8);
-    if (!process.waitFor(20, TimeUnit.SECONDS) || process.exitValue() != 0) {
-      throw new IOException(String.join(" ", words) + ": " + text);
+    var result = Subprocess.of(words).mergeStderr().noTimeout().run().requireExit();
+    if (!result.isOk()) {
+      throw new IOException(String.join(" ", words) + ": " + result.stdout());
     }
-    return text;
+    return result.stdout();
   }
 
   /// A configuration of ssh's client that knows this server, and keys only of this directory.

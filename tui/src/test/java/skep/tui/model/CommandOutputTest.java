@@ -1,6 +1,7 @@
 package skep.tui.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static skep.tui.SampleSwarm.pressed;
 
 import org.junit.jupiter.api.Test;
 import skep.tui.SampleSwarm;
@@ -57,13 +58,5 @@ final class CommandOutputTest {
 
   private static DashModel ran(DashModel model, String line, int exit, String out, String err) {
     return SampleSwarm.after(model, new DashEvent.Ran(line, exit, out, err));
-  }
-
-  private static DashModel pressed(DashModel model, String... keys) {
-    var now = model;
-    for (var key : keys) {
-      now = SampleSwarm.after(now, new DashEvent.Pressed(new Key(key)));
-    }
-    return now;
   }
 }

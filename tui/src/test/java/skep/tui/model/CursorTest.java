@@ -1,11 +1,11 @@
 package skep.tui.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static skep.tui.SampleSwarm.pressed;
 
 import org.junit.jupiter.api.Test;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
-import skep.tui.keys.Key;
 import skep.tui.lists.Ref;
 
 /// The cursor stays on its object, whatever is typed and whatever changes.
@@ -56,13 +56,5 @@ final class CursorTest {
 
   private static Ref chosen(DashModel model) {
     return Panes.chosen(model.sight(), model.here()).orElseThrow();
-  }
-
-  private static DashModel pressed(DashModel model, String... keys) {
-    var now = model;
-    for (var key : keys) {
-      now = SampleSwarm.after(now, new DashEvent.Pressed(new Key(key)));
-    }
-    return now;
   }
 }

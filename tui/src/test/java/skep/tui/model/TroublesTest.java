@@ -1,8 +1,8 @@
 package skep.tui.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static skep.tui.SampleSwarm.pressed;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,6 @@ import skep.tui.lists.TroubleTable;
 import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.screens.DashView;
 import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
 
 /// What is wrong comes first.
@@ -121,12 +120,7 @@ final class TroublesTest {
     var model =
         SampleSwarm.withNews(
             SwarmOfSize.of3(SMALL),
-            new SwarmNews.Observed(
-                SampleSwarm.status(),
-                List.of(),
-                List.of(route),
-                List.of(),
-                new DaemonConnection.Live("m2", Duration.ofMillis(8), "")),
+            SampleSwarm.observed(List.of(route)),
             new SwarmNews.Changed(new ObjectChange(300, SampleSwarm.NOW, false, ordered, "")));
 
     assertThat(troubles(model))
@@ -174,13 +168,5 @@ final class TroublesTest {
   private static List<String> rows(DashModel model) {
     var frame = DashView.draw(model, false);
     return IntStream.range(0, frame.size().height()).mapToObj(frame::row).toList();
-  }
-
-  private static DashModel pressed(DashModel model, String... keys) {
-    var now = model;
-    for (var key : keys) {
-      now = SampleSwarm.after(now, new DashEvent.Pressed(new Key(key)));
-    }
-    return now;
   }
 }

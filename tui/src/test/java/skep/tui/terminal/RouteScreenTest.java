@@ -22,7 +22,6 @@ import skep.tui.lists.Table;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
 
 /// The view `:route`: host names with what is wrong with them and their certificates.
@@ -67,12 +66,7 @@ final class RouteScreenTest {
     var model =
         SampleSwarm.withNews(
             SampleSwarm.dashboard(size),
-            new SwarmNews.Observed(
-                SampleSwarm.status(),
-                List.of(),
-                ROUTES,
-                List.of(),
-                new DaemonConnection.Live("m2", Duration.ofMillis(8), "")),
+            SampleSwarm.observed(ROUTES),
             stored(certificate("app.example.com", 61)),
             stored(
                 certificate("new.example.com", 0)

@@ -1,5 +1,7 @@
 package skep.tui.terminal;
 
+import static skep.tui.SampleSwarm.pressed;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -210,10 +212,6 @@ final class ScreensTest {
     model = SampleSwarm.after(model, new DashEvent.Logged(about, found.toList()));
 
     Golden.check(name("logs-of-all", size), model);
-  }
-
-  private static DashModel pressed(DashModel model, String key) {
-    return SampleSwarm.after(model, new DashEvent.Pressed(new Key(key)));
   }
 
   private static String name(String screen, Size size) {
