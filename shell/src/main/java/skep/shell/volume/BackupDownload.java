@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.io.IOUtils;
+import skep.base.AtomicFile;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
@@ -65,6 +66,11 @@ record BackupDownload(CommandContext context, String target) {
       }
       channel.force(true);
       Files.move(partial, file);
+      var directory = file.resolveSibling(".");
+      // A directory that can only be written cannot be opened for a sync.
+      if (Files.isReadable(directory)) {
+        AtomicFile.sync(directory);
+      }
       return channel.size();
     } finally {
       delete(partial);
