@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import skep.firewall.rules.FirewallState;
 import skep.ingress.RequestLog;
 import skep.ingress.RequestSource;
+import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
-import skep.ingress.table.IngressFacts.Stranger;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Certificate;
@@ -84,7 +84,7 @@ public interface Ingress {
   default void leave() {}
 
   /// Hosts that were blocked recently. Callable from any thread; never blocks.
-  default List<Stranger> blockedSources() {
+  default List<BlockedSource> blockedSources() {
     return List.of();
   }
 

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
-import skep.ingress.table.IngressFacts.Stranger;
 import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -129,7 +129,7 @@ public sealed interface AgentMessage {
   @Json
   record IngressTraffic(
       @Json.Property("Ports") List<PortCounters> ports,
-      @Json.Property("Strangers") List<Stranger> blockedSources,
+      @Json.Property("Strangers") List<BlockedSource> blockedSources,
       @Json.Property("Routes") List<RouteCounters> routes)
       implements FromAgent {
     public IngressTraffic {

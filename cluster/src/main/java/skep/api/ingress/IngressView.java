@@ -109,7 +109,7 @@ public record IngressView(ClusterState state, IngressFacts facts) {
 
   private static Stream<IngressPort.Stranger> blockedSources(
       NodeFacts report, Node node, PortRoute route) {
-    return report.strangers().stream()
+    return report.blockedSources().stream()
         .filter(
             each ->
                 each.port().protocol().equals(route.published().protocol())

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import skep.base.Subprocess;
-import skep.ingress.table.IngressFacts.Stranger;
+import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Node;
 
@@ -49,7 +49,7 @@ public final class TaskPortGuard {
 
   /// Hosts that were blocked in the last hour, sorted by address and port; empty when the rules are
   /// gone.
-  public Optional<List<Stranger>> blockedSources() {
+  public Optional<List<BlockedSource>> blockedSources() {
     var listed = Subprocess.system("nft", "list", "table", "inet", TABLE).run();
     return listed.isOk() ? Optional.of(blockedSources(listed.stdout())) : Optional.empty();
   }
@@ -108,12 +108,12 @@ public final class TaskPortGuard {
     }
   }
 
-  static List<Stranger> blockedSources(String listed) {
-    var found = new ArrayList<Stranger>();
+  static List<BlockedSource> blockedSources(String listed) {
+    var found = new ArrayList<BlockedSource>();
     var matcher = BLOCKED_SOURCE.matcher(listed);
     while (matcher.find()) {
       found.add(
-          new Stranger(
+          new BlockedSource(
               matcher.group(1),
               new PublishedPort(Integer.parseInt(matcher.group(3)), matcher.group(2)),
               Long.parseLong(matcher.group(4))));

@@ -25,11 +25,11 @@ import skep.ingress.jdktls.JdkTls;
 import skep.ingress.nft.AcceleratedDataPath;
 import skep.ingress.nft.TaskPortGuard;
 import skep.ingress.portable.PortableDataPath;
+import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortCounters.BackendCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
-import skep.ingress.table.IngressFacts.Stranger;
 import skep.ingress.table.IngressTable;
 import skep.ingress.tls.HostCertificates;
 import skep.loop.EventLoop;
@@ -60,7 +60,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private final ThreadLoop loop = new ThreadLoop("skep-ingress", bug -> failed.complete(bug));
   private volatile Optional<DataPath> path = Optional.empty();
 
-  private volatile List<Stranger> blockedSources = List.of();
+  private volatile List<BlockedSource> blockedSources = List.of();
 
   /// Empty: the data path is in this process.
   private final Optional<RemoteDataPath> proxy;
@@ -197,7 +197,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   @Override
-  public List<Stranger> blockedSources() {
+  public List<BlockedSource> blockedSources() {
     return blockedSources;
   }
 

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.base.Subprocess;
-import skep.ingress.table.IngressFacts.Stranger;
+import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressTable.PublishedPort;
 
 class TaskPortGuardTest {
@@ -65,7 +65,7 @@ class TaskPortGuardTest {
 
     assertThat(TaskPortGuard.blockedSources(listed))
         .containsExactly(
-            new Stranger("192.0.2.9", PublishedPort.tcp(32768), 2),
-            new Stranger("fd00::9", PublishedPort.udp(32769), 1));
+            new BlockedSource("192.0.2.9", PublishedPort.tcp(32768), 2),
+            new BlockedSource("fd00::9", PublishedPort.udp(32769), 1));
   }
 }

@@ -37,7 +37,7 @@ public record IngressFacts(
   /// @param faults ports that it does not serve as requested
   /// @param counters of its open ports
   /// @param rates new connections per second, by port
-  /// @param strangers hosts that were blocked from the host ports of its tasks
+  /// @param blockedSources hosts that were blocked from the host ports of its tasks
   /// @param routes counters of HTTP routes
   /// @param recent the same for the seconds between its last two reports
   public record NodeFacts(
@@ -45,7 +45,7 @@ public record IngressFacts(
       List<PortFault> faults,
       List<PortCounters> counters,
       SortedMap<PublishedPort, Double> rates,
-      List<Stranger> strangers,
+      List<BlockedSource> blockedSources,
       List<RouteCounters> routes,
       RecentRequests recent) {
 
@@ -53,7 +53,7 @@ public record IngressFacts(
       faults = List.copyOf(faults);
       counters = List.copyOf(counters);
       rates = Collections.unmodifiableSortedMap(new TreeMap<>(rates));
-      strangers = List.copyOf(strangers);
+      blockedSources = List.copyOf(blockedSources);
       routes = List.copyOf(routes);
     }
   }
@@ -131,19 +131,19 @@ public record IngressFacts(
   /// @param port of the host, not the published one
   /// @param packets dropped in the last hour
   @Json
-  public record Stranger(
+  public record BlockedSource(
       @Json.Property("Address") String address,
       @Json.Property("Port") PublishedPort port,
       @Json.Property("Packets") long packets)
-      implements Comparable<Stranger> {
+      implements Comparable<BlockedSource> {
 
-    public Stranger {
+    public BlockedSource {
       address = Fields.text(address);
       port = Fields.need(port, "Port");
     }
 
     @Override
-    public int compareTo(Stranger other) {
+    public int compareTo(BlockedSource other) {
       int byAddress = address.compareTo(other.address);
       return byAddress == 0 ? port.compareTo(other.port) : byAddress;
     }
