@@ -82,8 +82,8 @@ final class KeysInSwarmTest {
 
   @Test
   void certificates_are_renewed_in_time_without_a_lost_session_or_leader() throws Exception {
-    var life = Duration.ofSeconds(20);
-    form(settings(life), false);
+    var validity = Duration.ofSeconds(20);
+    form(settings(validity), false);
     join(2, "manager");
     join(3, "manager");
     join(4, "worker");
@@ -97,7 +97,7 @@ final class KeysInSwarmTest {
           state().nodes().values().forEach(node -> gone.add(node.status().state()));
           return false;
         },
-        life);
+        validity);
 
     assertThat(gone).containsExactly(NodeState.READY);
     assertThat(manager(1).group().term()).isEqualTo(term);
@@ -383,9 +383,9 @@ final class KeysInSwarmTest {
             "role-" + System.nanoTime());
   }
 
-  private static ClusterSpec settings(Duration certificateLife) {
+  private static ClusterSpec settings(Duration certificateValidity) {
     return ClusterSpec.defaults()
-        .withCaConfig(new CaConfig(Optional.of(certificateLife), "", "", 0))
+        .withCaConfig(new CaConfig(Optional.of(certificateValidity), "", "", 0))
         .withWorkerAccess(Optional.of(WorkerAccess.FULL));
   }
 

@@ -101,10 +101,10 @@ public final class SwarmApi {
   }
 
   public CompletableFuture<ApiResponse> handle(ApiRequest request) {
-    var answer = guarded(() -> route(request));
+    var result = guarded(() -> route(request));
     return DockerLogs.isWanted(request)
-        ? answer.thenApply(response -> DockerLogs.dressed(request, response))
-        : answer;
+        ? result.thenApply(response -> DockerLogs.dressed(request, response))
+        : result;
   }
 
   /// This node's transfers; empty outside a swarm.
@@ -247,18 +247,18 @@ public final class SwarmApi {
         call.request().method().equals("GET") ? call.request() : call.identified().request();
     var addresses = info.remoteManagers().stream().map(Peer::addr).toList();
     boolean isOnce = answerer instanceof Answerer.Write write && !write.isKnownAgain();
-    var answer =
+    var result =
         isOnce
             ? forwarder.toAnyManager(addresses, request)
             : retried(call, () -> forwarder.toAnyManager(addresses, request));
     return answerer instanceof Answerer.Status
-        ? answer.thenApply(
+        ? result.thenApply(
             response ->
                 LeaderRetry.refusal(response).filter(Kind.NO_MANAGER::equals).isPresent()
                     ? status.unreachable(
                         info, ErrorBody.parse(response.status(), response.text()).message())
                     : status.remembered(response))
-        : answer;
+        : result;
   }
 
   private static void requireMember(NodeInfo info) {
@@ -332,12 +332,12 @@ public final class SwarmApi {
   }
 
   private CompletableFuture<ApiResponse> onLeader(
-      Supplier<CompletableFuture<ApiResponse>> answer,
+      Supplier<CompletableFuture<ApiResponse>> handler,
       ManagerAccess here,
       Call call,
       NodeInfo info) {
     return switch (LeaderStatus.of(here.group())) {
-      case LeaderStatus.Led(var leader) when leader.equals(here.group().self()) -> answer.get();
+      case LeaderStatus.Led(var leader) when leader.equals(here.group().self()) -> handler.get();
       case LeaderStatus.Led(var leader) -> forwarder.toLeader(here, leader, call.request());
       case LeaderStatus.Out _ when isDamaged(here, info) ->
           throw new ControlException(Kind.NO_QUORUM, info.error());
@@ -364,9 +364,9 @@ public final class SwarmApi {
         .isPresent();
   }
 
-  private CompletableFuture<ApiResponse> guarded(Supplier<CompletableFuture<ApiResponse>> answer) {
+  private CompletableFuture<ApiResponse> guarded(Supplier<CompletableFuture<ApiResponse>> handler) {
     try {
-      return answer.get().exceptionally(SwarmApi::failed);
+      return handler.get().exceptionally(SwarmApi::failed);
     } catch (ControlException | StoreException e) {
       return done(failed(e));
     }

@@ -30,7 +30,7 @@ record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth healt
   public DataRoot root() {
     var info = typed(() -> client.infoCmd().exec());
     return new DataRoot(
-        Path.of(Fields.text(info.getDockerRootDir())), DockerAnswers.firstUserId(info));
+        Path.of(Fields.text(info.getDockerRootDir())), DockerResponses.firstUserId(info));
   }
 
   @Override

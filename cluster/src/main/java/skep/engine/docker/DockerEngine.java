@@ -170,9 +170,9 @@ public final class DockerEngine implements Engine, AutoCloseable {
     return async(
         () -> {
           var info = client.infoCmd().exec();
-          node = DockerAnswers.description(info).withFullDisk(disks.check(info));
+          node = DockerResponses.description(info).withFullDisk(disks.check(info));
           logRotation = LogRotation.of(Path.of("/"), Fields.text(info.getLoggingDriver()));
-          firstUserId = DockerAnswers.firstUserId(info);
+          firstUserId = DockerResponses.firstUserId(info);
           hasSelinux = Fields.list(info.getSecurityOptions()).contains("name=selinux");
           return node;
         });

@@ -208,7 +208,7 @@ final class DockerImages {
       command.withTag(reference.tag.isEmpty() ? "latest" : reference.tag);
     }
     if (!auth.isEmpty()) {
-      command.withAuthConfig(DockerAnswers.auth(auth));
+      command.withAuthConfig(DockerResponses.auth(auth));
     }
     try (var responses = new ResponseStream<>(pull::onProgress)) {
       command.exec(responses).awaitEnd();

@@ -55,7 +55,7 @@ final class FrozenHealth {
 
   /// An excused container counts as STARTING, which changes no task's state.
   TaskContainer container(InspectContainerResponse inspected) {
-    var container = DockerAnswers.container(inspected);
+    var container = DockerResponses.container(inspected);
     var state = inspected.getState().getHealth();
     var check = inspected.getConfig().getHealthcheck();
     if (container.health() != Health.UNHEALTHY || state == null || check == null) {

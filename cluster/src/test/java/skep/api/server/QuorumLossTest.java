@@ -321,7 +321,7 @@ class QuorumLossTest {
   }
 
   @Test
-  void a_worker_remembers_what_it_was_told() {
+  void a_worker_remembers_the_last_status() {
     var status = call("GET", "/skep/status");
     node.manager = Optional.empty();
     peers.put("10.0.0.1:2377 /skep/manager", says(report("n2", "leader", "led")));

@@ -39,7 +39,7 @@ import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
 
 /// Converts Docker's responses to the types of the port.
-final class DockerAnswers {
+final class DockerResponses {
   private static final long NANO_CPUS = 1_000_000_000L;
 
   private static final int CHECK_OUTPUT_MAX = 300;
@@ -49,7 +49,7 @@ final class DockerAnswers {
   /// The host's name in this process's UTS namespace: the name that users know.
   private static final Path KERNEL_HOSTNAME = Path.of("/proc/sys/kernel/hostname");
 
-  private DockerAnswers() {}
+  private DockerResponses() {}
 
   static TaskContainer container(InspectContainerResponse detail) {
     var state = detail.getState();
