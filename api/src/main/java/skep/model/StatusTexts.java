@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 
 /// The only place where a decision reads the sentence of a status. It translates what the Engine
 /// says, and what versions of skep say that send no [TaskCause].
@@ -50,49 +50,49 @@ public final class StatusTexts {
   }
 
   /// What an error of the Engine or of a registry means.
-  public static Kind ofEngine(String error) {
+  public static CauseKind ofEngine(String error) {
     return error.contains("bind source path does not exist")
-        ? Kind.BIND_SOURCE_MISSING
-        : Kind.OTHER;
+        ? CauseKind.BIND_SOURCE_MISSING
+        : CauseKind.OTHER;
   }
 
   static TaskCause causeOf(TaskStatus status) {
     var err = status.err().strip();
     if (status.message().equals("contact with its node was lost")) {
-      return TaskCause.of(Kind.CONTACT_LOST, groups(VOLUMES, err));
+      return TaskCause.of(CauseKind.CONTACT_LOST, groups(VOLUMES, err));
     } else if (status.message().equals("ended while its node was down")) {
-      return TaskCause.of(Kind.ENDED_WITH_NODE);
+      return TaskCause.of(CauseKind.ENDED_WITH_NODE);
     } else if (err.isEmpty()) {
-      return TaskCause.of(Kind.NONE);
+      return TaskCause.of(CauseKind.NONE);
     }
     return status.state().isTerminal() ? TaskCause.of(failure(err)) : waiting(status.state(), err);
   }
 
   private static TaskCause waiting(TaskState state, String err) {
     if (err.startsWith("volume ")) {
-      return TaskCause.of(Kind.VOLUME_BLOCKED, groups(VOLUMES, err));
+      return TaskCause.of(CauseKind.VOLUME_BLOCKED, groups(VOLUMES, err));
     } else if (err.startsWith("waits for ")) {
-      return TaskCause.of(Kind.DEPENDENCY, groups(DEPENDENCY, err));
+      return TaskCause.of(CauseKind.DEPENDENCY, groups(DEPENDENCY, err));
     } else if (err.startsWith("waiting for ") || err.startsWith("project files ")) {
-      return TaskCause.of(Kind.DATA_PENDING);
+      return TaskCause.of(CauseKind.DATA_PENDING);
     } else if (err.startsWith("no suitable node (scheduling constraints") && err.endsWith(")")) {
-      return TaskCause.of(Kind.CONSTRAINTS);
+      return TaskCause.of(CauseKind.CONSTRAINTS);
     } else if (err.startsWith("no suitable node")) {
-      return TaskCause.of(Kind.NO_NODE);
+      return TaskCause.of(CauseKind.NO_NODE);
     }
-    return TaskCause.of(state == TaskState.NEW ? Kind.ALLOCATION : Kind.OTHER);
+    return TaskCause.of(state == TaskState.NEW ? CauseKind.ALLOCATION : CauseKind.OTHER);
   }
 
-  private static Kind failure(String err) {
+  private static CauseKind failure(String err) {
     var exit = EXIT.matcher(err);
     if (!exit.find()) {
       return err.startsWith("container was stopped from outside")
-          ? Kind.INTERRUPTED
+          ? CauseKind.INTERRUPTED
           : ofEngine(err);
     } else if (exit.group(2) != null) {
-      return Kind.UNHEALTHY;
+      return CauseKind.UNHEALTHY;
     }
-    return exit.group(1).equals("255") ? Kind.MAYBE_POWER_CUT : Kind.EXITED;
+    return exit.group(1).equals("255") ? CauseKind.MAYBE_POWER_CUT : CauseKind.EXITED;
   }
 
   private static String[] groups(Pattern pattern, String text) {

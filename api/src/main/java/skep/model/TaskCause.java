@@ -6,7 +6,7 @@ import java.util.Locale;
 
 /// Why a task waits or has failed. Decisions read this; the status's texts are for people.
 ///
-/// @param name of the [Kind]. It is stored as text, so that a later version can add kinds
+/// @param name of the [CauseKind]. It is stored as text, so that a later version can add kinds
 /// @param subjects names of the services or volumes that the kind refers to
 @Json
 public record TaskCause(
@@ -17,13 +17,16 @@ public record TaskCause(
     subjects = Fields.list(subjects);
   }
 
-  public static TaskCause of(Kind kind, String... subjects) {
+  public static TaskCause of(CauseKind kind, String... subjects) {
     return new TaskCause(kind.wire, List.of(subjects));
   }
 
-  /// [Kind#OTHER] if this version does not know the name.
-  public Kind kind() {
-    return Kind.ALL.stream().filter(kind -> kind.wire.equals(name)).findAny().orElse(Kind.OTHER);
+  /// [CauseKind#OTHER] if this version does not know the name.
+  public CauseKind kind() {
+    return CauseKind.ALL.stream()
+        .filter(kind -> kind.wire.equals(name))
+        .findAny()
+        .orElse(CauseKind.OTHER);
   }
 
   boolean isKnown() {
@@ -31,7 +34,7 @@ public record TaskCause(
   }
 
   /// The causes that skep tells apart.
-  public enum Kind {
+  public enum CauseKind {
     /// The task neither waits nor has failed.
     NONE,
     /// Waits for the service in the subjects.
@@ -65,7 +68,7 @@ public record TaskCause(
     /// Any other error.
     OTHER;
 
-    private static final List<Kind> ALL = List.of(values());
+    private static final List<CauseKind> ALL = List.of(values());
 
     private final String wire = name().toLowerCase(Locale.ROOT);
   }

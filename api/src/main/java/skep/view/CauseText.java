@@ -1,7 +1,7 @@
 package skep.view;
 
 import java.util.regex.Pattern;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Short cause of a service's state, for one line of a list. `skep service why` says the rest.
@@ -38,7 +38,7 @@ public final class CauseText {
   /// What the service asks of a node is clearer than the number of nodes that do not have it.
   private static String waiting(ServiceHealth row, TaskHealth task) {
     var constraints = row.service().spec().taskTemplate().placement().constraints();
-    return task.cause() == Kind.CONSTRAINTS && !constraints.isEmpty()
+    return task.cause() == CauseKind.CONSTRAINTS && !constraints.isEmpty()
         ? "no node fits " + String.join(", ", constraints)
         : NO_NODE.matcher(task.error()).replaceFirst("no node is free: $1");
   }

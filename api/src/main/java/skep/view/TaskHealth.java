@@ -10,7 +10,7 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 
 /// Health of a task, with the names that people see.
 ///
@@ -96,10 +96,11 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
   /// Whether the task seems to have ended with its host or its Docker Engine. Programs exit with
   /// 255 too, so that counts only if the task before did not fail.
   public boolean isInterrupted() {
-    return cause() == Kind.INTERRUPTED || (cause() == Kind.MAYBE_POWER_CUT && task.attempt() == 0);
+    return cause() == CauseKind.INTERRUPTED
+        || (cause() == CauseKind.MAYBE_POWER_CUT && task.attempt() == 0);
   }
 
-  Kind cause() {
+  CauseKind cause() {
     return task.status().cause().kind();
   }
 
@@ -145,7 +146,7 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
 
   /// Whether the task waits for a volume, or for the only node that can run it.
   public boolean isHeld() {
-    return isStranded() || (isWaiting() && task.isLive() && cause() == Kind.VOLUME_BLOCKED);
+    return isStranded() || (isWaiting() && task.isLive() && cause() == CauseKind.VOLUME_BLOCKED);
   }
 
   /// How far its node is with the image: `downloading 12.3 of 45 MB (27%)`; empty when it downloads

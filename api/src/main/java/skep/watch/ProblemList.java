@@ -227,7 +227,7 @@ public final class ProblemList {
         .trouble()
         .filter(_ -> health.state() == ServiceState.PENDING)
         .map(row -> row.task().status().cause())
-        .filter(cause -> cause.kind() == TaskCause.Kind.DEPENDENCY)
+        .filter(cause -> cause.kind() == TaskCause.CauseKind.DEPENDENCY)
         .map(TaskCause::subjects)
         .orElse(List.of());
   }

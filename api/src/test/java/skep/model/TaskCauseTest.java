@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 
 class TaskCauseTest {
   /// The texts are those of feature level 18. They stay as they are when a message is reworded.
@@ -44,7 +44,11 @@ class TaskCauseTest {
           OTHER               |     | REJECTED  | m | volume driver nfs not found
           """)
   void the_texts_of_earlier_versions_are_translated(
-      Kind kind, @Nullable String subjects, TaskState state, String message, @Nullable String err) {
+      CauseKind kind,
+      @Nullable String subjects,
+      TaskState state,
+      String message,
+      @Nullable String err) {
     var status = TaskStatus.of(Instant.EPOCH, state, message).withErr(Fields.text(err));
 
     assertThat(status.cause())
@@ -55,7 +59,7 @@ class TaskCauseTest {
   void a_stored_cause_counts_whatever_the_text_says() {
     var status = read("{\"Kind\":\"dependency\",\"Subjects\":[\"db\"]}");
 
-    assertThat(status.cause()).isEqualTo(TaskCause.of(Kind.DEPENDENCY, "db"));
+    assertThat(status.cause()).isEqualTo(TaskCause.of(CauseKind.DEPENDENCY, "db"));
     assertThat(ModelJson.read(TaskStatus.class, ModelJson.write(status))).isEqualTo(status);
   }
 
@@ -63,7 +67,7 @@ class TaskCauseTest {
   void a_cause_of_a_later_version_is_kept_and_the_text_stands_in_for_it() {
     var status = read("{\"Kind\":\"quota\",\"Limit\":3}");
 
-    assertThat(status.cause()).isEqualTo(TaskCause.of(Kind.VOLUME_BLOCKED, "a"));
+    assertThat(status.cause()).isEqualTo(TaskCause.of(CauseKind.VOLUME_BLOCKED, "a"));
     assertThat(ModelJson.write(status)).contains("\"quota\"");
   }
 
@@ -71,7 +75,7 @@ class TaskCauseTest {
   void a_cause_does_not_outlive_its_text() {
     var status = read("{\"Kind\":\"no_node\"}");
 
-    assertThat(status.withErr("").cause().kind()).isEqualTo(Kind.NONE);
+    assertThat(status.withErr("").cause().kind()).isEqualTo(CauseKind.NONE);
     assertThat(status.withMessage("other").storedCause()).isEqualTo(Optional.empty());
     assertThat(ModelJson.write(status.withoutCause())).doesNotContain("SkepCause");
   }

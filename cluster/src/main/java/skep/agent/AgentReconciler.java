@@ -13,7 +13,7 @@ import skep.model.Task.ContainerStatus;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.store.TaskReason;
 import skep.view.TaskHealth;
 
@@ -26,11 +26,11 @@ import skep.view.TaskHealth;
 /// SHUTDOWN, FAILED, or REJECTED if it failed before STARTING. The state never moves back.
 public final class AgentReconciler {
   private static final TaskReason GONE =
-      TaskReason.of(Kind.OTHER, "container was removed by someone else");
+      TaskReason.of(CauseKind.OTHER, "container was removed by someone else");
   private static final TaskReason NOT_RUNNING =
-      TaskReason.of(Kind.OTHER, "container is no longer running");
+      TaskReason.of(CauseKind.OTHER, "container is no longer running");
   private static final TaskReason INTERRUPTED =
-      TaskReason.of(Kind.INTERRUPTED, TaskHealth.INTERRUPTED);
+      TaskReason.of(CauseKind.INTERRUPTED, TaskHealth.INTERRUPTED);
 
   private AgentReconciler() {}
 
@@ -243,13 +243,13 @@ public final class AgentReconciler {
         now);
   }
 
-  private static Kind exitKind(Observation seen, TaskContainer container) {
+  private static CauseKind exitKind(Observation seen, TaskContainer container) {
     if (seen.isUnhealthy()) {
-      return Kind.UNHEALTHY;
+      return CauseKind.UNHEALTHY;
     } else if (!container.error().isEmpty()) {
       return StatusTexts.ofEngine(container.error());
     }
-    return container.exitCode() == 255 ? Kind.MAYBE_POWER_CUT : Kind.EXITED;
+    return container.exitCode() == 255 ? CauseKind.MAYBE_POWER_CUT : CauseKind.EXITED;
   }
 
   private static TaskStep stop(Task task, TaskContainer container) {

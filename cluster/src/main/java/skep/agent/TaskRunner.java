@@ -25,7 +25,7 @@ import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.overlay.Overlay;
 import skep.store.TaskReason;
 
@@ -410,7 +410,8 @@ final class TaskRunner {
             .map(assigned -> files.prepare(assigned, operation instanceof EngineOperation.Start))
             .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     var onLoop = prepared.isDone() ? prepared : prepared.thenApplyAsync(problem -> problem, loop);
-    return onLoop.thenApply(problem -> problem.map(text -> TaskReason.of(Kind.DATA_PENDING, text)));
+    return onLoop.thenApply(
+        problem -> problem.map(text -> TaskReason.of(CauseKind.DATA_PENDING, text)));
   }
 
   /// Whether a container may be running that writes one of these volumes.

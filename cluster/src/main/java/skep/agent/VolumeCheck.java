@@ -3,7 +3,7 @@ package skep.agent;
 import java.util.Map;
 import java.util.Optional;
 import skep.model.NodeVolumes.VolumeCopy;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
@@ -49,7 +49,7 @@ record VolumeCheck(VolumeClaim claim, Optional<VolumeCopy> copy) {
 
   private Optional<TaskReason> problem(String what) {
     var text = "volume %1$s %2$s; see `skep volume inspect %1$s`".formatted(claim.name(), what);
-    return Optional.of(TaskReason.of(Kind.VOLUME_BLOCKED, text, claim.name()));
+    return Optional.of(TaskReason.of(CauseKind.VOLUME_BLOCKED, text, claim.name()));
   }
 
   private Optional<Marker> marker() {

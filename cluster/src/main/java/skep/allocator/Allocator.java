@@ -14,7 +14,7 @@ import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Dependencies;
 import skep.orchestrator.Plan;
 import skep.orchestrator.Plan.PlanBuilder;
@@ -44,7 +44,7 @@ public final class Allocator implements Reconciler {
                     var missing = endpoint(draft, found, addresses, inputs.now(), plan);
                     return missing.isEmpty()
                         ? Dependencies.awaited(inputs.state(), found).orElse(TaskReason.NONE)
-                        : TaskReason.of(Kind.ALLOCATION, missing);
+                        : TaskReason.of(CauseKind.ALLOCATION, missing);
                   })
               .orElse(TaskReason.NONE);
       for (var task : inputs.state().tasksOfService(id).values()) {
@@ -123,7 +123,7 @@ public final class Allocator implements Reconciler {
       try {
         networks = addresses.attachments(task);
       } catch (NoneFree e) {
-        lacking = TaskReason.of(Kind.ALLOCATION, String.valueOf(e.getMessage()));
+        lacking = TaskReason.of(CauseKind.ALLOCATION, String.valueOf(e.getMessage()));
       }
     }
     if (lacking.equals(TaskReason.NONE)) {

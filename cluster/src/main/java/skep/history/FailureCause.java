@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import skep.model.ContainerSpec;
 import skep.model.Limits;
 import skep.model.Task;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 
 /// Why a task failed, for the history. An Engine's error may quote the task's command, a variable
 /// or the options of a mount, and an entry outlives the task.
@@ -29,7 +29,7 @@ final class FailureCause {
     for (var value : values.toList()) {
       cause = cause.replace(value, "***");
     }
-    if (task.status().cause().kind() == Kind.MAYBE_POWER_CUT && task.attempt() == 0) {
+    if (task.status().cause().kind() == CauseKind.MAYBE_POWER_CUT && task.attempt() == 0) {
       cause += ", probably from a power cut";
     }
     cause = CREDENTIAL.matcher(cause).replaceAll("$1$2***");

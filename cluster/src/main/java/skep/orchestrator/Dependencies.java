@@ -4,7 +4,7 @@ import java.util.Optional;
 import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task.TaskState;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
@@ -56,7 +56,7 @@ public final class Dependencies implements Reconciler {
           && !isMet(state, other.get(), condition)) {
         return Optional.of(
             TaskReason.of(
-                Kind.DEPENDENCY, "waits for %s to %s".formatted(name, verb(condition)), name));
+                CauseKind.DEPENDENCY, "waits for %s to %s".formatted(name, verb(condition)), name));
       }
     }
     return Optional.empty();

@@ -11,7 +11,7 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
@@ -80,19 +80,19 @@ public final class LostContact implements Reconciler {
     return endedWithNode
         ? task.withDesiredState(TaskState.SHUTDOWN)
             .withStatus(
-                TaskReason.of(Kind.ENDED_WITH_NODE, "")
+                TaskReason.of(CauseKind.ENDED_WITH_NODE, "")
                     .in(status.withState(TaskState.SHUTDOWN).withMessage(ENDED)))
         : task.withStatus(status);
   }
 
   /// Whether the task's status is this reconciler's. A restarted agent may report it back.
   static boolean isNoted(Task task) {
-    return task.status().cause().kind() == Kind.CONTACT_LOST;
+    return task.status().cause().kind() == CauseKind.CONTACT_LOST;
   }
 
   /// Whether the task ended with its node, so that its successor needs no restart delay.
   static boolean hasEndedWithNode(Task task) {
-    return task.status().cause().kind() == Kind.ENDED_WITH_NODE;
+    return task.status().cause().kind() == CauseKind.ENDED_WITH_NODE;
   }
 
   /// Whether a node that came back at `since` has had the time to report; if not, schedules a
@@ -131,7 +131,7 @@ public final class LostContact implements Reconciler {
     } else if (!isNoted(task)) {
       return;
     } else if (!status.err().isEmpty()) {
-      status = TaskReason.of(Kind.CONTACT_LOST, "").in(status);
+      status = TaskReason.of(CauseKind.CONTACT_LOST, "").in(status);
       plan.wakeAt(task.serviceId(), inputs.now().plus(REPORT_TIME));
     } else if (VolumeFacts.isReady(node)
         && isReportDue(task.updatedAt(), task.serviceId(), inputs.now(), plan)) {
@@ -153,7 +153,7 @@ public final class LostContact implements Reconciler {
     var needs = facts.needs(task);
     if (needs.isEmpty()) {
       return TaskReason.of(
-          Kind.CONTACT_LOST,
+          CauseKind.CONTACT_LOST,
           "node %s is down, and no other node can take this task".formatted(node.name()));
     }
     var volume = needs.getFirst().volume();
@@ -162,6 +162,6 @@ public final class LostContact implements Reconciler {
         facts
             .homeOf(needs.getFirst())
             .map(home -> VolumeTexts.orPromotion(facts, volume, home, down));
-    return TaskReason.of(Kind.CONTACT_LOST, reason.orElse(down).text(), volume);
+    return TaskReason.of(CauseKind.CONTACT_LOST, reason.orElse(down).text(), volume);
   }
 }

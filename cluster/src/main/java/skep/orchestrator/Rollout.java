@@ -7,7 +7,7 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.spec.DataMounts;
@@ -87,7 +87,7 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   }
 
   private static boolean isHeldByVolume(Task task) {
-    return task.status().cause().kind() == Kind.VOLUME_BLOCKED;
+    return task.status().cause().kind() == CauseKind.VOLUME_BLOCKED;
   }
 
   /// Whether `old` has the template's volumes already, and shares none with other slots.

@@ -16,7 +16,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Dirty;
 import skep.reconcile.Pass;
 import skep.scheduler.Scheduler;
@@ -93,7 +93,7 @@ final class Aftermath {
   /// Only live tasks take room, so no report of an agent can make any.
   private static boolean isRefused(Task task) {
     var kind = task.status().cause().kind();
-    return kind == Kind.NO_NODE || kind == Kind.CONSTRAINTS;
+    return kind == CauseKind.NO_NODE || kind == CauseKind.CONSTRAINTS;
   }
 
   private Dirty agentsAct(Set<String> serviceIds) {

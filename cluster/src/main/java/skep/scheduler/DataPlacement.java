@@ -26,7 +26,7 @@ import skep.model.SlotNodes;
 import skep.model.SlotNodes.SlotNode;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.Volume;
 import skep.model.Volume.Home;
@@ -250,7 +250,7 @@ final class DataPlacement {
     return peers.isEmpty()
         ? reason
         : TaskReason.of(
-            Kind.NO_NODE,
+            CauseKind.NO_NODE,
             "%s; it shares a volume with %s, so one node must suit them all"
                 .formatted(reason.text(), names));
   }
@@ -415,7 +415,7 @@ final class DataPlacement {
                 other ->
                     other.specVersion().equals(task.specVersion())
                         && other.nodeId().equals(Optional.of(node.id())))
-            .anyMatch(other -> other.status().cause().kind() == Kind.BIND_SOURCE_MISSING);
+            .anyMatch(other -> other.status().cause().kind() == CauseKind.BIND_SOURCE_MISSING);
   }
 
   private static List<String> binds(Task task) {

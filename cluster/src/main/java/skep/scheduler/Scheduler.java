@@ -14,7 +14,7 @@ import skep.model.Node;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.model.TaskSpec.PlacementPreference;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.orchestrator.Plan;
@@ -326,13 +326,13 @@ public final class Scheduler implements Reconciler {
     TaskReason reason() {
       var all = refusals();
       if (all.isEmpty()) {
-        return TaskReason.of(Kind.NO_NODE, "no suitable node");
+        return TaskReason.of(CauseKind.NO_NODE, "no suitable node");
       }
       var texts = all.stream().map(each -> each.filter().explain(each.nodes())).toList();
       return TaskReason.of(
           all.getFirst().filter() instanceof NodeFilter.Constraints
-              ? Kind.CONSTRAINTS
-              : Kind.NO_NODE,
+              ? CauseKind.CONSTRAINTS
+              : CauseKind.NO_NODE,
           "no suitable node (" + String.join("; ", texts) + ")");
     }
   }

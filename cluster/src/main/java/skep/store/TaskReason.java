@@ -3,13 +3,13 @@ package skep.store;
 import java.util.Optional;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 
 /// Why a task waits or has failed: the cause for decisions, and the text for people.
 public record TaskReason(TaskCause cause, String text) {
-  public static final TaskReason NONE = of(Kind.NONE, "");
+  public static final TaskReason NONE = of(CauseKind.NONE, "");
 
-  public static TaskReason of(Kind kind, String text, String... subjects) {
+  public static TaskReason of(CauseKind kind, String text, String... subjects) {
     return new TaskReason(TaskCause.of(kind, subjects), text);
   }
 
@@ -17,6 +17,6 @@ public record TaskReason(TaskCause cause, String text) {
   public TaskStatus in(TaskStatus status) {
     return status
         .withErr(text)
-        .withStoredCause(Optional.of(cause).filter(_ -> cause.kind() != Kind.NONE));
+        .withStoredCause(Optional.of(cause).filter(_ -> cause.kind() != CauseKind.NONE));
   }
 }

@@ -13,7 +13,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.session.AgentMessage.Observed;
 import skep.store.Draft;
 import skep.store.TaskReason;
@@ -21,7 +21,7 @@ import skep.store.TaskReason;
 /// Causes in swarms of mixed versions. `DataWorld.run` fails if a task is rewritten without end.
 class TaskCausesTest {
   private static final int OLD = Feature.TASK_CAUSES.level() - 1;
-  private static final TaskCause LOST = TaskCause.of(Kind.CONTACT_LOST, "data");
+  private static final TaskCause LOST = TaskCause.of(CauseKind.CONTACT_LOST, "data");
 
   private final DataWorld data = new DataWorld();
 
@@ -54,7 +54,7 @@ class TaskCausesTest {
     var tasks = data.world.state().tasks();
     assertThat(tasks.values()).allMatch(task -> task.status().storedCause().isEmpty());
     assertThat(task("db").status().cause()).isEqualTo(LOST);
-    assertThat(task("web").status().cause().kind()).isEqualTo(Kind.CONSTRAINTS);
+    assertThat(task("web").status().cause().kind()).isEqualTo(CauseKind.CONSTRAINTS);
 
     data.level(Feature.LEVEL, "n3");
     data.run();
@@ -77,13 +77,13 @@ class TaskCausesTest {
     assertThat(data.world.state().tasks()).isEqualTo(tasks);
 
     data.set("n1", NodeState.READY);
-    assertThat(task("db").status().cause().kind()).isEqualTo(Kind.NONE);
+    assertThat(task("db").status().cause().kind()).isEqualTo(CauseKind.NONE);
   }
 
   @Test
   void a_repeated_report_is_written_once_although_its_cause_is_not_stored() {
     given(OLD);
-    var status = TaskReason.of(Kind.OTHER, "odd").in(task("db").status());
+    var status = TaskReason.of(CauseKind.OTHER, "odd").in(task("db").status());
 
     assertThat(report(status)).isTrue();
     assertThat(task("db").status().storedCause()).isEmpty();
@@ -95,14 +95,14 @@ class TaskCausesTest {
     given(Feature.LEVEL);
     var running = task("db").status();
 
-    report(TaskReason.of(Kind.OTHER, "large", "x".repeat(1 << 20)).in(running));
+    report(TaskReason.of(CauseKind.OTHER, "large", "x".repeat(1 << 20)).in(running));
     assertThat(task("db").status().err()).isEqualTo("large");
     assertThat(task("db").status().storedCause()).isEmpty();
 
     var id = task("db").id();
-    report(TaskReason.of(Kind.EXITED, "reworded").in(running.withState(TaskState.FAILED)));
+    report(TaskReason.of(CauseKind.EXITED, "reworded").in(running.withState(TaskState.FAILED)));
     assertThat(data.world.state().task(id).flatMap(task -> task.status().storedCause()))
-        .isEqualTo(Optional.of(TaskCause.of(Kind.EXITED)));
+        .isEqualTo(Optional.of(TaskCause.of(CauseKind.EXITED)));
   }
 
   /// Every pass of a `World` is repeated with other wording, and must decide the same.

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.Plan;
 import skep.store.ClusterState;
@@ -25,7 +25,7 @@ public final class CauseChecks {
   /// older manager, the text is all that is stored.
   public static void checkProduced(TaskStatus status) {
     var translated = status.withoutCause().cause();
-    if (status.storedCause().isPresent() || translated.kind() != Kind.NONE) {
+    if (status.storedCause().isPresent() || translated.kind() != CauseKind.NONE) {
       assertThat(status.storedCause()).as("the cause of %s", status).contains(translated);
     }
   }

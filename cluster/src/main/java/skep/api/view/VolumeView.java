@@ -14,7 +14,7 @@ import skep.manager.requests.ControlException;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.model.Volume;
 import skep.model.Volume.Home;
 import skep.model.Volume.Marker;
@@ -171,7 +171,7 @@ public final class VolumeView {
     }
     var ifReady = home.isInDoubt() ? VolumeState.WAITING : VolumeState.MISSING;
     return VolumeGroup.obstacle(facts, name, home)
-        .filter(reason -> reason.cause().kind() == Kind.VOLUME_BLOCKED)
+        .filter(reason -> reason.cause().kind() == CauseKind.VOLUME_BLOCKED)
         .map(
             reason ->
                 new Problem(

@@ -6,7 +6,7 @@ import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.Standby;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.model.Volume.Home;
 import skep.model.VolumeMove;
 import skep.store.TaskReason;
@@ -17,12 +17,12 @@ public final class VolumeTexts {
 
   /// A wait that ends by itself.
   public static TaskReason pending(String text) {
-    return TaskReason.of(Kind.DATA_PENDING, text);
+    return TaskReason.of(CauseKind.DATA_PENDING, text);
   }
 
   /// A wait that ends only when somebody acts.
   private static TaskReason blocked(String volume, String text) {
-    return TaskReason.of(Kind.VOLUME_BLOCKED, text, volume);
+    return TaskReason.of(CauseKind.VOLUME_BLOCKED, text, volume);
   }
 
   /// The home is ready, but does not suit the task.
@@ -62,7 +62,8 @@ public final class VolumeTexts {
         .standby(name, home)
         .flatMap(Standby::copy)
         .filter(
-            copy -> copy.volumes().contains(name) && reason.cause().kind() == Kind.VOLUME_BLOCKED)
+            copy ->
+                copy.volumes().contains(name) && reason.cause().kind() == CauseKind.VOLUME_BLOCKED)
         .filter(
             _ -> facts.isLost(home.nodeId()) || (!home.isInDoubt() && !facts.isIntact(name, home)))
         .map(
@@ -146,7 +147,7 @@ public final class VolumeTexts {
     var text =
         "volume %1$s is on %2$s and volume %3$s on %4$s, but they are needed on one node; mount only one, or first move the other: `skep volume mv %3$s %2$s`"
             .formatted(first, one.home().nodeName(), second, other.home().nodeName());
-    return TaskReason.of(Kind.VOLUME_BLOCKED, text, first, second);
+    return TaskReason.of(CauseKind.VOLUME_BLOCKED, text, first, second);
   }
 
   static TaskReason excluded(String volume, Node node, VolumeUser user) {

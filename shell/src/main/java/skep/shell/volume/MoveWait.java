@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.model.TaskCause.Kind;
+import skep.model.TaskCause.CauseKind;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
@@ -113,7 +113,7 @@ public final class MoveWait {
   }
 
   private static boolean needsAction(Task task) {
-    return task.status().cause().kind() == Kind.VOLUME_BLOCKED && task.nodeId().isEmpty();
+    return task.status().cause().kind() == CauseKind.VOLUME_BLOCKED && task.nodeId().isEmpty();
   }
 
   /// The tasks that need the volumes and do not run yet.
