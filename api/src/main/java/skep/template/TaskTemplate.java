@@ -201,7 +201,7 @@ public final class TaskTemplate implements UnaryOperator<String> {
     private final boolean isFile;
     private final BinaryOperator<String> lookup;
 
-    /// @param lookUp the value for one of those functions and its argument
+    /// @param lookup the value for one of those functions and its argument
     TaskFunctions(boolean isFile, BinaryOperator<String> lookup) {
       this.isFile = isFile;
       this.lookup = lookup;

@@ -137,8 +137,10 @@ final class RoughHostsTest {
     var host = lab.host(Integer.parseInt(node.replace("docker-node", "")));
     var container = host.exec("docker", "ps", "-q", "--no-trunc", "-f", "name=guestbook_db").ok();
     var events = "/sys/fs/cgroup/system.slice/docker-" + container + ".scope/cgroup.events";
-    var watch = "until grep -qx 'frozen 1' %s; do sleep 0.01; done; touch /run/was-frozen";
-    host.exec("setsid", "-f", "sh", "-c", watch.formatted(events)).ok();
+    var watch =
+        "until grep -qx 'frozen 1' %s; do sleep 0.01; done; touch /run/was-frozen"
+            .formatted(events);
+    host.exec("setsid", "-f", "sh", "-c", watch).ok();
 
     // The watcher can miss a short freeze.
     Await.within(

@@ -15,7 +15,7 @@ final class Eventually {
     holds(() -> what, condition);
   }
 
-  /// @param the failure message
+  /// @param what the failure message
   static void holds(Supplier<String> what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (!condition.getAsBoolean()) {

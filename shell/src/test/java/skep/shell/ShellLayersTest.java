@@ -10,6 +10,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -78,13 +79,23 @@ final class ShellLayersTest {
   }
 
   static List<Path> sources() throws IOException {
-    try (var files = Files.walk(Path.of(".."), 20)) {
-      return files
-          .filter(file -> file.toString().contains("/src/main/java/skep/"))
-          .filter(file -> file.toString().endsWith(".java"))
-          .filter(file -> !file.endsWith("package-info.java"))
-          .toList();
+    var found = new ArrayList<Path>();
+    // Not the whole checkout: files in `target` come and go while tests run.
+    try (var modules = Files.list(Path.of(".."))) {
+      for (var root :
+          modules
+              .map(each -> each.resolve("src/main/java/skep"))
+              .filter(Files::isDirectory)
+              .toList()) {
+        try (var files = Files.walk(root)) {
+          files
+              .filter(
+                  file -> file.toString().endsWith(".java") && !file.endsWith("package-info.java"))
+              .forEach(found::add);
+        }
+      }
     }
+    return found;
   }
 
   @Test

@@ -90,9 +90,10 @@ class PowerCutTest {
             .lines()
             .filter(line -> line.matches("skep\\.(version|runtime|damaged|current)=.*"))
             .toList();
-    var daemon = " skep.daemon=1 skep.supervised=yes skep.jar=/opt/skep/versions/%s/skep.jar";
-    return Reports.facts(
-        "hostname=h1 address.eth0=10.0.0.1 " + String.join(" ", found) + daemon.formatted(VERSION));
+    var daemon =
+        " skep.daemon=1 skep.supervised=yes skep.jar=/opt/skep/versions/%s/skep.jar"
+            .formatted(VERSION);
+    return Reports.facts("hostname=h1 address.eth0=10.0.0.1 " + String.join(" ", found) + daemon);
   }
 
   private static List<String> repairs(HostFacts facts) throws Exception {
