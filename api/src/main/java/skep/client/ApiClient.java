@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import skep.base.Closeables;
 import skep.client.ApiClient.LineHandler;
 import skep.model.ModelJson;
 
@@ -314,11 +315,7 @@ public final class ApiClient {
     }
 
     private void shut() {
-      try {
-        connection.close();
-      } catch (IOException ignored) {
-        // The connection is closed either way.
-      }
+      Closeables.closeQuietly(connection);
     }
 
     private String reason(IOException cause) {

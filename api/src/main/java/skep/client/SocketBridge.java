@@ -1,12 +1,12 @@
 package skep.client;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.Socket;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import skep.base.Failures;
 
 /// Joins a TCP connection and a transfer, with half-close in both directions.
 public final class SocketBridge {
@@ -61,8 +61,7 @@ public final class SocketBridge {
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
+      throw Failures.interrupted("interrupted");
     }
   }
 }

@@ -6,7 +6,6 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -17,6 +16,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import skep.base.Closeables;
+import skep.base.Failures;
 
 /// One end of a transfer: a full-duplex byte stream with half-close, checksums and flow control.
 /// Input ends with -1 only if the peer closed its output; any other end is an {@link IOException}.
@@ -224,11 +225,7 @@ public final class TransferStream implements AutoCloseable {
       state.notifyAll();
     }
     disconnected.countDown();
-    try {
-      connection.close();
-    } catch (IOException ignored) {
-      // The connection is closed either way.
-    }
+    Closeables.closeQuietly(connection);
   }
 
   private void sendControl(int type, byte[] payload) {
@@ -283,8 +280,7 @@ public final class TransferStream implements AutoCloseable {
     try {
       state.wait();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the transfer was interrupted");
+      throw Failures.interrupted("the transfer was interrupted");
     }
   }
 

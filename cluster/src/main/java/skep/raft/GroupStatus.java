@@ -1,5 +1,6 @@
 package skep.raft;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import skep.view.GroupView.RaftRole;
 /// @param followers the leader's data about each other member; empty on all but the leader
 /// @param reachable see {@link RaftTransport#reachable}
 /// @param contacts when the other members last sent a message
+@RecordBuilder
 public record GroupStatus(
     String self,
     RaftRole role,
@@ -33,7 +35,8 @@ public record GroupStatus(
     SortedSet<String> learners,
     SortedMap<String, Follower> followers,
     SortedSet<String> reachable,
-    LastContact contacts) {
+    LastContact contacts)
+    implements GroupStatusBuilder.With {
 
   public GroupStatus {
     initialMembers = Collections.unmodifiableSortedSet(new TreeSet<>(initialMembers));
@@ -48,37 +51,11 @@ public record GroupStatus(
   }
 
   GroupStatus with(SortedSet<String> reachableNow, LastContact contactsNow) {
-    return new GroupStatus(
-        self,
-        role,
-        term,
-        leaderId,
-        commitIndex,
-        lastLogIndex,
-        membersIndex,
-        initialMembers,
-        voters,
-        learners,
-        followers,
-        reachableNow,
-        contactsNow);
+    return withReachable(reachableNow).withContacts(contactsNow);
   }
 
   GroupStatus stopped() {
-    return new GroupStatus(
-        self,
-        RaftRole.STOPPED,
-        term,
-        Optional.empty(),
-        commitIndex,
-        lastLogIndex,
-        membersIndex,
-        initialMembers,
-        voters,
-        learners,
-        new TreeMap<>(),
-        reachable,
-        contacts);
+    return withRole(RaftRole.STOPPED).withLeaderId(Optional.empty()).withFollowers(new TreeMap<>());
   }
 
   /// @param matchIndex last entry known to be in its log; 0 until it has answered in this term

@@ -37,9 +37,6 @@ final class ModelCodec {
   private static final int MODE_VOTER = 2;
   private static final int MODE_REMOVE = 3;
 
-  /// index, term, kind of operation
-  static final int MIN_ENTRY_BYTES = 13;
-
   private ModelCodec() {}
 
   /// The first entry of each new leader; contains nothing.

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
+import skep.base.Closeables;
 import skep.base.Subprocess;
 
 /// Pager on the terminal of this process: the program that the user has chosen, else `less`. What
@@ -114,11 +115,7 @@ public final class TerminalPager implements Pager {
         console.out().writeBytes(held.toByteArray());
         return;
       }
-      try {
-        pager.get().close();
-      } catch (IOException _) {
-        // The user has left it before the end.
-      }
+      Closeables.closeQuietly(pager.get());
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import skep.base.Closeables;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
@@ -116,11 +117,7 @@ public final class HostProber {
       String name, SortedMap<Integer, Integer> ports, List<RemoteHost.Stream> streams) {
     void close() {
       for (var stream : streams) {
-        try {
-          stream.close();
-        } catch (IOException _) {
-          // It ends by itself after 30 s.
-        }
+        Closeables.closeQuietly(stream);
       }
     }
   }

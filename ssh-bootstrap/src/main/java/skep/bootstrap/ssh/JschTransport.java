@@ -15,6 +15,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.util.List;
 import java.util.Optional;
+import skep.base.Closeables;
 import skep.bootstrap.host.RemoteHost.Stream;
 
 /// A connection by the built-in client.
@@ -122,11 +123,7 @@ record JschTransport(List<SshConnector.Opened> hops) implements Transport {
     @Override
     public void close() {
       channel.disconnect();
-      try {
-        in.close();
-      } catch (IOException _) {
-        // Nothing more is read from it.
-      }
+      Closeables.closeQuietly(in);
     }
   }
 }

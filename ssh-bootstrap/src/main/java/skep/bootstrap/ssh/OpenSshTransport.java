@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import skep.base.Failures;
 import skep.bootstrap.host.RemoteHost.Stream;
 
 /// A connection by the system's `ssh`. All commands and sockets share one login.
@@ -63,8 +63,7 @@ final class OpenSshTransport implements Transport {
         throw new IOException("ssh cannot forward " + remote + ": " + request.errors().strip());
       }
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
+      throw Failures.interrupted("interrupted");
     }
     forwards.put(remote, local);
     return local;
