@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import skep.base.AtomicFile;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
 import skep.bootstrap.host.FactsScript;
@@ -91,9 +92,17 @@ public record BootUnit(Path root, Systemctl systemctl) {
     if (present.equals(unit) || !(present.isEmpty() || isOfSkep(present))) {
       return;
     }
-    Files.writeString(root.resolve(UNITS + NAMESPACE_NAME), FactsScript.resource(NAMESPACE_NAME));
-    Files.writeString(root.resolve(UNIT), unit);
+    write(NAMESPACE_NAME);
+    write(NAME);
     systemctl.run("daemon-reload");
+  }
+
+  /// A link is the operator's, as `systemctl mask` makes one.
+  private void write(String name) throws IOException {
+    var file = root.resolve(UNITS + name);
+    if (!Files.isSymbolicLink(file)) {
+      AtomicFile.at(file).permissions("rw-r--r--").write(FactsScript.resource(name));
+    }
   }
 
   /// Releases up to level 18 wrote no comment, but named the manual page.
@@ -112,10 +121,21 @@ public record BootUnit(Path root, Systemctl systemctl) {
   }
 
   boolean enable() throws IOException, InterruptedException {
-    return systemctl.run("enable", NAME);
+    return changeBoot("enable");
   }
 
   boolean disable() throws IOException, InterruptedException {
-    return systemctl.run("disable", NAME);
+    return changeBoot("disable");
+  }
+
+  /// systemctl does not sync the links that it changes.
+  private boolean changeBoot(String verb) throws IOException, InterruptedException {
+    boolean isChanged = systemctl.run(verb, NAME);
+    for (var directory : List.of(root.resolve(STARTED_AT_BOOT), root.resolve(UNITS))) {
+      if (Files.isDirectory(directory)) {
+        AtomicFile.sync(directory);
+      }
+    }
+    return isChanged;
   }
 }
