@@ -1,16 +1,11 @@
 package skep.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +20,12 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
 import skep.text.JsonText;
 
-/// Stack files that people have published, fetched by the names in `public-stacks.txt`. Each line
-/// is a repository, a commit, a path and the expected result: the digest of the stack's documents
-/// and in which fields Docker's own program asked for something else (`=`: in none), or `refused`,
-/// which is what both do.
+/// Stack files that people have published, as listed in `public-stacks.txt`. Each line is a
+/// repository, a commit, a path and the expected result: the digest of the stack's documents and in
+/// which fields Docker's own program asked for something else (`=`: in none), or `refused`, which
+/// is what both do.
 ///
-/// `-Dskep.stacks=DIRECTORY` reads the files from there, as `OWNER/NAME/PATH`;
+/// `-Dskep.stacks=DIRECTORY` has the files of those commits, as `OWNER/NAME/PATH`;
 /// `-Dskep.rewrite=true` asks Docker's program again and writes the results.
 @Tag("slow")
 class PublicStacksTest {
@@ -109,13 +104,12 @@ class PublicStacksTest {
     }
   }
 
-  private Published publish(String repository, String commit, String path)
-      throws IOException, InterruptedException {
+  private Published publish(String repository, String path) throws IOException {
     var home = Files.createDirectories(directory.resolve(repository));
     // Deep enough for paths that begin with ../..
     var file = home.resolve("a/b/c/d").resolve(path);
     Files.createDirectories(Optional.ofNullable(file.getParent()).orElse(home));
-    Files.write(file, fetch(repository, commit, path));
+    Files.write(file, read(repository, path));
     var environment = new TreeMap<String, String>();
     environment.put("HOME", "/root");
     var variables = WITHOUT_DEFAULT.matcher(Files.readString(file));
@@ -127,22 +121,10 @@ class PublicStacksTest {
     return new Published(home, home.relativize(file).toString(), environment);
   }
 
-  private static byte[] fetch(String repository, String commit, String path)
-      throws IOException, InterruptedException {
-    var local = Optional.ofNullable(System.getProperty("skep.stacks"));
-    if (local.isPresent()) {
-      return Files.readAllBytes(Path.of(local.get(), repository, path));
-    }
-    var address = "https://raw.githubusercontent.com/%s/%s/%s".formatted(repository, commit, path);
-    try (var client = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build()) {
-      var request = HttpRequest.newBuilder(URI.create(address)).timeout(Duration.ofSeconds(20));
-      var response = client.send(request.build(), BodyHandlers.ofByteArray());
-      assertThat(response.statusCode()).as(address).isEqualTo(200);
-      return response.body();
-    } catch (IOException e) {
-      return abort(
-          "the public files cannot be fetched here (%s); -Dskep.stacks has them".formatted(e));
-    }
+  private static byte[] read(String repository, String path) throws IOException {
+    var checkouts = System.getProperty("skep.stacks", "");
+    assumeFalse(checkouts.isEmpty(), "needs -Dskep.stacks=DIRECTORY with the public files");
+    return Files.readAllBytes(Path.of(checkouts, repository, path));
   }
 
   @Test
@@ -154,7 +136,7 @@ class PublicStacksTest {
     var others = new TreeSet<String>();
     for (var line : expected) {
       var words = line.split(" ", -1);
-      var published = publish(words[0], words[1], words[2]);
+      var published = publish(words[0], words[2]);
       var digest = published.digest();
       var differences =
           rewrites || asksDocker ? published.differences() : words.length > 4 ? words[4] : "";
