@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SentencesTest {
   private static final Pattern MATCH_ON_TEXT =
       Pattern.compile(
-          "\\b(err|reason|message|(?<!answer\\.)error)\\(\\)\\s*"
+          "\\b(err|reason|message|error)\\(\\)\\s*"
               + "\\.(startsWith\\(|endsWith\\(|contains\\(|matches\\(|equals\\([\"A-Z]).*");
 
   @Test

@@ -49,6 +49,10 @@ public final class StatusTexts {
     return text.equals(NO_SESSION);
   }
 
+  public static boolean isInvalidImageName(String engineError) {
+    return engineError.startsWith("invalid reference format");
+  }
+
   /// What an error of the Engine or of a registry means.
   public static CauseKind ofEngine(String error) {
     return error.contains("bind source path does not exist")

@@ -14,6 +14,7 @@ import skep.client.ImageRequests.ResolveImages;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.client.ImageRequests.TaggedImage;
 import skep.model.ModelJson;
+import skep.model.StatusTexts;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
@@ -25,7 +26,6 @@ import skep.text.Value;
 /// a service keeps the digest that it has for the tag, or else the tag is used.
 public final class ImageResolver {
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
-  private static final String INVALID = "invalid reference format";
   private static final int NOT_FOUND = 404;
 
   private final Map<String, ResolvedImage> resolved = new TreeMap<>();
@@ -124,7 +124,7 @@ public final class ImageResolver {
   /// What can be no image's name, such as one in capitals.
   private void refuseInvalid() {
     for (var response : resolved.values()) {
-      if (response.error().startsWith(INVALID)) {
+      if (StatusTexts.isInvalidImageName(response.error())) {
         throw UserError.usage(
             response.error(),
             "given: %s; did you mean %s?"
