@@ -105,4 +105,13 @@ public final class AtomicFile {
       channel.force(true);
     }
   }
+
+  /// Syncs every file and directory of a tree. Links are not followed.
+  public static void syncTree(Path root) throws IOException {
+    try (var paths = Files.walk(root)) {
+      for (var path : paths.filter(each -> !Files.isSymbolicLink(each)).toList()) {
+        sync(path);
+      }
+    }
+  }
 }

@@ -209,7 +209,7 @@ class DocumentedCommandsTest {
           faults.add("other modules have no such test: -Dsurefire.failIfNoSpecifiedTests=false");
         }
       }
-      if (word.startsWith("-P") && !List.of("-Plab", "-Pslow").contains(word)) {
+      if (word.startsWith("-P") && !List.of("-Plab", "-Pslow", "-Plint").contains(word)) {
         faults.add("no profile " + word);
       }
     }

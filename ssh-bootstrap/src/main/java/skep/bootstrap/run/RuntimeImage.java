@@ -111,11 +111,7 @@ public final class RuntimeImage {
       if (Files.exists(release) && Files.mismatch(release, image.resolve("release")) < 0) {
         return;
       }
-      try (var paths = Files.walk(image)) {
-        for (var path : paths.filter(each -> !Files.isSymbolicLink(each)).toList()) {
-          AtomicFile.sync(path);
-        }
-      }
+      AtomicFile.syncTree(image);
       if (Files.exists(target)) {
         Files.move(target, directory.resolve("old"));
       }
