@@ -6,6 +6,7 @@ import java.util.Optional;
 
 /// Actions of keys outside of text fields and menus. None of it changes the swarm: what does is
 /// behind [Do#ACTIONS] and [Do#COMMAND], and asks.
+@SuppressWarnings("ImmutableEnumChecker") // Label is a record of strings
 public sealed interface Action {
 
   record Label(String word, String help) {}
