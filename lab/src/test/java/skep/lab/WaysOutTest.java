@@ -18,7 +18,7 @@ final class WaysOutTest {
           + " leader. It's possible that too few managers are online. Make sure more than half of"
           + " the managers are online.";
   private static final Duration DOWN = Duration.ofSeconds(30);
-  private static Skep skep;
+  private Skep skep;
 
   @BeforeEach
   void form() {
@@ -153,13 +153,13 @@ final class WaysOutTest {
     assertThat(skep.running("web", 2)).isPositive();
   }
 
-  private static List<String> containers() {
+  private List<String> containers() {
     return java.util.stream.Stream.of(1, 2)
         .flatMap(number -> skep.containers(number, "web").stream())
         .toList();
   }
 
-  private static String nodeId(int number) {
+  private String nodeId(int number) {
     var id = skep.ok(number, "info").lines().filter(line -> line.contains("NodeID: "));
     var found = id.findFirst().orElseThrow().strip().substring("NodeID: ".length());
     assertThat(found).matches(ID);
@@ -167,7 +167,7 @@ final class WaysOutTest {
   }
 
   /// The line of `node ls` on host 1 for one node.
-  private static String row(String hostname) {
+  private String row(String hostname) {
     return skep.ok(1, "node", "ls")
         .lines()
         .filter(line -> line.contains(hostname))

@@ -102,10 +102,11 @@ class DoctorCommandTest {
 
   private static FakeApi refusedAsWorker(boolean isManager) {
     var info =
-        "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\",\"ControlAvailable\":%s}}";
+        "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\",\"ControlAvailable\":%s}}"
+            .formatted(isManager);
     return new FakeApi()
         .on("GET /version", "{\"Version\":\"1.2.2\"}")
-        .on("GET /info", info.formatted(isManager))
+        .on("GET /info", info)
         .on("GET /skep/status", ModelJson.write(Views.status(3)))
         .refuse("GET /nodes", 503, "This node is not a swarm manager.", "NOT_A_MANAGER");
   }
