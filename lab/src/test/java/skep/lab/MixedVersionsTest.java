@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -129,6 +130,39 @@ class MixedVersionsTest {
     assertThat(refused.stderr())
         .containsAnyOf("this build reads version 2", "written by a newer version of skep");
     upgraded.start(now);
+  }
+
+  @Test
+  void the_cause_of_a_wait_needs_all_managers_and_keeps_no_old_one_out() {
+    var old = new Release(18).jar();
+    form(old);
+    node("a").restart(Skep.jar());
+    node("b").restart(Skep.jar());
+    lead("a");
+    assertThat(waitingTask("early")).doesNotContain("SkepCause");
+
+    node("c").restart(Skep.jar());
+    Await.within(
+        SOON,
+        "a cause is stored",
+        () -> waitingTask("late" + created.size()).contains("SkepCause"));
+
+    node("c").restart(old);
+    lead("c");
+    write();
+    assertThat(services()).isEqualTo(created);
+  }
+
+  /// Creates a service that no node can run, and returns its task as skep's client gets it.
+  private String waitingTask(String name) {
+    ask("POST", "/services/create", spec(name, 1).replace("node.role==worker", "node.id==none"));
+    created.add(name);
+    var inspect =
+        "curl -sG --unix-socket /run/skep/skep.sock http://skep/tasks --data-urlencode 'filters={\"service\":[\"%s\"]}'"
+            .formatted(name);
+    Await.within(
+        SOON, "its task waits", () -> skep.shell(1, inspect).stdout().contains("no suitable node"));
+    return skep.shell(1, inspect).ok();
   }
 
   /// Creates a volume, and returns the error; empty if there was none.
