@@ -3,6 +3,7 @@ package skep;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Waits for what other threads and processes do. The limit only ends a test that hangs: it is not
 /// a promise of the product, and far longer than a busy machine needs.
@@ -18,10 +19,14 @@ public final class Await {
   ///
   /// @param what completes the sentence "not within a minute: ..."
   public static void await(String what, BooleanSupplier condition) {
+    await(() -> what, condition);
+  }
+
+  public static void await(Supplier<String> what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("not within a minute: " + what);
+        throw new AssertionError("not within a minute: " + what.get());
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }

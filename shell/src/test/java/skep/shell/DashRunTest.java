@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import skep.Await;
 import skep.client.ApiClient;
 import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
@@ -155,12 +156,12 @@ final class DashRunTest {
   void a_change_of_another_version_does_not_silence_what_follows() throws IOException {
     open();
     terminal.await("HEALTHY");
-    Eventually.holds("it follows", () -> daemon.orElseThrow().followers() == 1);
+    Await.await("it follows", () -> daemon.orElseThrow().followers() == 1);
 
     daemon.orElseThrow().tell("node", "n", List.of("not", "a", "node"));
 
     terminal.await("lost: the daemon's API differs");
-    Eventually.holds("it follows again", () -> daemon.orElseThrow().followers() == 2);
+    Await.await("it follows again", () -> daemon.orElseThrow().followers() == 2);
   }
 
   @Test
@@ -249,7 +250,7 @@ final class DashRunTest {
 
   /// As a shell finds it: cooked, on its main screen, with a cursor.
   private void assertRestored() {
-    Eventually.holds("the terminal is restored", () -> !terminal.isRaw());
+    Await.await("the terminal is restored", () -> !terminal.isRaw());
     assertThat(terminal.output()).endsWith("\u001b[?1049l").contains("\u001b[?25h");
   }
 

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import skep.Await;
 import skep.tui.cells.Area.Size;
 import skep.tui.terminal.TerminalDevice;
 
@@ -71,11 +72,11 @@ final class FakeTerminal implements TerminalDevice {
 
   /// Until `text` has been drawn in one piece.
   void await(String text) {
-    Eventually.holds(() -> "'" + text + "' on the screen: " + text(), () -> text().contains(text));
+    Await.await(() -> "'" + text + "' on the screen: " + text(), () -> text().contains(text));
   }
 
   void awaitRaw(String bytes) {
-    Eventually.holds("written: " + bytes, () -> output().contains(bytes));
+    Await.await("written: " + bytes, () -> output().contains(bytes));
   }
 
   private String text() {

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.Await;
 import skep.client.ApiClient;
 import skep.model.ModelJson;
 import skep.watch.SwarmView;
@@ -54,7 +55,7 @@ class SwarmWatchTest {
       daemon.answer("/swarm", "{\"ID\":\"c\",\"Spec\":{\"Name\":\"prod\"}}");
       watch.start();
       first(view -> view.objects().nodes().size() == 1);
-      Eventually.holds("it follows", () -> daemon.followers() == 1);
+      Await.await("it follows", () -> daemon.followers() == 1);
 
       daemon.tell("node", "m1-id", Views.node("m1", "down"));
 

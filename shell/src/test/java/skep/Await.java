@@ -1,0 +1,1 @@
+../../../../../ingress/src/test/java/skep/Await.java
