@@ -36,7 +36,8 @@ final class WaysOutTest {
         Skep.SOON,
         "nothing can be changed",
         () -> skep.typed(1, "service scale web=5").exit() == 6);
-    assertThat(skep.typed(1, "service rm web").stderr())
+    // It first reads the volumes, and says that this read is stale.
+    assertThat(skep.typed(1, "service rm web").stderr().replaceFirst("^warning: no quorum.*\n", ""))
         .startsWith(NO_LEADER)
         .contains("docker-node03 unreachable", "skep swarm init --force-new-cluster");
     var init = skep.typed(1, "swarm init --advertise-addr " + skep.host(1).address());
