@@ -158,7 +158,7 @@ class MixedVersionsTest {
     ask("POST", "/services/create", spec(name, 1).replace("node.role==worker", "node.id==none"));
     created.add(name);
     var inspect =
-        "curl -sG --unix-socket /run/skep/skep.sock http://skep/tasks --data-urlencode 'filters={\"service\":[\"%s\"]}'"
+        "curl -sG -H 'Skep-Scope: swarm' --unix-socket /run/skep/skep.sock http://skep/tasks --data-urlencode 'filters={\"service\":[\"%s\"]}'"
             .formatted(name);
     Await.within(
         SOON, "its task waits", () -> skep.shell(1, inspect).stdout().contains("no suitable node"));
