@@ -15,6 +15,7 @@ import java.util.zip.CRC32;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
+import skep.model.ComposeLabels;
 import skep.model.RouteLabels;
 
 /// Rewrites a merged file so that the converter of stacks gives it the meaning that it has under
@@ -48,7 +49,7 @@ final class UpRules {
             (name, service) -> {
               var changed = withVolumesFrom(name, service, all, new TreeSet<>());
               changed = withImage(name, changed);
-              changed = withRouteLabels(name, withRestartPolicy(changed));
+              changed = withRouteLabels(name, withMark(withRestartPolicy(changed)));
               return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));
             })
         .with("volumes", new Mapping(volumes, file.place()));
@@ -162,6 +163,13 @@ final class UpRules {
     return service.with(
         "deploy",
         deploy.with("restart_policy", empty(service.place()).with("condition", condition)));
+  }
+
+  private static Mapping withMark(Mapping service) {
+    var deploy = deploy(service);
+    var labels = new LinkedHashMap<>(deploy.fields("labels"));
+    labels.putIfAbsent(ComposeLabels.MARK, ComposeNode.text("true", service.place()));
+    return service.with("deploy", deploy.with("labels", new Mapping(labels, service.place())));
   }
 
   /// Labels of containers make routes too. Traefik's port defaults to the lowest one that the

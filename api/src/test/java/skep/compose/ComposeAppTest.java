@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
+import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
 import skep.model.Task;
@@ -56,6 +57,16 @@ class ComposeAppTest {
 
   private static Value at(StackSpecs specs, String service, String path) {
     return specs.toValue().get("services").get("myshop_" + service).at(path);
+  }
+
+  @Test
+  void only_up_marks_a_service_and_not_its_tasks() throws ComposeException {
+    var text = "services: {web: {image: nginx}}";
+
+    assertThat(at(up(text).specs(), "web", "Labels").fields()).containsKey(ComposeLabels.MARK);
+    assertThat(at(up(text).specs(), "web", CONTAINER + "Labels").fields())
+        .doesNotContainKey(ComposeLabels.MARK);
+    assertThat(at(deploy(text), "web", "Labels").fields()).doesNotContainKey(ComposeLabels.MARK);
   }
 
   private static List<String> mounts(StackSpecs specs, String service) {
