@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterSpec;
+import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
@@ -95,6 +96,7 @@ final class PlacementFacts {
     Predicate<String> isNeeded =
         key ->
             SERVICE_LABELS.contains(key)
+                || key.equals(ComposeLabels.MARK)
                 || templates.stream().anyMatch(source -> source.contains(key));
     return service
         .withSpec(

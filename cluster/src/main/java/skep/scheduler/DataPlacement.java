@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import skep.data.volumes.FirstHomeDelay;
 import skep.data.volumes.HomeSearch;
 import skep.data.volumes.HomeSearch.Undecided;
@@ -39,8 +40,8 @@ import skep.store.Draft;
 import skep.store.TaskReason;
 
 /// Places the tasks whose data decides their node, one by one and before all others. A task with a
-/// home goes there or waits. One that left data on its last node returns there if it can. Used for
-/// one pass.
+/// home goes there or waits. One that left data on its last node returns there if it can. The tasks
+/// that stay with their project follow. Used for one pass.
 final class DataPlacement {
   private final Inputs inputs;
   private final SchedulerNodes table;
@@ -93,6 +94,24 @@ final class DataPlacement {
                 .service(id)
                 .filter(service -> LastNodes.matter(facts, service))
                 .ifPresent(service -> placeNearData(service, own)));
+  }
+
+  /// Places those of `tasks` that stay with their project. Each sees the choices before it.
+  void placeWithProject(List<Task> tasks) {
+    for (var task : tasks) {
+      if (isHandled(task) || projectService(task).isEmpty()) {
+        continue;
+      }
+      handled.add(task.id());
+      if (!plan.isFull(task.serviceId(), inputs.now())) {
+        count(task.serviceId());
+        var filters = filters(task, List.of());
+        best(task, filters)
+            .ifPresentOrElse(
+                load -> assign(task, load, Optional.empty()),
+                () -> hold(task, Scheduler.explanation(table, filters)));
+      }
+    }
   }
 
   boolean isHandled(Task task) {
@@ -438,7 +457,28 @@ final class DataPlacement {
         table.plus(
             table.recentFaults(tasksOf(task.serviceId()), task, inputs.now()), retry.failedNodes());
     var tree = Scheduler.candidates(table, task, filters, faults, retry.turn());
-    return tree.isEmpty() ? Optional.empty() : Optional.of(table.load(tree.best()));
+    if (tree.isEmpty()) {
+      return Optional.empty();
+    }
+    var project = projectService(task).filter(_ -> retry.turn().isEmpty());
+    if (project.isEmpty()) {
+      return Optional.of(table.load(tree.best()));
+    }
+    int fewest = faults[tree.best()];
+    var suitable =
+        IntStream.range(0, table.size())
+            .filter(index -> faults[index] == fewest)
+            .mapToObj(table::load)
+            .filter(load -> filters.stream().allMatch(filter -> filter.check(load)))
+            .toList();
+    return Optional.of(ProjectNodes.choose(facts, project.get(), task, suitable));
+  }
+
+  private Optional<Service> projectService(Task task) {
+    return inputs
+        .state()
+        .service(task.serviceId())
+        .filter(service -> ProjectNodes.staysTogether(facts, service));
   }
 
   private void count(String serviceId) {

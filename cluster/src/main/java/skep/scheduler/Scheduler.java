@@ -45,6 +45,7 @@ public final class Scheduler implements Reconciler {
       confirmed.values().forEach(table::reserve);
       var data = new DataPlacement(inputs, table, plan);
       data.place(withMounts);
+      groups.values().forEach(byVersion -> byVersion.values().forEach(data::placeWithProject));
       groups.forEach(
           (service, byVersion) -> {
             table.count(data.tasksOf(service));

@@ -177,8 +177,13 @@ public final class VolumeFacts {
         .orElse(List.of());
   }
 
-  private static List<VolumeUser> users(Service service, int slot, List<VolumeUse> uses) {
+  private List<VolumeUser> users(Service service, int slot, List<VolumeUse> uses) {
     return uses.stream()
+        .map(
+            use ->
+                ReplicaVolumes.isOne(this, service, use)
+                    ? new VolumeUse(use.name(), Scope.SERVICE, use.storage(), use.isWritable())
+                    : use)
         .map(use -> new VolumeUser(service, use.scope() == Scope.SLOT ? slot : 1, use))
         .toList();
   }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -32,9 +33,7 @@ public final class VolumeWarnings {
     var warnings = new ArrayList<String>();
     for (var user : facts.mounts(service, 1)) {
       if (facts.isPerNode(user) && spec.mode().isReplicated() && !user.volume().contains("{{")) {
-        warnings.add(
-            "service %s has %d replicas: each node has its own volume %s, and a replica that moves starts without its data; put {{.Task.Slot}} into the name, use shared storage, or mark the volume as scratch"
-                .formatted(spec.name(), spec.mode().replicas(), user.volume()));
+        warnings.add(perNode(facts, user));
       }
       if (facts.needsHome(user)) {
         apart(facts, user).ifPresent(warnings::add);
@@ -55,6 +54,22 @@ public final class VolumeWarnings {
               .formatted(spec.name()));
     }
     return warnings;
+  }
+
+  private static String perNode(VolumeFacts facts, VolumeUser user) {
+    var service = user.service();
+    var nodes = ReplicaVolumes.nodesWithData(facts, service, user.volume());
+    if (ComposeLabels.isMarked(service.labels())
+        && !ReplicaVolumes.needsSeveralNodes(service)
+        && nodes.size() > 1) {
+      return "volume %1$s has separate data on %2$s, so the replicas of %3$s do not share it; to keep one node's data for all: `skep service scale %3$s=1`, `skep volume home %1$s NODE`, `skep up`"
+          .formatted(
+              user.volume(),
+              String.join(", ", nodes.stream().map(facts::nodeName).sorted().toList()),
+              service.name());
+    }
+    return "service %s has %d replicas: each node has its own volume %s, and a replica that moves starts without its data; put {{.Task.Slot}} into the name, use shared storage, or mark the volume as scratch"
+        .formatted(service.name(), service.spec().mode().replicas(), user.volume());
   }
 
   private static Optional<String> apart(VolumeFacts facts, VolumeUser user) {
