@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static skep.compose.ComposeProject.eachService;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
 import skep.model.ComposeLabels;
 import skep.model.RouteLabels;
+import skep.spec.StartTimeout;
 
 /// Rewrites a merged file so that the converter of stacks gives it the meaning that it has under
 /// Docker Compose. Used for one project.
@@ -48,7 +50,7 @@ final class UpRules {
             named,
             (name, service) -> {
               var changed = withVolumesFrom(name, service, all, new TreeSet<>());
-              changed = withImage(name, changed);
+              changed = withStartTimeout(name, withImage(name, changed));
               changed = withRouteLabels(name, withMark(withRestartPolicy(changed)));
               return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));
             })
@@ -170,6 +172,24 @@ final class UpRules {
     var labels = new LinkedHashMap<>(deploy.fields("labels"));
     labels.putIfAbsent(ComposeLabels.MARK, ComposeNode.text("true", service.place()));
     return service.with("deploy", deploy.with("labels", new Mapping(labels, service.place())));
+  }
+
+  /// Makes the label one of the service. On the container, a change would replace the task.
+  private Mapping withStartTimeout(String name, Mapping service) {
+    var own = new LinkedHashMap<>(service.fields("labels"));
+    var deploy = deploy(service);
+    var labels = new LinkedHashMap<>(deploy.fields("labels"));
+    var moved = own.remove(StartTimeout.LABEL);
+    var given = labels.getOrDefault(StartTimeout.LABEL, moved);
+    if (given == null) {
+      return service;
+    }
+    StartTimeout.problem(Collections.singletonMap(StartTimeout.LABEL, given.toValue().text()))
+        .ifPresent(problem -> faults.fault(given.place(), "services." + name, problem));
+    labels.put(StartTimeout.LABEL, given);
+    return service
+        .with("labels", new Mapping(own, given.place()))
+        .with("deploy", deploy.with("labels", new Mapping(labels, given.place())));
   }
 
   /// Labels of containers make routes too. Traefik's port defaults to the lowest one that the

@@ -28,6 +28,7 @@ public final class StatusTexts {
   private static final Pattern VOLUMES =
       Pattern.compile("^volume (\\S+)(?: is on [^,;]+ and volume (\\S+) on )?");
   private static final Pattern DEPENDENCY = Pattern.compile("^waits for (\\S+) ");
+  private static final Pattern START_TIMEOUT = Pattern.compile("^not healthy within ([^\\s:]+)");
   private static final Pattern EXIT =
       Pattern.compile("^task: non-zero exit \\((-?\\d+)\\)(?:$|(: dockerexec: unhealthy))");
 
@@ -68,6 +69,10 @@ public final class StatusTexts {
       return TaskCause.of(CauseKind.ENDED_WITH_NODE);
     } else if (err.isEmpty()) {
       return TaskCause.of(CauseKind.NONE);
+    } else if (err.startsWith("not healthy yet: ")) {
+      return TaskCause.of(CauseKind.NOT_HEALTHY_YET);
+    } else if (START_TIMEOUT.matcher(err).find()) {
+      return TaskCause.of(CauseKind.START_TIMEOUT, groups(START_TIMEOUT, err));
     }
     return status.state().isTerminal() ? TaskCause.of(failure(err)) : waiting(status.state(), err);
   }

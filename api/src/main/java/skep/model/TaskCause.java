@@ -65,6 +65,10 @@ public record TaskCause(
     EXITED,
     /// Was stopped because its health check failed.
     UNHEALTHY,
+    /// Has never been healthy, and is within its start timeout.
+    NOT_HEALTHY_YET,
+    /// Was not healthy within the start timeout in the subjects. It has failed, or still runs.
+    START_TIMEOUT,
     /// Any other error.
     OTHER;
 

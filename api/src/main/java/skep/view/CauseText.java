@@ -2,6 +2,7 @@ package skep.view;
 
 import java.util.regex.Pattern;
 import skep.model.TaskCause.CauseKind;
+import skep.spec.StartTimeout;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Short cause of a service's state, for one line of a list. `skep service why` says the rest.
@@ -24,6 +25,12 @@ public final class CauseText {
     var error = task.error();
     if (task.isWaiting() || task.isHeld()) {
       return waiting(row, task);
+    }
+    if (task.awaitsHealth()) {
+      boolean isKept =
+          StartTimeout.isExceeded(row.service(), task.task())
+              && StartTimeout.hasData(task.task().spec());
+      return error + (isKept ? "; left running because it has data" : "");
     }
     int failures = task.task().attempt() + (task.isFailed() ? 1 : 0);
     var exit = EXIT.matcher(error);

@@ -16,6 +16,7 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.spec.StartTimeout;
 
 /// Health of a service, the same in every interface and in the API's counts.
 ///
@@ -146,7 +147,9 @@ public record ServiceHealth(
       return new ServiceHealth(
           service, tasks, running, desired, 0, updated, ServiceState.PENDING, held);
     }
-    var failed = idle.stream().flatMap(slot -> failure(slot).stream()).findFirst();
+    var failed =
+        overdue(service, idle)
+            .or(() -> idle.stream().flatMap(slot -> failure(slot).stream()).findFirst());
     var waiting =
         idle.stream()
             .map(List::getFirst)
@@ -162,8 +165,21 @@ public record ServiceHealth(
                         : slots.size() == desired && isComplete(idle)
                             ? ServiceState.COMPLETE
                             : ServiceState.STARTING);
-    return new ServiceHealth(
-        service, tasks, running, desired, 0, updated, state, failed.or(() -> waiting));
+    var trouble =
+        failed
+            .or(() -> waiting)
+            .or(
+                () ->
+                    idle.stream().map(List::getFirst).filter(TaskHealth::awaitsHealth).findFirst());
+    return new ServiceHealth(service, tasks, running, desired, 0, updated, state, trouble);
+  }
+
+  /// A task that still runs although it was not healthy within its start timeout.
+  private static Optional<TaskHealth> overdue(Service service, List<List<TaskHealth>> idle) {
+    return idle.stream()
+        .map(List::getFirst)
+        .filter(row -> row.awaitsHealth() && StartTimeout.isExceeded(service, row.task()))
+        .findFirst();
   }
 
   /// A held task explains its slot better than earlier failures or an update do. A global service
@@ -189,7 +205,9 @@ public record ServiceHealth(
     var mode = service.spec().mode();
     long desired = mode.isReplicated() ? mode.replicas() : slots.size();
     var idle = left.stream().filter(slot -> !slot.getFirst().isRunning()).toList();
-    var failed = idle.stream().flatMap(slot -> failure(slot).stream()).findFirst();
+    var failed =
+        overdue(service, idle)
+            .or(() -> idle.stream().flatMap(slot -> failure(slot).stream()).findFirst());
     var waiting =
         idle.stream()
             .map(List::getFirst)
@@ -380,6 +398,12 @@ public record ServiceHealth(
   /// Whether a task waits for a volume or for its node, which no rollback changes.
   public boolean isHeld() {
     return trouble.filter(TaskHealth::isHeld).isPresent();
+  }
+
+  /// Whether a task may be initializing its data, which a rollback would interrupt.
+  public boolean isInitializing() {
+    return tasks.stream()
+        .anyMatch(row -> row.awaitsHealth() && StartTimeout.protects(service, row.task()));
   }
 
   /// Whether a job has ended without completing: its restart policy allows no further task.

@@ -158,6 +158,14 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
         : "";
   }
 
+  /// Whether the task runs and its status says that it has never been healthy.
+  public boolean awaitsHealth() {
+    return task.state() == TaskState.STARTING
+        && task.isLive()
+        && !isLost
+        && (cause() == CauseKind.NOT_HEALTHY_YET || cause() == CauseKind.START_TIMEOUT);
+  }
+
   public boolean isWaiting() {
     return task.state().compareTo(TaskState.PENDING) <= 0;
   }

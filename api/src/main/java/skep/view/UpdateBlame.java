@@ -19,6 +19,7 @@ public final class UpdateBlame {
     // A scheduled job runs long after its update, or was updated to fix the failed run.
     if (service.schedule().isPresent()
         || health.isHeld()
+        || health.isInitializing()
         || health.trouble().filter(TaskHealth::isInterrupted).isPresent()) {
       return false;
     }

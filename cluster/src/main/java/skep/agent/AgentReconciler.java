@@ -57,7 +57,9 @@ public final class AgentReconciler {
     if (wantsStop(task)) {
       return shutDown(task, seen, now);
     }
-    boolean isBeforeStart = state == TaskState.PREPARING || state == TaskState.STARTING;
+    boolean isBeforeStart =
+        (state == TaskState.PREPARING || state == TaskState.STARTING)
+            && !FirstHealth.isReportedIn(seen.status());
     if (isBeforeStart && !seen.status().err().equals(seen.volumeProblem().text())) {
       return end(state, seen.status().message(), seen.volumeProblem(), seen, now);
     }
@@ -175,6 +177,12 @@ public final class AgentReconciler {
       return end(TaskState.FAILED, isStarting ? "starting" : "started", GONE, seen, now);
     }
     var container = seen.container().get();
+    if (FirstHealth.isAwaited(task, seen.status())) {
+      var step = beforeFirstHealth(task, seen, container, now);
+      if (step.isPresent()) {
+        return step.get();
+      }
+    }
     return switch (container.phase()) {
       case CREATED ->
           isStarting
@@ -189,6 +197,31 @@ public final class AgentReconciler {
           };
       case EXITED -> exited(seen, container, now);
     };
+  }
+
+  /// The step of a task of `skep up` that has never been healthy; empty if it is the usual one.
+  private static Optional<TaskStep> beforeFirstHealth(
+      Task task, Observation seen, TaskContainer container, Instant now) {
+    var status = seen.status();
+    if (FirstHealth.isGivenUp(task, status)) {
+      var reason = new TaskReason(status.cause(), status.err());
+      return Optional.of(
+          container.phase() == Phase.RUNNING
+              ? stop(task, container)
+              : end(TaskState.FAILED, "starting", reason, seen, now));
+    }
+    if (container.phase() == Phase.EXITED) {
+      // It was not stopped for its health, so its exit code counts.
+      return Optional.of(exited(seen.withIsUnhealthy(false), container, now));
+    }
+    if (!container.awaitsHealth()) {
+      return Optional.empty();
+    }
+    // The timestamp stays, so that it tells for how long the task has been starting.
+    return Optional.of(
+        FirstHealth.report(task, seen, container, now)
+            .map(reason -> end(TaskState.STARTING, "starting", reason, seen, status.timestamp()))
+            .orElse(TaskStep.WAIT));
   }
 
   private static TaskStep start(TaskContainer container, Observation seen, Instant now) {

@@ -21,6 +21,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.CauseKind;
 import skep.model.Volume;
 
 /// A task on this node: assigned by a manager, or known only by its container. Owned by the loop.
@@ -127,6 +128,13 @@ final class AssignedTask {
     return seen.status().state() == TaskState.STARTING && isIn(Phase.CREATED);
   }
 
+  /// Whether its health check's output or its start timeout may need a report soon.
+  boolean awaitsFirstHealth() {
+    return task.filter(known -> FirstHealth.isAwaited(known, seen.status())).isPresent()
+        && seen.container().filter(TaskContainer::awaitsHealth).isPresent()
+        && seen.status().cause().kind() != CauseKind.START_TIMEOUT;
+  }
+
   private boolean isIn(Phase phase) {
     return seen.container().filter(found -> found.phase() == phase).isPresent();
   }
@@ -145,7 +153,13 @@ final class AssignedTask {
     mounts = TaskMounts.of(assigned, node);
     task = Optional.of(furtherOf(assigned));
     grace = assigned.spec().containerSpec().stopGrace();
-    if (assigned.state().compareTo(seen.status().state()) > 0) {
+    // The leader's note has replaced what the health check said, which must be reported again.
+    boolean isNoted =
+        assigned.state() == seen.status().state()
+            && FirstHealth.isReportedIn(seen.status())
+            && !FirstHealth.isGivenUp(assigned, seen.status())
+            && assigned.status().cause().kind() == CauseKind.CONTACT_LOST;
+    if (isNoted || assigned.state().compareTo(seen.status().state()) > 0) {
       seen = seen.withStatus(assigned.status());
     }
     var files = assigned.spec().containerSpec().files();

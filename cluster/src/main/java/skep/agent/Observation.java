@@ -1,6 +1,7 @@
 package skep.agent;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
 import java.util.Optional;
 import skep.engine.TaskContainer;
 import skep.model.Task.TaskStatus;
@@ -14,12 +15,13 @@ import skep.store.TaskReason;
 /// @param failure of an engine call that is not retried
 /// @param progress of the current pull, for people; empty without one
 /// @param isImagePresent whether a pull for this task has succeeded
-/// @param isUnhealthy whether the container was ever running and unhealthy. Remembered, because
+/// @param isUnhealthy whether the container was unhealthy when it last ran. Remembered, because
 ///   Docker reports every stopped container with a health check as unhealthy
 /// @param isEngineReachable false: nothing can be done or learned
 /// @param busyMount a volume or host path of the task that a stopping container still writes
 /// @param busyPort a host port of the task that another task's container still has
 /// @param volumeProblem why the last check of its volumes and files failed, if it did
+/// @param reportedAt when this agent last reported a status of the task
 @RecordBuilder
 public record Observation(
     TaskStatus status,
@@ -32,7 +34,8 @@ public record Observation(
     boolean isEngineReachable,
     Optional<String> busyMount,
     Optional<String> busyPort,
-    TaskReason volumeProblem)
+    TaskReason volumeProblem,
+    Instant reportedAt)
     implements ObservationBuilder.With {
 
   /// The engine refused a call.
@@ -53,7 +56,8 @@ public record Observation(
         true,
         Optional.empty(),
         Optional.empty(),
-        TaskReason.NONE);
+        TaskReason.NONE,
+        Instant.EPOCH);
   }
 
   /// With the container as the engine describes it now.
@@ -61,6 +65,10 @@ public record Observation(
     boolean isUnhealthyNow =
         container.phase() == TaskContainer.Phase.RUNNING
             && container.health() == TaskContainer.Health.UNHEALTHY;
-    return withContainer(Optional.of(container)).withIsUnhealthy(isUnhealthy || isUnhealthyNow);
+    boolean hasRecovered =
+        container.phase() == TaskContainer.Phase.RUNNING
+            && container.health() == TaskContainer.Health.HEALTHY;
+    return withContainer(Optional.of(container))
+        .withIsUnhealthy(isUnhealthyNow || (isUnhealthy && !hasRecovered));
   }
 }

@@ -37,6 +37,9 @@ final class TaskRunner {
   /// How often all containers are listed, in case an event was lost.
   private static final Duration LIST_PERIOD = Duration.ofSeconds(20);
 
+  /// How often tasks that await their first health are inspected: a failed check is no event.
+  private static final Duration HEALTH_PERIOD = Duration.ofSeconds(3);
+
   private static final Duration LIST_RETRY = Duration.ofSeconds(1);
   private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(2);
 
@@ -61,6 +64,7 @@ final class TaskRunner {
   private boolean isAssigned;
   private boolean isClearing;
   private boolean isStopped;
+  private boolean isHealthCheckPlanned;
   private Optional<EventLoop.Timer> listTimer = Optional.empty();
   private Optional<AutoCloseable> watch = Optional.empty();
 
@@ -312,11 +316,27 @@ final class TaskRunner {
         report(task, step.report().get());
       } else {
         step.operation().ifPresent(operation -> begin(task, operation));
+        planHealthCheck(task);
         forget(task);
         return;
       }
     }
     throw new IllegalStateException("task " + task.title() + " does not settle: " + task.seen());
+  }
+
+  private void planHealthCheck(AssignedTask task) {
+    if (!isHealthCheckPlanned && task.awaitsFirstHealth()) {
+      isHealthCheckPlanned = true;
+      var _ = loop.schedule(HEALTH_PERIOD, this::checkHealth);
+    }
+  }
+
+  private void checkHealth() {
+    isHealthCheckPlanned = false;
+    tasks.values().stream()
+        .filter(AssignedTask::awaitsFirstHealth)
+        .toList()
+        .forEach(task -> changedInEngine(task.id()));
   }
 
   private void report(AssignedTask task, TaskStatus status) {
@@ -330,7 +350,7 @@ final class TaskRunner {
           status.err().isEmpty() ? Level.DEBUG : Level.INFO,
           () -> "task %s %s -> %s %s".formatted(task.title(), from, status.state(), status.err()));
     }
-    task.see(task.seen().withStatus(status));
+    task.see(task.seen().withStatus(status).withReportedAt(loop.now()));
     outcome.observed(task.id(), status);
   }
 

@@ -27,6 +27,7 @@ import skep.model.NodeDescription;
 import skep.model.NodeDescription.TlsInfo;
 import skep.model.RetiredCopy;
 import skep.model.RootKey;
+import skep.model.Service;
 import skep.model.Standby;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -221,6 +222,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     for (var action : batch.actions()) {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> task.nodeId().ifPresent(node -> touch(node, task.id()));
+        case Service service when !hasSameLabels(before, service) ->
+            touchTasks(after, service.id());
         case Node node when after.node(node.id()).isEmpty() -> removed(node.id());
         case Node node -> {
           if (!before.node(node.id()).flatMap(Node::managerStatus).equals(node.managerStatus())) {
@@ -366,6 +369,17 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     if (session != null) {
       session.link().send(new AgentMessage.NodeRemoved());
       session.link().close();
+    }
+  }
+
+  private static boolean hasSameLabels(ClusterState before, Service service) {
+    return before.service(service.id()).stream()
+        .allMatch(old -> old.labels().equals(service.labels()));
+  }
+
+  private void touchTasks(ClusterState state, String serviceId) {
+    for (var task : state.tasksOfService(serviceId).values()) {
+      task.nodeId().ifPresent(node -> touch(node, task.id()));
     }
   }
 

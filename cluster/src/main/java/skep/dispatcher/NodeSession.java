@@ -1,6 +1,7 @@
 package skep.dispatcher;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import skep.model.ComposeLabels;
 import skep.model.CopyJob;
 import skep.model.Feature;
 import skep.model.NodeDescription;
@@ -26,7 +28,7 @@ import skep.session.SessionLink;
 /// message. Runs on the dispatcher's loop.
 final class NodeSession {
   private final SessionLink link;
-  private final TreeMap<String, TaskState> sentStates = new TreeMap<>();
+  private final TreeMap<String, Sent> sentStates = new TreeMap<>();
   private final TreeSet<String> touched = new TreeSet<>();
   private final Function<FileReference, Optional<FileSpec>> fileData;
   private long assignmentsSent;
@@ -42,6 +44,18 @@ final class NodeSession {
 
   /// An agent enforces a withdrawn claim until it gets the assignments that follow from that.
   private boolean isClaimWithdrawn;
+
+  /// What can change in a task that its node has, and matters to the node.
+  ///
+  /// @param composeLabels the labels of its service if `skep up` made that, else none
+  private record Sent(TaskState desiredState, SortedMap<String, String> composeLabels) {
+    static Sent of(Task task) {
+      var labels = task.serviceLabels();
+      return new Sent(
+          task.desiredState(),
+          ComposeLabels.isMarked(labels) ? labels : Collections.emptySortedMap());
+    }
+  }
 
   /// @param fileData finds the data of a secret or config
   NodeSession(
@@ -153,7 +167,7 @@ final class NodeSession {
     for (var bound : tasks) {
       if (isAssigned(bound)) {
         var task = shown.apply(bound);
-        sentStates.put(task.id(), task.desiredState());
+        sentStates.put(task.id(), Sent.of(task));
         all.add(task);
       }
     }
@@ -162,7 +176,7 @@ final class NodeSession {
   }
 
   /// Sends the node the changes of its tasks. The agent needs no copy of its own reports: only a
-  /// new task, another desired state or a removal is sent.
+  /// new task, another desired state, other settings of `skep up` or a removal is sent.
   ///
   /// @param tasks currently bound to the node
   /// @param shown a task as the node should see it now
@@ -178,11 +192,11 @@ final class NodeSession {
         }
       } else if (isAssigned(task)) {
         var now = shown.apply(task);
-        var before = sentStates.put(id, now.desiredState());
+        var before = sentStates.put(id, Sent.of(now));
         if (before == null) {
           added.add(now);
         }
-        if (before != now.desiredState()) {
+        if (!Sent.of(now).equals(before)) {
           changed.add(now);
         }
       }

@@ -53,6 +53,11 @@ public record TaskContainer(
     return withIsInterrupted(true);
   }
 
+  /// Whether it runs, has a health check, and is not healthy.
+  public boolean awaitsHealth() {
+    return phase == Phase.RUNNING && (health == Health.STARTING || health == Health.UNHEALTHY);
+  }
+
   /// A new container.
   public static TaskContainer created(String containerId, String taskId) {
     return new TaskContainer(

@@ -14,11 +14,13 @@ import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.spec.StartTimeout;
 import skep.store.ClusterState;
 import skep.store.TaskReason;
 
 /// A running task that no other node could take stays assigned while its node is Down, so that its
-/// container survives a loss of contact. This reconciler says so in the task's status.
+/// container survives a loss of contact. This reconciler says so in the task's status. So does a
+/// starting task that [StartTimeout#protects].
 public final class LostContact implements Reconciler {
 
   /// Status message of a kept task, until its node has had the time to report on it.
@@ -34,8 +36,8 @@ public final class LostContact implements Reconciler {
   static boolean keeps(ClusterState state, Task task, Node node) {
     var service =
         state.service(task.serviceId()).filter(known -> !known.isOutdated(task, state::node));
-    if (task.state() != TaskState.RUNNING
-        || service.isEmpty()
+    if (service.isEmpty()
+        || (task.state() != TaskState.RUNNING && !StartTimeout.protects(service.get(), task))
         || StatusTexts.hasNodeLeft(node.status().message())) {
       return false;
     }
@@ -112,7 +114,7 @@ public final class LostContact implements Reconciler {
     var plan = new PlanBuilder();
     for (var id : inputs.dirty().services()) {
       for (var task : inputs.state().tasksOfService(id).values()) {
-        if (task.state() == TaskState.RUNNING) {
+        if (task.state() == TaskState.RUNNING || task.state() == TaskState.STARTING) {
           task.nodeId()
               .flatMap(inputs.state()::node)
               .ifPresent(node -> explain(inputs, task, node, plan));
@@ -135,7 +137,7 @@ public final class LostContact implements Reconciler {
       plan.wakeAt(task.serviceId(), inputs.now().plus(REPORT_TIME));
     } else if (VolumeFacts.isReady(node)
         && isReportDue(task.updatedAt(), task.serviceId(), inputs.now(), plan)) {
-      status = status.withMessage("started");
+      status = status.withMessage(task.state() == TaskState.RUNNING ? "started" : "starting");
     }
     // The stored status may lack the cause, which changes only with the texts.
     if (!status.withoutCause().equals(task.status().withoutCause())) {

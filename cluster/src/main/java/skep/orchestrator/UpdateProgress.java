@@ -13,6 +13,7 @@ import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
+import skep.spec.StartTimeout;
 
 /// Tracks the update of a service's template, and handles failing tasks: pause, rollback or
 /// continue. Everything is computed from the tasks and the service's update status, so a new leader
@@ -60,7 +61,7 @@ final class UpdateProgress {
     }
     var failed = slots.stream().flatMap(slot -> failure(service, slot).stream()).toList();
     if (!failed.isEmpty() && isTooMany(failed.size(), active, service.updateRules())) {
-      return failed(service, active, failed.getFirst());
+      return failed(service, active, failed.getFirst(), slots);
     }
     boolean isDone = outdated == 0 && areSettled(service, active, slots);
     return isDone ? service.withUpdateStatus(Optional.of(active.completed(inputs.now()))) : service;
@@ -86,12 +87,15 @@ final class UpdateProgress {
         && (double) failed / Math.max(1, status.slots()) > rules.maxFailureRatio();
   }
 
-  private Service failed(Service service, UpdateStatus status, Task task) {
+  private Service failed(Service service, UpdateStatus status, Task task, List<Slot> slots) {
     var why = " due to failure or early termination of task " + task.id();
     boolean isTakenBack =
         service.updateRules().failureAction().equals("rollback")
             && !status.isRollback()
-            && service.previousSpec().isPresent();
+            && service.previousSpec().isPresent()
+            && slots.stream()
+                .flatMap(slot -> slot.newest().stream())
+                .noneMatch(newest -> StartTimeout.protects(service, newest));
     if (!isTakenBack) {
       var what = status.isRollback() ? "rollback" : "update";
       return service.withUpdateStatus(Optional.of(status.paused(what + " paused" + why)));

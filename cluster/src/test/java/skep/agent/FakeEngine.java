@@ -75,6 +75,13 @@ final class FakeEngine implements Engine {
     find(taskId).ifPresent(found -> put(with(found, found.phase(), health, 0)));
   }
 
+  /// A health check fails. As in Docker, that alone is no event.
+  void failCheck(String taskId, String output) {
+    find(taskId)
+        .map(found -> found.withHealth(Health.UNHEALTHY).withFailedCheck(output))
+        .ifPresent(failed -> containers.put(failed.containerId(), failed));
+  }
+
   void upgrade(String version) {
     this.version = version;
   }

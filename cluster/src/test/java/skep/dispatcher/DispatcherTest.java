@@ -15,6 +15,7 @@ import skep.manager.LeaderLoop;
 import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ContainerSpec.PullOptions;
 import skep.model.Feature;
@@ -209,6 +210,31 @@ class DispatcherTest {
           .containsExactly(
               new Welcome(
                   Duration.ofSeconds(1), List.of("m1:2377", "m2:2377"), Feature.LEVEL, address));
+    }
+  }
+
+  @Test
+  void a_node_learns_when_up_marks_a_service_or_changes_its_settings() {
+    put(StoredObjects.service("s1", "web"));
+    lead();
+    var link = welcomed("n1");
+    for (var manager : List.of("m1", "m2")) {
+      var node = store.state().node(manager).orElseThrow();
+      put(node.withSpec(node.spec().withAvailability(Availability.DRAIN)));
+    }
+    settle();
+    assertThat(assignments(link)).isNotEmpty();
+
+    var labels = new TreeMap<String, String>();
+    for (var label : List.of("team", ComposeLabels.MARK, ComposeLabels.MARK + ".other")) {
+      labels.put(label, "true");
+      var service = store.state().service("s1").orElseThrow();
+      put(service.withSpec(service.spec().withLabels(labels)));
+      settle();
+
+      var sent = assignments(link).stream().flatMap(each -> each.tasks().stream()).toList();
+      assertThat(sent.stream().map(Task::serviceLabels).distinct())
+          .isEqualTo(label.equals("team") ? List.of() : List.of(labels));
     }
   }
 

@@ -22,6 +22,7 @@ import skep.model.SocketAccess;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.TmpfsOptions;
+import skep.spec.StartTimeout;
 import skep.template.TaskTemplate;
 import skep.template.Template.TemplateException;
 import skep.text.ClosestWord;
@@ -82,6 +83,7 @@ final class ServiceSpecCheck {
       throw invalid("ContainerSpec: " + e.getMessage());
     }
     SocketAccess.problem(spec.labels())
+        .or(() -> StartTimeout.problem(spec.labels()))
         .ifPresent(
             problem -> {
               throw invalid(problem);
