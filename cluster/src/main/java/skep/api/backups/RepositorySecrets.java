@@ -27,7 +27,7 @@ final class RepositorySecrets {
       var text = new String(bytes, UTF_8);
       if (bytes.length > BYTES_MAX || text.contains("\uFFFD") || text.contains("\0")) {
         throw new BackupObstacle(
-            "secret %s must be text of at most %d bytes".formatted(name, BYTES_MAX));
+            "secret %s must be UTF-8 text of at most %d bytes".formatted(name, BYTES_MAX));
       }
       secrets.put(name, text);
     }

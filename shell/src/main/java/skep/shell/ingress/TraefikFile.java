@@ -80,10 +80,19 @@ record TraefikFile(
     } catch (JsonProcessingException e) {
       var line = e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
       throw new IllegalArgumentException(
-          "%s%s: not TOML: %s".formatted(name, line, e.getOriginalMessage()), e);
+          "%s%s: not TOML: %s".formatted(name, line, reason(e, text)), e);
     } catch (ComposeException e) {
       throw new IllegalArgumentException(e.faults().getFirst().toString(), e);
     }
+  }
+
+  /// A space that was copied from a web page looks like any other.
+  private static String reason(JsonProcessingException e, String text) {
+    long line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
+    var found = line < 1 ? "" : text.lines().skip(line - 1).findFirst().orElse("");
+    return found.chars().anyMatch(c -> c == 0xA0 || c == 0x2007 || c == 0x202F)
+        ? e.getOriginalMessage() + "; the line has a no-break space: replace it with a plain one"
+        : e.getOriginalMessage();
   }
 
   private void add(

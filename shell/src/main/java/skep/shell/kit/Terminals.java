@@ -1,5 +1,7 @@
 package skep.shell.kit;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +38,7 @@ public final class Terminals {
     }
   }
 
-  /// Whether another process reads it or writes to it; false when that is not known.
+  /// Whether another process reads it or writes to it.
   ///
   /// @param descriptor 0: standard input, 1: standard output
   public static boolean isPipe(int descriptor) {
@@ -44,6 +46,16 @@ public final class Terminals {
       var target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
       return target.startsWith("pipe:") || target.startsWith("socket:");
     } catch (IOException | UnsupportedOperationException _) {
+      return !isSeekable(descriptor == 0 ? FileDescriptor.in : FileDescriptor.out);
+    }
+  }
+
+  /// Tells files and disks from pipes and sockets without `/proc`, which macOS lacks.
+  static boolean isSeekable(FileDescriptor descriptor) {
+    try {
+      // Closing the stream would close the descriptor.
+      return new FileOutputStream(descriptor).getChannel().position() >= 0;
+    } catch (IOException _) {
       return false;
     }
   }

@@ -107,6 +107,7 @@ class MiddlewareCommandsTest {
           """
           d.yml | http: [ | not YAML
           d.toml | [http | d.toml:1: not TOML
+          d.toml | a =\u00a01 | the line has a no-break space
           d.yml | a: {{ range $i }} | d.yml:1: of Go's templates only
           d.yml | http: {middlewares: {a: {basicAuth: {users: [{{env "U"}}]}} } } | middleware a needs the environment variable U
           d.yml | http: {middlewares: {a: null} } | middleware a has no type
