@@ -15,6 +15,11 @@ public record MountSources(
   /// DeclaredVolumes}.
   public static final String PULL = "files.image-volumes";
 
+  /// Transfer kind: the node reads an image's name and, on a second line, a user or nothing for the
+  /// image's own. It returns `UID:GID`, or nothing if neither names a user that the image has. It
+  /// fails if it lacks the image.
+  public static final String USER = "files.image-user";
+
   public MountSources {
     paths = Fields.list(paths);
     images = Fields.list(images);

@@ -20,7 +20,18 @@ public record ComposeApp(
     List<String> files,
     StackSpecs specs,
     SortedMap<String, ComposeBuild> builds,
-    SortedSet<String> omitted) {
+    SortedSet<String> omitted,
+    ComposeMounts mounts) {
+
+  /// A project whose specs name everything that it mounts.
+  public ComposeApp(
+      String directory,
+      List<String> files,
+      StackSpecs specs,
+      SortedMap<String, ComposeBuild> builds,
+      SortedSet<String> omitted) {
+    this(directory, files, specs, builds, omitted, ComposeMounts.NONE);
+  }
 
   public String name() {
     return specs.stack();
@@ -53,10 +64,19 @@ public record ComposeApp(
               }
             });
     project.rewrite(UpRules::withoutBuilds);
+    var files = new UpFiles(project);
+    project.rewrite(files::withStorable);
+    FixedAddresses.check(project.tree(), project.faults());
+    var mounts = new ComposeMounts(files.uses(), rules.volumesFrom());
     var omitted = new TreeSet<String>();
     project.omitted().forEach(key -> omitted.add(StackSpecs.serviceName(name, key)));
     return new ComposeApp(
-        location.directory(), location.files(), StackSpecs.of(name, project), builds, omitted);
+        location.directory(),
+        location.files(),
+        StackSpecs.of(name, project),
+        builds,
+        omitted,
+        mounts);
   }
 
   /// The project's name alone, for which the files need not be complete.

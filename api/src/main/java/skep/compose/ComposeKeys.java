@@ -255,8 +255,14 @@ final class ComposeKeys {
               key("mac_address", TEXT).ignored(SYSTEM),
               key("pull_refresh_after", TEXT)
                   .ignored("a node pulls an image that it does not have"),
-              key("post_start", ANY).ignored(LATER),
-              key("pre_stop", ANY).ignored(LATER),
+              key("pre_start", ANY)
+                  .refused(
+                      "the service would start without these steps; make each a service, and await"
+                          + " it with depends_on and condition: service_completed_successfully"),
+              key("post_start", ANY)
+                  .ignored("the commands are not run; put them into the entrypoint"),
+              key("pre_stop", ANY)
+                  .ignored("the commands are not run; have the entrypoint handle stop_signal"),
               key("credential_spec", ANY).refused("it is for Windows; leave it out"),
               key("models", ANY).refused("run the model as a service"),
               key("provider", ANY).refused("run the service from an image"),
@@ -393,6 +399,7 @@ final class ComposeKeys {
               list(VOLUME.longForm(LongForms::lenientVolume))
                   .identity(node -> node.text("target"))),
           key("volumes_from", TEXTS),
+          key("develop", ANY).ignored("skep watches no files; run `skep up` after a change"),
           key(
               "env_file",
               ENV_FILES.identity(

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -31,6 +32,11 @@ public final class ComposeProject {
 
     default boolean isDirectory(String path) {
       return false;
+    }
+
+    /// The length of a regular file; empty for anything else, or if it is not known.
+    default OptionalLong size(String path) {
+      return OptionalLong.empty();
     }
   }
 

@@ -30,8 +30,8 @@ public record StackSpecs(
     SortedMap<String, Value> services,
     List<Fault> warnings) {
 
-  private static final int SECRET_BYTES_MAX = 511_999;
-  private static final int CONFIG_BYTES_MAX = 1_023_999;
+  static final int SECRET_BYTES_MAX = 511_999;
+  static final int CONFIG_BYTES_MAX = 1_023_999;
 
   /// @throws ComposeException with everything that is wrong
   public static StackSpecs read(String stack, ComposeProject.Source source)

@@ -6,6 +6,7 @@ import static skep.compose.ComposeProject.eachService;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
+import skep.compose.ComposeMounts.VolumesFrom;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
@@ -35,6 +37,7 @@ final class UpRules {
   private final String project;
   private final ComposeFaults faults;
   private final Map<String, ComposeNode> volumes;
+  private final Set<VolumesFrom> volumesFrom = new LinkedHashSet<>();
 
   UpRules(ComposeProject project) {
     this.project = project.location().name();
@@ -55,6 +58,11 @@ final class UpRules {
               return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));
             })
         .with("volumes", new Mapping(volumes, file.place()));
+  }
+
+  /// Complete after {@link #complete}. A service's items come after those of its sources.
+  List<VolumesFrom> volumesFrom() {
+    return List.copyOf(volumesFrom);
   }
 
   /// The file without `build`, and without the secrets and configs that no service mounts: those of
@@ -130,18 +138,27 @@ final class UpRules {
         faults.fault(
             from.place(),
             "services." + name + ".volumes_from",
-            "there is no service %s; mount the same named volume in both".formatted(parts[0]));
+            (parts[0].equals("container")
+                    ? "a container outside the project may be on another node"
+                    : "there is no service " + parts[0])
+                + "; mount the same named volume in both");
         continue;
       }
+      boolean isReadOnly = parts.length > 1 && parts[1].equals("ro");
       for (var mount : withVolumesFrom(parts[0], other, services, chain).items("volumes")) {
-        boolean isReadOnly = parts.length > 1 && parts[1].equals("ro");
         mounts.put(
             mount.text("target"),
             isReadOnly
                 ? ((Mapping) mount).with("read_only", ComposeNode.text("true", from.place()))
                 : mount);
       }
+      volumesFrom.add(
+          new VolumesFrom(
+              StackSpecs.serviceName(project, name),
+              StackSpecs.serviceName(project, parts[0]),
+              isReadOnly));
     }
+    chain.remove(name);
     service.items("volumes").forEach(mount -> mounts.put(mount.text("target"), mount));
     return withMounts(service, List.copyOf(mounts.values()));
   }

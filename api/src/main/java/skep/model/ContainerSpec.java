@@ -112,6 +112,9 @@ public record ContainerSpec(
             || env.stream().anyMatch(ContainerSpec::isLong)
             || mounts.stream().anyMatch(Mount::hasOptions)
             || healthcheck.flatMap(HealthConfig::startInterval).isPresent();
+    if (mounts.stream().anyMatch(ProjectMount::isSecret)) {
+      return Feature.SECRET_TREES;
+    }
     if (mounts.stream().anyMatch(ProjectMount::needsFeature)) {
       return Feature.PROJECT_FILES;
     }

@@ -46,9 +46,11 @@ public record Feature(String name, int level) {
   public static final Feature VOLUME_COPIES = new Feature("a move or standby copy of a volume", 17);
   public static final Feature VOLUME_BACKUPS = new Feature("a backup of a volume", 18);
   public static final Feature TASK_CAUSES = new Feature("the cause in a task's status", 19);
+  public static final Feature SECRET_TREES =
+      new Feature("a large secret or one of several files", 20);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 19;
+  public static final int LEVEL = 20;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

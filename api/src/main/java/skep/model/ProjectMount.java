@@ -16,6 +16,9 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
   /// Bind mounts below this directory name a tree: `TREES/ID`, or `TREES/ID/FILE`.
   public static final String TREES = "/var/lib/skep/files/trees/";
 
+  /// Like {@link #TREES}, for secrets: a node unpacks these trees only into its memory.
+  public static final String SECRET_TREES = "/var/lib/skep/files/secrets/";
+
   /// The id of a tree, which is a hash of its content.
   public static final Pattern TREE_ID = Pattern.compile("tree-[0-9a-f]{40}");
 
@@ -61,10 +64,19 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
 
   /// The id of the tree that a bind mount names.
   public static Optional<String> shippedTree(Mount mount) {
-    return mount.source().startsWith(TREES)
-        ? Optional.of(mount.source().substring(TREES.length()).split("/", 2)[0])
-            .filter(ProjectMount::isTreeId)
+    return shippedPath(mount).map(path -> path.split("/", 2)[0]).filter(ProjectMount::isTreeId);
+  }
+
+  /// `ID` or `ID/FILE` of a bind mount that names a tree.
+  public static Optional<String> shippedPath(Mount mount) {
+    var prefix = isSecret(mount) ? SECRET_TREES : TREES;
+    return mount.source().startsWith(prefix)
+        ? Optional.of(mount.source().substring(prefix.length()))
         : Optional.empty();
+  }
+
+  public static boolean isSecret(Mount mount) {
+    return mount.source().startsWith(SECRET_TREES);
   }
 
   public static boolean isTreeId(String text) {

@@ -346,4 +346,45 @@ class ComposeAppTest {
 
     assertThat(up("include: [1.yml]").specs().services()).hasSize(15);
   }
+
+  @Test
+  void two_ways_to_one_service_both_inherit_its_mounts() throws Exception {
+    var app =
+        up(
+            """
+            services:
+              a: {image: x, volumes: ["./a:/a"]}
+              b: {image: x, volumes_from: [a]}
+              c: {image: x, volumes_from: ["b:ro"]}
+              top: {image: x, volumes_from: [c, b]}
+            """);
+
+    assertThat(mounts(app.specs(), "top")).containsExactly("./a /a");
+    assertThat(app.mounts().volumesFrom())
+        .extracting(from -> (from.service() + "<" + from.source()).replace("myshop_", ""))
+        .containsExactly("b<a", "c<b", "top<c", "top<b");
+  }
+
+  @Test
+  void a_fixed_address_that_others_rely_on_is_named() throws Exception {
+    var project =
+        """
+        services:
+          unbound: {image: x, networks: {default: {ipv4_address: 172.22.1.25}}}
+          a: {image: x, dns: [%s], environment: {A: "pw@172.22.1.25:53"}}
+          b: {image: x, environment: {A: 172.22.1.254}, develop: {watch: []}}
+        """;
+
+    assertThatThrownBy(() -> up(project.formatted("172.22.1.25")))
+        .hasMessageContaining("services.a.dns: 172.22.1.25 is the fixed address of unbound");
+    assertThat(up(project.formatted("172.22.1.25, 192.0.2.1")).specs().warnings().toString())
+        .contains("services.a.dns: 172", "services.a.environment: 172", "b.develop: has no effect")
+        .doesNotContain("b.environment", "pw@");
+  }
+
+  @Test
+  void steps_before_the_start_are_refused_with_their_replacement() {
+    assertThatThrownBy(() -> up("services: {a: {image: x, pre_start: [{command: migrate}]}}"))
+        .hasMessageContaining("service_completed_successfully");
+  }
 }

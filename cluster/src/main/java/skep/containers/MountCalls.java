@@ -26,6 +26,8 @@ import skep.model.TaskSpec;
 public record MountCalls(Engine engine) {
   public static final String PATH = "/local/mount-sources";
 
+  private static final String ID = "\\d{1,9}";
+
   public ApiResponse respond(String body) {
     try {
       var asked = ModelJson.read(MountSources.class, body);
@@ -46,6 +48,43 @@ public record MountCalls(Engine engine) {
         .map(mounts -> mounts.declaredVolumes(image))
         .orElse(Optional.of(List.of()))
         .map(paths -> new DeclaredVolumes(image, paths));
+  }
+
+  /// Serves {@link MountSources#USER}.
+  public void user(TransferStream stream) throws IOException {
+    var lines = stream.readText().split("\n", 2);
+    var image = lines[0];
+    if (engine.mounts().isEmpty()) {
+      stream.writeText("");
+      return;
+    }
+    var mounts = engine.mounts().orElseThrow();
+    try {
+      var own = mounts.imageUser(image).orElseThrow(() -> new IOException("it lacks the image"));
+      var user = lines.length > 1 && !lines[1].isEmpty() ? lines[1] : own;
+      stream.writeText(user.isEmpty() ? "" : ids(user, mounts.accounts(image)));
+    } catch (EngineException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// `UID:GID` of a `USER[:GROUP]`; empty for an unknown name. A group's name counts as the user's
+  /// own group.
+  static String ids(String user, String accounts) {
+    var parts = user.split(":", 2);
+    boolean isNumber = parts[0].matches(ID);
+    var account =
+        accounts
+            .lines()
+            .map(line -> line.split(":", -1))
+            .filter(fields -> fields.length > 3 && fields[2].matches(ID) && fields[3].matches(ID))
+            .filter(fields -> fields[isNumber ? 2 : 0].equals(parts[0]))
+            .findFirst();
+    var gid =
+        parts.length > 1 && parts[1].matches(ID)
+            ? parts[1]
+            : account.map(fields -> fields[3]).orElse("0");
+    return isNumber ? parts[0] + ":" + gid : account.map(f -> f[2] + ":" + gid).orElse("");
   }
 
   /// Serves {@link MountSources#PULL}.

@@ -25,6 +25,15 @@ public interface EngineMounts {
   /// The sources of the bind mounts of this swarm's containers, in any state.
   Set<String> bindSources();
 
+  /// A directory for files that must not reach a disk. It need not exist.
+  Path memoryDirectory();
+
+  /// The image's `USER`; empty if the image is absent.
+  Optional<String> imageUser(String image);
+
+  /// The `/etc/passwd` of an image that is present; empty if it has none.
+  String accounts(String image);
+
   HostPath inspect(String hostPath);
 
   /// The paths that an image declares as `VOLUME`; empty if the image is absent.

@@ -85,7 +85,10 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   public NodeFiles(Settings settings, Optional<EngineMounts> engine, Transfers transfers) {
     this.settings = settings;
     this.engine = engine;
-    this.store = new TreeStore(settings.directory(), settings.dataKey(), InstantSource.system());
+    var memory =
+        engine.map(EngineMounts::memoryDirectory).orElse(settings.directory().resolve("secrets"));
+    this.store =
+        new TreeStore(settings.directory(), memory, settings.dataKey(), InstantSource.system());
     this.keeper = new TreeKeeper(store, transfers, settings.nodeId(), settings.state());
     this.jobs =
         List.of(
@@ -228,8 +231,9 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       locks.holding(
           id.get(),
           () -> {
-            if (!store.isUnpacked(id.get())) {
-              store.unpack(keeper.obtain(id.get()), mounts.firstUserId());
+            boolean isSecret = ProjectMount.isSecret(mount);
+            if (!store.isUnpacked(id.get(), isSecret)) {
+              store.unpack(keeper.obtain(id.get()), isSecret, mounts.firstUserId());
             }
             return true;
           });
@@ -278,8 +282,9 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     var mounts = new ArrayList<Mount>();
     for (var mount : container.mounts()) {
       if (ProjectMount.shippedTree(mount).isPresent()) {
-        var path = mount.source().substring(ProjectMount.TREES.length());
-        mounts.add(Mount.ofFile(store.unpacked().toAbsolutePath() + "/" + path, mount.target()));
+        var path = ProjectMount.shippedPath(mount).orElseThrow();
+        var parent = store.unpacked(ProjectMount.isSecret(mount)).toAbsolutePath();
+        mounts.add(Mount.ofFile(parent + "/" + path, mount.target()));
         labels.put(SelinuxRelabel.label(mount.target()), "z");
       } else {
         mounts.add(mount);

@@ -46,10 +46,12 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   private static final int CHUNK_BYTES = 64 << 10;
   private static final String SEALED = "sealed-";
+  private static final Set<String> MEMORY = Set.of("tmpfs", "ramfs");
 
   private final Path root;
   private final Path directory;
   private final Path unpacked;
+  private final Path memory;
   private final SealKey key;
   private final InstantSource clock;
 
@@ -66,20 +68,22 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
   /// @param root is created with the first tree
-  TreeStore(Path root, SealKey dataKey, InstantSource clock) {
+  /// @param memory where secrets are unpacked; must be on a tmpfs by then
+  TreeStore(Path root, Path memory, SealKey dataKey, InstantSource clock) {
     var salt = new byte[] {1};
     this.root = root;
     this.key = dataKey.derived(salt, "project files");
     this.directory =
         root.resolve(SEALED + HexFormat.of().formatHex(key.derivedBytes(salt, "name", 8)));
     this.unpacked = root.resolve("trees");
+    this.memory = memory;
     this.clock = clock;
     this.strayBlobsSince = Optional.of(clock.instant());
   }
 
   /// Where {@link #unpack} puts trees.
-  Path unpacked() {
-    return unpacked;
+  Path unpacked(boolean isSecret) {
+    return isSecret ? memory : unpacked;
   }
 
   boolean isEmpty() {
@@ -230,25 +234,31 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   }
 
   /// Counts as a use.
-  boolean isUnpacked(String id) {
+  boolean isUnpacked(String id, boolean isSecret) {
     lock.readLock().lock();
     try {
       lastUse.put(id, clock.instant());
-      return Files.exists(unpacked.resolve(id));
+      return Files.exists(unpacked(isSecret).resolve(id));
     } finally {
       lock.readLock().unlock();
     }
   }
 
   /// Writes the tree in plain for containers. The caller unpacks each tree once at a time.
-  void unpack(FileTree tree, int firstUserId) throws IOException {
+  void unpack(FileTree tree, boolean isSecret, int firstUserId) throws IOException {
     lock.readLock().lock();
     try {
-      Directories.createPrivate(unpacked);
-      var draft = unpacked.resolve("draft-" + tree.id());
+      var parent = unpacked(isSecret);
+      Directories.createPrivate(parent);
+      if (isSecret && !MEMORY.contains(Files.getFileStore(parent).type())) {
+        throw new IOException(
+            "secrets are kept in memory only, but %s is on a disk: mount a tmpfs at /run"
+                .formatted(parent));
+      }
+      var draft = parent.resolve("draft-" + tree.id());
       Directories.deleteTree(draft);
       new TreeWriter(this, firstUserId).unpack(tree, draft);
-      AtomicFile.rename(draft, unpacked.resolve(tree.id()));
+      AtomicFile.rename(draft, parent.resolve(tree.id()));
     } finally {
       lock.readLock().unlock();
     }
@@ -265,10 +275,12 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
     try {
       var now = clock.instant();
       mounted.forEach(id -> lastUse.put(id, now));
-      for (var tree : Directories.list(unpacked)) {
+      var trees = new ArrayList<>(Directories.list(unpacked));
+      trees.addAll(Directories.list(memory));
+      for (var tree : trees) {
         if (isExpired(name(tree), now)) {
           // A tree is whole or absent, also after a crash.
-          var doomed = unpacked.resolve("removed");
+          var doomed = tree.resolveSibling("removed");
           Directories.deleteTree(doomed);
           if (Files.exists(tree)) {
             Directories.deleteTree(AtomicFile.renameUnsynced(tree, doomed));
@@ -322,6 +334,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   /// For a node that has left its swarm.
   void clear() throws IOException {
+    Directories.deleteTree(memory);
     Directories.deleteTree(root);
   }
 

@@ -108,6 +108,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             client,
             new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)),
             clusterId,
+            RUNTIME.resolve("secret-trees"),
             () -> firstUserId,
             store.localTags()::of);
     this.streams = new DockerStreams(client, untimedClient, config, clusterId, threads);

@@ -8,6 +8,7 @@ import com.github.dockerjava.api.model.Volume;
 import io.avaje.jsonb.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import skep.client.ApiPath;
 import skep.client.MountSources.HostPath;
 import skep.engine.EngineMounts;
@@ -38,6 +40,7 @@ record DockerMounts(
     DockerClient client,
     EngineHttp http,
     String clusterId,
+    Path memoryDirectory,
     IntSupplier userIdOffset,
     UnaryOperator<String> localName)
     implements EngineMounts {
@@ -46,6 +49,8 @@ record DockerMounts(
 
   /// Where a container holds a volume of which it mounts the only file.
   private static final String HELD = "/dev/.skep/";
+
+  private static final int ACCOUNTS_BYTES_MAX = 1 << 20;
 
   private <T> T typed(Supplier<T> call) {
     return DockerErrors.typed(client, call).get();
@@ -134,14 +139,49 @@ record DockerMounts(
 
   @Override
   public Optional<List<String>> declaredVolumes(String image) {
+    return config(image).map(config -> config.volumes().keySet().stream().sorted().toList());
+  }
+
+  @Override
+  public Optional<String> imageUser(String image) {
+    return config(image).map(ImageConfig::user);
+  }
+
+  @Override
+  public String accounts(String image) {
+    return typed(
+        () -> {
+          var id =
+              client
+                  .createContainerCmd(localName.apply(image))
+                  .withEntrypoint("never-started")
+                  .withNetworkDisabled(true)
+                  .exec()
+                  .getId();
+          try (var tar =
+              new TarArchiveInputStream(
+                  client.copyArchiveFromContainerCmd(id, "/etc/passwd").exec())) {
+            return tar.getNextEntry() == null
+                ? ""
+                : new String(tar.readNBytes(ACCOUNTS_BYTES_MAX), StandardCharsets.UTF_8);
+          } catch (NotFoundException absent) {
+            return "";
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          } finally {
+            client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
+          }
+        });
+  }
+
+  private Optional<ImageConfig> config(String image) {
     return typed(
         () -> {
           try {
             var path =
                 ApiPath.of(("images/" + localName.apply(image) + "/json").split("/", -1))
                     .toString();
-            var volumes = http.get(path, InspectedImage.class).config().volumes();
-            return Optional.of(volumes.keySet().stream().sorted().toList());
+            return Optional.of(http.get(path, InspectedImage.class).config());
           } catch (NotFoundException absent) {
             return Optional.empty();
           }
@@ -152,14 +192,16 @@ record DockerMounts(
   @Json
   record InspectedImage(@Json.Property("Config") ImageConfig config) {
     InspectedImage {
-      config = Fields.or(config, new ImageConfig(Map.of()));
+      config = Fields.or(config, new ImageConfig(Map.of(), ""));
     }
   }
 
   @Json
-  record ImageConfig(@Json.Property("Volumes") Map<String, Object> volumes) {
+  record ImageConfig(
+      @Json.Property("Volumes") Map<String, Object> volumes, @Json.Property("User") String user) {
     ImageConfig {
       volumes = Fields.or(volumes, Map.of());
+      user = Fields.text(user);
     }
   }
 

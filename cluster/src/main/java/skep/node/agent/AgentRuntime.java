@@ -133,6 +133,8 @@ public final class AgentRuntime implements AutoCloseable {
     transfers.register(
         MountSources.PULL,
         (_, stream) -> new MountCalls(means.engine()).pull(stream, registries::withLogin));
+    transfers.register(
+        MountSources.USER, (_, stream) -> new MountCalls(means.engine()).user(stream));
     means.engine().disks().ifPresent(disks -> disks.watchState(stateDirectory));
     new TaskPipes(
             means.engine().streams(),

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import skep.text.ByteSize;
+import skep.text.ShellWords;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
 
@@ -22,6 +24,12 @@ final class FilePlan {
   final Set<List<String>> rows = new LinkedHashSet<>();
 
   final Set<String> warnings = new LinkedHashSet<>();
+
+  /// Directories that get a new volume.
+  final List<String> copiedOnce = new ArrayList<>();
+
+  /// What to name after `--send` for the local changes that stay here.
+  final List<String> unsent = new ArrayList<>();
 
   /// Each is one line.
   final List<String> conflicts = new ArrayList<>();
@@ -48,6 +56,13 @@ final class FilePlan {
         : files(files.size())
             + ", "
             + ByteSize.format(files.stream().mapToLong(FileTree.TreeEntry::size).sum());
+  }
+
+  /// The command that sends the untracked files at these paths.
+  static String sendCommand(List<String> paths) {
+    return paths.stream()
+        .map(path -> " --send " + ShellWords.quoted(path))
+        .collect(Collectors.joining("", "skep up", ""));
   }
 
   static String files(int count) {

@@ -2,6 +2,7 @@ package skep.shell.files;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -15,10 +16,19 @@ import skep.tree.Utf8Paths;
 
 /// What git tracks in a directory.
 ///
-/// @param paths relative to it, with their directories
+/// @param paths relative to it, with their directories, in composed Unicode
 /// @param problem why git cannot tell; `paths` is empty then
 record GitFiles(Set<String> paths, Optional<String> problem) {
   static final GitFiles NONE = new GitFiles(Set.of(), Optional.empty());
+
+  /// On macOS git reports names in composed Unicode, and the disk has them as they were written.
+  boolean tracks(String path) {
+    return paths.contains(composed(path));
+  }
+
+  private static String composed(String text) {
+    return Normalizer.normalize(text, Normalizer.Form.NFC);
+  }
 
   /// @param directory need not exist
   static GitFiles in(Path directory) {
@@ -36,7 +46,7 @@ record GitFiles(Set<String> paths, Optional<String> problem) {
     return switch (git.ending()) {
       case EXITED ->
           git.isOk()
-              ? tracked(git.stdout(), prefix)
+              ? tracked(composed(git.stdout()), composed(prefix))
               : unknown(
                   git.stderr().contains("not a git repository")
                       ? "it is in no git repository"

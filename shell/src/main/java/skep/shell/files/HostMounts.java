@@ -169,8 +169,22 @@ final class HostMounts {
         .with("VolumeOptions.DriverConfig.Options", new Value.Fields(options));
   }
 
+  /// As exporters of a host's metrics have it.
+  private static boolean watchesHost(BindMount bind) {
+    return List.of("/", "/proc").contains(Utf8Paths.text(source(bind)));
+  }
+
   /// Compose creates a missing source. That is safe only if no node has it.
   private void keep(BindMount bind) {
+    var service = bind.service();
+    if (watchesHost(bind)
+        && !service.isGlobal()
+        && facts.nodes().stream().filter(service::allows).count() > 1) {
+      plan.warnings.add(
+          service.name()
+              + " watches only the node that it happens to run on; for every node, set"
+              + " deploy.mode: global");
+    }
     if (bind.createsSource()) {
       return;
     }

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import skep.client.MountSources;
 import skep.client.MountSources.DeclaredVolumes;
 import skep.client.TransferRequest;
 import skep.compose.ComposeApp;
+import skep.compose.ComposeMounts.VolumesFrom;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ModelJson;
@@ -37,7 +39,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
   private static final int NODES_TRIED = 3;
 
   /// @param mayPull false for a dry run
-  void add(List<ServiceMounts> services, boolean mayPull) {
+  void add(List<ServiceMounts> services, List<VolumesFrom> volumesFrom, boolean mayPull) {
     var declared = new TreeMap<String, CompletableFuture<List<String>>>();
     for (var service : services) {
       var known = reported(image(service));
@@ -47,12 +49,18 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
         declared.put(image(service), pull(service, declared.size()));
       }
     }
+    var own = new TreeMap<String, SortedMap<Path, Value>>();
     for (var service : services) {
       var paths = Optional.ofNullable(declared.get(image(service))).flatMap(f -> await(service, f));
       if (!mayPull && paths.isEmpty()) {
         plan.row(service.name(), "image", "not pulled yet; each VOLUME in it will get a home");
       }
-      paths.orElseGet(() -> deployed(service)).forEach(path -> add(service, path));
+      own.put(service.name(), add(service, paths.orElseGet(() -> deployed(service))));
+    }
+    new InheritedVolumes(facts, plan, services, own).add(volumesFrom);
+    for (var service : services) {
+      own.getOrDefault(service.name(), new TreeMap<>())
+          .forEach((target, mount) -> show(service, target, mount));
     }
   }
 
@@ -145,19 +153,34 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
     }
   }
 
-  private void add(ServiceMounts service, String path) {
-    var target = Path.of("/").resolve(Utf8Paths.of(path)).normalize();
-    if (service.targets().contains(target)) {
-      return;
+  /// @return the added mounts, by target
+  private SortedMap<Path, Value> add(ServiceMounts service, List<String> paths) {
+    var added = new TreeMap<Path, Value>();
+    for (var path : paths) {
+      var target = Path.of("/").resolve(Utf8Paths.of(path)).normalize();
+      if (!service.targets().contains(target)) {
+        var mount = mount(facts.stack(), service.name(), target);
+        service.put(mount);
+        added.put(target, mount);
+      }
     }
-    var name = name(service, Utf8Paths.text(target));
-    var labels = Map.of(ClusterObject.STACK_LABEL, Value.of(facts.stack()));
-    service.put(
-        ServiceMounts.mount("volume", name, target, true)
-            .with("VolumeOptions.Labels", new Value.Fields(labels)));
-    if (facts.mountsOf(service.name()).stream().noneMatch(mount -> mount.source().equals(name))) {
+    return added;
+  }
+
+  /// The mount of a service's own volume for a `VOLUME`.
+  static Value mount(String stack, String service, Path target) {
+    var name = ComposeApp.anonymousVolume(service, Utf8Paths.text(target));
+    var labels = Map.of(ClusterObject.STACK_LABEL, Value.of(stack));
+    return ServiceMounts.mount("volume", name, target, true)
+        .with("VolumeOptions.Labels", new Value.Fields(labels));
+  }
+
+  private void show(ServiceMounts service, Path target, Value mount) {
+    var name = mount.get("Source").text();
+    if (service.mountAt(target).equals(Optional.of(mount))
+        && !facts.isMounted(service.name(), name)) {
       plan.row(
-          "VOLUME " + path,
+          "VOLUME " + Utf8Paths.text(target),
           "volume " + name.replace("{{.Task.Slot}}", "SLOT"),
           "declared by the image of " + service.name());
     }

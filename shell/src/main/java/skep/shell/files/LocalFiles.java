@@ -5,17 +5,21 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.DigestOutputStream;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -36,6 +40,7 @@ final class LocalFiles implements BlobSource {
   private final Path project;
   private final Map<Path, String> digests = new HashMap<>();
   private final Map<String, Path> byDigest = new HashMap<>();
+  private final Set<Path> unread = new HashSet<>();
   private final SortedSet<String> skipped = new TreeSet<>();
   private final SortedSet<String> outwardLinks = new TreeSet<>();
 
@@ -190,6 +195,16 @@ final class LocalFiles implements BlobSource {
     }
   }
 
+  /// Whether macOS keeps the look of a folder's window there. It changes when one is opened.
+  static boolean isFinderFile(String path) {
+    return ("/" + path + "/").contains("/.DS_Store/");
+  }
+
+  /// For a dry run: these files get a hash that no content has, and cannot be sent.
+  void leaveUnread(Collection<LocalFile> files) {
+    files.forEach(file -> unread.add(file.path()));
+  }
+
   /// Reads the file.
   TreeEntry entry(LocalFile file, boolean isTracked) {
     try {
@@ -232,7 +247,11 @@ final class LocalFiles implements BlobSource {
     }
     var digest = FileTree.sha256();
     try (var in = Files.newInputStream(path, NOFOLLOW_LINKS)) {
-      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      if (unread.contains(path)) {
+        digest.update(("unread " + path).getBytes(StandardCharsets.UTF_8));
+      } else {
+        in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      }
     }
     var hash = HexFormat.of().formatHex(digest.digest());
     digests.put(path, hash);

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +14,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.VolumeChanges.VolumeCreation;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeMounts;
 import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
 import skep.model.Feature;
@@ -42,6 +47,9 @@ import skep.tree.Utf8Paths;
 public final class ProjectFiles {
   private static final int CONFLICTS_SHOWN = 20;
 
+  /// The group of a Mac's users, whose ids start at 501.
+  private static final int MAC_STAFF = 20;
+
   private final CommandContext context;
   private final StackSpecs given;
   private final Path directory;
@@ -49,6 +57,13 @@ public final class ProjectFiles {
   private final List<ServiceMounts> services;
   private final SwarmFacts facts;
   private final SizeQuestion size;
+  private final ComposeMounts mounts;
+  private final ContainerUsers users;
+  private final UntrackedFiles untracked;
+
+  /// The services that keep their {@link EarlierForms earlier form}.
+  private final Set<String> earlier = new TreeSet<>();
+
   private final FilePlan plan = new FilePlan();
   private final List<WritableVolume> volumes = new ArrayList<>();
   private final List<VolumeCreation> homes = new ArrayList<>();
@@ -56,33 +71,37 @@ public final class ProjectFiles {
   /// The flags of `skep up` that matter here.
   ///
   /// @param allowsLarge whether much may be sent without a question
-  public record FileOptions(boolean isDry, boolean allowsLarge) {}
+  /// @param sent paths whose untracked files are sent too
+  public record FileOptions(boolean isDry, boolean allowsLarge, List<String> sent) {}
 
   private ProjectFiles(
       CommandContext context,
-      Path directory,
+      ComposeApp app,
       StackSpecs specs,
       List<Service> deployed,
       FileOptions options) {
     this.context = context;
     this.given = specs;
-    this.directory = directory;
+    this.directory = Path.of(app.directory());
+    this.mounts = app.mounts();
     this.local = new LocalFiles(directory);
     this.services = ServiceMounts.of(specs.services());
     this.size = new SizeQuestion(context, local, options.allowsLarge(), options.isDry());
+    this.untracked = UntrackedFiles.of(local, options.sent());
     this.facts = gather(deployed);
+    this.users = new ContainerUsers(context, facts);
   }
 
-  /// @param directory of the project
+  /// @param specs those of `app`, with their images
   /// @param deployed the services that the stack has now
   /// @throws UserError if a file cannot be sent, or would replace what a service wrote
   public static ProjectFiles plan(
       CommandContext context,
-      String directory,
+      ComposeApp app,
       StackSpecs specs,
       List<Service> deployed,
       FileOptions options) {
-    var files = new ProjectFiles(context, Path.of(directory), specs, deployed, options);
+    var files = new ProjectFiles(context, app, specs, deployed, options);
     files.rewrite(options.isDry());
     return files;
   }
@@ -93,11 +112,7 @@ public final class ProjectFiles {
 
   private SwarmFacts gather(List<Service> deployed) {
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
-    var old =
-        nodes.stream()
-            .filter(node -> node.managerStatus().isPresent())
-            .filter(node -> node.description().level() < Feature.PROJECT_FILES.level())
-            .toList();
+    var old = SwarmFacts.managersWithout(nodes, Feature.PROJECT_FILES);
     if (!old.isEmpty()) {
       throw new UserError(
           Exit.CONFLICT,
@@ -130,7 +145,9 @@ public final class ProjectFiles {
         binds.isEmpty()
             ? List.of()
             : context.list(Task.class, ApiPath.of("tasks").filter("label", label)),
-        binds.isEmpty() ? List.of() : context.list(VolumeInfo.class, ApiPath.of("skep", "volumes")),
+        binds.isEmpty() && mounts.volumesFrom().isEmpty()
+            ? List.of()
+            : context.list(VolumeInfo.class, ApiPath.of("skep", "volumes")),
         sources);
   }
 
@@ -154,8 +171,15 @@ public final class ProjectFiles {
       }
     }
     homes.addAll(new HostMounts(facts, plan, ofHost).rewrite());
-    new ImageVolumeMounts(context, facts, plan).add(services, !isDry);
-    rewrite(ofProject, ofHost);
+    var secrets = new SecretFiles(local, facts, plan, users);
+    for (var service : services) {
+      mounts.files().stream()
+          .filter(use -> use.service().equals(service.name()))
+          .forEach(use -> secrets.add(service, use));
+    }
+    new ImageVolumeMounts(context, facts, plan).add(services, mounts.volumesFrom(), !isDry);
+    rewrite(ofProject, ofHost, secrets);
+    warnOfMacOwners();
     if (!local.outwardLinks().isEmpty()) {
       plan.warnings.add(
           "links that leave the project are sent as links, without their targets: "
@@ -167,6 +191,40 @@ public final class ProjectFiles {
     }
     plan.warnings.forEach(warning -> context.warn("warning: " + warning));
     refuse(plan.conflicts, "nothing was changed");
+    if (!plan.copiedOnce.isEmpty()) {
+      context.warn(
+          ("note: services use a copy of %s on their node; files that you put there later arrive"
+                  + " if git tracks them, or with `skep up --send PATH`")
+              .formatted(FilePlan.some(plan.copiedOnce)));
+    }
+  }
+
+  /// For a project that was copied from a Mac with its owners.
+  private void warnOfMacOwners() {
+    if (users.keepsOwners() && !plan.trees.isEmpty() && !plan.rows.isEmpty()) {
+      local
+          .find(local.project())
+          .filter(root -> root.uid() / 100 == 5 && root.gid() == MAC_STAFF)
+          .ifPresent(
+              root ->
+                  plan.warnings.add(
+                      ("the files keep a Mac's owner, %d:%d, so other users may lack access;"
+                              + " %s=container gives them to each container's user")
+                          .formatted(root.uid(), root.gid(), ContainerUsers.VARIABLE)));
+    }
+  }
+
+  /// Leaves the mounts of otherwise unchanged services as an earlier version of skep made them.
+  ///
+  /// @param changedBy the services that a deployment of these specs would change
+  public void keepEarlierForms(Function<StackSpecs, Set<String>> changedBy) {
+    earlier.addAll(EarlierForms.unchanged(changedBy, given, services, facts));
+    if (!earlier.isEmpty()) {
+      context.warn(
+          ("note: owners and modes of files, and inherited volumes, stay as deployed in %s until"
+                  + " the next change; `skep up --force-recreate` applies them now")
+              .formatted(FilePlan.some(earlier)));
+    }
   }
 
   /// The real path of a mount's source on this machine; empty if it means a path of the nodes.
@@ -199,7 +257,7 @@ public final class ProjectFiles {
   }
 
   /// @param sources of the mounts of project files
-  private void rewrite(Map<BindMount, Path> sources, List<BindMount> ofHost) {
+  private void rewrite(Map<BindMount, Path> sources, List<BindMount> ofHost, SecretFiles secrets) {
     var existing = existingVolumes();
     var writable = new ArrayList<>(writtenByOthers());
     sources.forEach(
@@ -208,6 +266,7 @@ public final class ProjectFiles {
             writable.add(source);
           }
         });
+    untracked.requireWithin(writable);
     var layout = new MountLayout(writable, existing.keySet());
     var parts = new TreeMap<Path, List<VolumePart>>();
     sources.forEach(
@@ -216,21 +275,41 @@ public final class ProjectFiles {
                 .parts(bind, source)
                 .forEach(
                     part -> parts.computeIfAbsent(part.root(), _ -> new ArrayList<>()).add(part)));
-    var tools = new WritableVolume.Tools(context.api(), local, facts, plan, size);
+    var tools = new WritableVolume.Tools(context.api(), local, facts, plan, size, users, untracked);
     parts.forEach(
         (root, own) -> {
           boolean isFile = existing.getOrDefault(root, Files.isRegularFile(root));
           volumes.add(new WritableVolume(tools, layout, isFile, own));
         });
-    volumes.forEach(WritableVolume::plan);
-    var readOnly = new ReadOnlyMounts(local, facts, plan);
+    var copies = new LinkedHashMap<BindMount, ReadOnlyCopy>();
     sources.forEach(
         (bind, source) -> {
           if (layout.rootOf(source).isEmpty()) {
             var files = fileTargets(bind.service(), sources, existing, ofHost);
-            readOnly.ship(bind, source, files::contains);
+            var targets = bind.service().targets();
+            copies.put(
+                bind, new ReadOnlyCopy(local, source, bind.target(), targets, files::contains));
           }
         });
+    askBeforeReading(copies.values(), secrets);
+    volumes.forEach(WritableVolume::plan);
+    var readOnly = new ReadOnlyMounts(local, facts, plan, users);
+    copies.forEach((bind, copy) -> readOnly.ship(bind, copy));
+    secrets.ship();
+  }
+
+  /// One question for all mounts, which are listed by now.
+  private void askBeforeReading(Collection<ReadOnlyCopy> copies, SecretFiles secrets) {
+    var files = new ArrayList<>(secrets.files());
+    copies.forEach(copy -> files.addAll(copy.files()));
+    volumes.forEach(volume -> files.addAll(volume.filesToRead()));
+    var unread =
+        new HashSet<>(size.beforeReading(files, () -> DeployedSizes.of(context.api(), facts)));
+    // A comparison with a volume needs the real hashes.
+    volumes.stream()
+        .filter(WritableVolume::exists)
+        .forEach(volume -> volume.filesToRead().forEach(unread::remove));
+    local.leaveUnread(unread);
   }
 
   /// Whether each holds a file, by path. One of the other kind than the local path does not count.
@@ -312,8 +391,20 @@ public final class ProjectFiles {
   /// The specs with their mounts rewritten.
   public StackSpecs specs() {
     var specs = new TreeMap<String, Value>();
-    services.forEach(service -> specs.put(service.name(), service.spec()));
+    services.forEach(
+        service ->
+            specs.put(
+                service.name(),
+                earlier.contains(service.name()) ? service.earlierSpec() : service.spec()));
     return given.withServices(specs);
+  }
+
+  /// The line for a run that changes no service.
+  public String upToDate() {
+    return plan.unsent.isEmpty()
+        ? given.stack() + " is up to date"
+        : "no service of %s changes, but local changes were not sent; `%s` sends them"
+            .formatted(given.stack(), FilePlan.sendCommand(plan.unsent));
   }
 
   /// Prints what is new or changes.

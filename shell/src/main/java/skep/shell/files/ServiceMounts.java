@@ -4,12 +4,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.model.ClusterObject;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.ProjectMount;
+import skep.model.StoredFile.FileTarget;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
 
@@ -20,6 +22,16 @@ final class ServiceMounts {
   private final String name;
   private final Value spec;
   private final List<Value> mounts;
+
+  /// What earlier versions of skep mounted where this one differs, by target; see {@link
+  /// EarlierForms}.
+  private final Map<Path, Optional<Value>> earlierMounts = new TreeMap<>();
+
+  /// The lists `Secrets` and `Configs`, where they differ from those of the spec.
+  private final Map<String, List<Value>> correctedFiles = new TreeMap<>();
+
+  /// Targets of mounts that are added later, and whether each is a single file.
+  private final Map<Path, Boolean> reserved = new TreeMap<>();
 
   /// A bind mount as the Compose file has it.
   record BindMount(ServiceMounts service, Value mount) {
@@ -62,7 +74,27 @@ final class ServiceMounts {
   }
 
   Value spec() {
-    return mounts.isEmpty() ? spec : spec.with(CONTAINER + "Mounts", new Value.Items(mounts));
+    var current = with(mounts);
+    for (var files : correctedFiles.entrySet()) {
+      current = current.with(CONTAINER + files.getKey(), new Value.Items(files.getValue()));
+    }
+    return current;
+  }
+
+  /// The spec without the corrections.
+  Value earlierSpec() {
+    return with(
+        mounts.stream()
+            .flatMap(each -> earlierMounts.getOrDefault(targetOf(each), Optional.of(each)).stream())
+            .toList());
+  }
+
+  private Value with(List<Value> all) {
+    return all.isEmpty() ? spec : spec.with(CONTAINER + "Mounts", new Value.Items(all));
+  }
+
+  String user() {
+    return spec.at(CONTAINER + "User").text();
   }
 
   String image() {
@@ -87,19 +119,68 @@ final class ServiceMounts {
 
   /// The paths in the container at which something is mounted.
   List<Path> targets() {
-    return Stream.concat(mounts.stream().map(ServiceMounts::targetOf), fileTargets().stream())
+    return Stream.of(
+            mounts.stream().map(ServiceMounts::targetOf),
+            fileTargets().stream(),
+            reserved.keySet().stream())
+        .flatMap(paths -> paths)
         .toList();
   }
 
   /// Those of secrets and configs.
   List<Path> fileTargets() {
-    return Stream.concat(files("Secrets", "/run/secrets"), files("Configs", "/")).toList();
+    return Stream.of(
+            files(true).stream().map(file -> fileTarget(true, file)),
+            files(false).stream().map(file -> fileTarget(false, file)),
+            reserved.entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey))
+        .flatMap(paths -> paths)
+        .toList();
   }
 
-  private Stream<Path> files(String kind, String directory) {
-    return spec.at(CONTAINER + kind).items().stream()
-        .map(file -> Path.of(directory).resolve(Utf8Paths.of(file.at("File.Name").text())))
-        .map(Path::normalize);
+  private static String kind(boolean isSecret) {
+    return isSecret ? "Secrets" : "Configs";
+  }
+
+  private List<Value> files(boolean isSecret) {
+    return correctedFiles.getOrDefault(kind(isSecret), spec.at(CONTAINER + kind(isSecret)).items());
+  }
+
+  private static Path fileTarget(boolean isSecret, Value file) {
+    return Path.of(isSecret ? "/run/secrets" : "/")
+        .resolve(Utf8Paths.of(file.at("File.Name").text()))
+        .normalize();
+  }
+
+  /// Sets the owner and mode of a secret or config, or removes it.
+  void correctFile(boolean isSecret, Path target, Optional<FileTarget> access) {
+    var corrected = new ArrayList<Value>();
+    for (var file : files(isSecret)) {
+      if (!fileTarget(isSecret, file).equals(target)) {
+        corrected.add(file);
+      } else if (access.isPresent()) {
+        corrected.add(
+            file.with("File.UID", access.get().uid())
+                .with("File.GID", access.get().gid())
+                .with("File.Mode", Value.of(access.get().mode())));
+      }
+    }
+    if (!corrected.equals(files(isSecret))) {
+      correctedFiles.put(kind(isSecret), corrected);
+    }
+  }
+
+  void reserve(Path target, boolean isFile) {
+    reserved.put(target, isFile);
+  }
+
+  Optional<Value> mountAt(Path target) {
+    return mounts.stream().filter(mount -> targetOf(mount).equals(target)).findFirst();
+  }
+
+  /// Like {@link #put}, for a mount that earlier versions of skep did not make.
+  void correct(Value mount) {
+    earlierMounts.putIfAbsent(targetOf(mount), mountAt(targetOf(mount)));
+    put(mount);
   }
 
   private static Path targetOf(Value mount) {

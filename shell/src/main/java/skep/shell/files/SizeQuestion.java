@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import skep.shell.files.LocalFiles.LocalFile;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
@@ -17,7 +19,7 @@ import skep.text.ByteSize;
 final class SizeQuestion {
   private static final long LIMIT_BYTES = 100L << 20;
 
-  /// Reading more than this takes long enough to ask first.
+  /// Up to this size a script's files are read first: the swarm may turn out to have them.
   private static final long READ_BYTES = 1L << 30;
 
   private static final int FILES_SHOWN = 5;
@@ -36,12 +38,26 @@ final class SizeQuestion {
     this.isDry = isDry;
   }
 
-  /// For the files of a new volume.
-  void beforeReading(Collection<LocalFile> files) {
-    if (files.stream().mapToLong(LocalFile::size).sum() > READ_BYTES) {
-      files.forEach(file -> sizes.put(file.path(), file.size()));
-      ask();
+  /// @param files to be read, and sent unless the swarm has them
+  /// @param deployedSizes of the files that the stack has; one of another size is new for certain
+  /// @return the files that a dry run need not read
+  List<LocalFile> beforeReading(Collection<LocalFile> files, Supplier<Set<Long>> deployedSizes) {
+    long limit = context.console().keyboard().isAttended() ? LIMIT_BYTES : READ_BYTES;
+    if ((isAllowed && !isDry) || bytes(files) <= limit) {
+      return List.of();
     }
+    var known = deployedSizes.get();
+    var added = files.stream().filter(f -> f.size() > 0 && !known.contains(f.size())).toList();
+    if (bytes(added) <= limit) {
+      return List.of();
+    }
+    added.forEach(file -> sizes.put(file.path(), file.size()));
+    ask();
+    return isDry && bytes(added) > READ_BYTES ? added : List.of();
+  }
+
+  private static long bytes(Collection<LocalFile> files) {
+    return files.stream().distinct().mapToLong(LocalFile::size).sum();
   }
 
   /// @param missing sizes of the blobs to send, by hash
@@ -81,6 +97,6 @@ final class SizeQuestion {
           "not confirmed; nothing was changed",
           "move what should not be sent out of the mounted directories, or use --yes");
     }
-    confirmedBytes = total;
+    confirmedBytes = total + LIMIT_BYTES;
   }
 }

@@ -11,6 +11,7 @@ import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
 import skep.model.ContainerSpec.Mount;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
@@ -106,9 +107,23 @@ record SwarmFacts(
         .toList();
   }
 
+  static List<Node> managersWithout(List<Node> nodes, Feature feature) {
+    return nodes.stream()
+        .filter(node -> node.managerStatus().isPresent())
+        .filter(node -> node.description().level() < feature.level())
+        .toList();
+  }
+
+  Optional<Service> service(String name) {
+    return deployed.stream().filter(each -> each.name().equals(name)).findFirst();
+  }
+
+  boolean isMounted(String service, String source) {
+    return mountsOf(service).stream().anyMatch(mount -> mount.source().equals(source));
+  }
+
   List<Mount> mountsOf(String service) {
-    return deployed.stream()
-        .filter(each -> each.name().equals(service))
+    return service(service).stream()
         .flatMap(each -> each.spec().taskTemplate().containerSpec().mounts().stream())
         .toList();
   }

@@ -22,6 +22,7 @@ import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
+import skep.shell.files.FileAccess.Owner;
 import skep.shell.files.LocalFiles.LocalFile;
 import skep.shell.files.LocalFiles.LocalListing;
 import skep.shell.files.MountLayout.VolumePart;
@@ -40,9 +41,6 @@ import skep.tree.Utf8Paths;
 final class WritableVolume {
   private static final int NAME_CHARS_MAX = 255;
 
-  /// Larger untracked files are compared by size and time only.
-  private static final long HASHED_BYTES_MAX = 1 << 20;
-
   private final Tools tools;
   private final ProjectVolume volume;
   private final String name;
@@ -53,14 +51,28 @@ final class WritableVolume {
 
   private final List<String> subpaths;
   private final GitFiles git;
-  private final Set<String> tracked = new TreeSet<>();
+  private final FileAccess access;
+
+  /// The root, and files that are mounted on their own with their directories.
+  private final Set<String> alwaysSent = new TreeSet<>(Set.of(""));
+
   private final LocalListing listing;
 
   /// The tree that changes a filled volume in this run.
   private Optional<FileTree> update = Optional.empty();
 
   /// What all volumes of a run share.
-  record Tools(Api api, LocalFiles local, SwarmFacts facts, FilePlan plan, SizeQuestion size) {}
+  record Tools(
+      Api api,
+      LocalFiles local,
+      SwarmFacts facts,
+      FilePlan plan,
+      SizeQuestion size,
+      ContainerUsers users,
+      UntrackedFiles untracked) {}
+
+  /// A tree, and what it would change in each filled copy.
+  private record Comparison(FileTree tree, List<SyncReport> reports) {}
 
   /// @param parts the mounts of this volume
   WritableVolume(Tools tools, MountLayout layout, boolean isFile, List<VolumePart> parts) {
@@ -78,13 +90,11 @@ final class WritableVolume {
     this.directory = isFile ? Objects.requireNonNull(root.getParent()) : root;
     this.subpaths = parts.stream().map(this::subpath).distinct().toList();
     this.git = isFile ? GitFiles.NONE : GitFiles.in(directory);
-    tracked.add("");
-    tracked.addAll(git.paths());
-    // A file that is mounted on its own is always sent.
+    this.access = tools.users().access(parts.stream().map(part -> part.bind().service()).toList());
     for (var subpath : subpaths) {
       if (Files.isRegularFile(local(subpath))) {
         for (var path = subpath; !path.isEmpty(); path = FileTree.parent(path)) {
-          tracked.add(path);
+          alwaysSent.add(path);
         }
       }
     }
@@ -96,9 +106,9 @@ final class WritableVolume {
                 directory,
                 path ->
                     isMounted(path)
-                        && (tracked.contains(path) || shown.test(path))
+                        && (isTracked(path) || (shown.test(path) && !LocalFiles.isFinderFile(path)))
                         && (isFile || layout.rootOf(local(path)).orElse(root).equals(root)),
-                tracked::contains);
+                this::isTracked);
   }
 
   private String subpath(VolumePart part) {
@@ -134,26 +144,41 @@ final class WritableVolume {
     return shown;
   }
 
+  private boolean isTracked(String path) {
+    return alwaysSent.contains(path) || git.tracks(path);
+  }
+
+  /// Whether a node has the volume; it may still be empty.
+  boolean exists() {
+    return tools.facts().volume(name).stream()
+        .flatMap(info -> info.copies().stream())
+        .anyMatch(CopyInfo::exists);
+  }
+
+  /// The files that {@link #plan} is expected to read.
+  List<LocalFile> filesToRead() {
+    return files(exists() ? this::isTracked : _ -> true);
+  }
+
+  private List<LocalFile> files(Predicate<String> includes) {
+    return listing.files().entrySet().stream()
+        .filter(each -> includes.test(each.getKey()))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
   /// Asks the volume's node, and rewrites the mounts.
   void plan() {
-    var tree = tree(tracked::contains);
-    List<SyncReport> reports;
+    var tracked = tree(this::isTracked, access);
     try {
-      reports = compare(tree);
-      var untracked = noLongerTracked(reports);
-      if (!untracked.isEmpty()) {
-        untracked.putAll(tree.entries());
-        tree = new FileTree(untracked);
-        reports = compare(tree);
+      var comparison = new Comparison(tracked, compare(tracked));
+      if (comparison.reports().isEmpty()) {
+        planFill(tracked);
+      } else {
+        planUpdate(completed(comparison));
       }
     } catch (IOException | ApiException e) {
-      keepDeployed(tree, e);
-      return;
-    }
-    if (reports.isEmpty()) {
-      planFill(tree);
-    } else {
-      planUpdate(tree, reports);
+      keepDeployed(tracked, e);
     }
     if (parts.stream().anyMatch(part -> part.bind().service().isGlobal())) {
       tools
@@ -165,9 +190,31 @@ final class WritableVolume {
     }
   }
 
-  private FileTree tree(Predicate<String> includes) {
+  /// Adds to the tracked files what only the volume's reports can tell.
+  private Comparison completed(Comparison first) throws IOException {
+    var entries = noLongerTracked(first.reports());
+    entries.putAll(first.tree().entries());
+    var next = again(first, new FileTree(entries));
+    next = again(next, withRequested(next.tree(), edited(next.reports().getFirst().seeded())));
+    if (!tools.users().keepsOwners()) {
+      for (var other : List.of(FileAccess.KEPT, FileAccess.OPEN)) {
+        next = again(next, withReceivedModes(next.tree(), other, next.reports()));
+      }
+    }
+    return next;
+  }
+
+  private Comparison again(Comparison last, FileTree tree) throws IOException {
+    var next = tree.equals(last.tree()) ? last : new Comparison(tree, compare(tree));
+    if (next.reports().isEmpty()) {
+      throw new IOException("it was removed meanwhile");
+    }
+    return next;
+  }
+
+  private FileTree tree(Predicate<String> includes, FileAccess given) {
     var entries = new TreeMap<String, TreeEntry>();
-    entries.put("", TreeEntry.NEW_DIRECTORY);
+    entries.put("", volume.isFile() ? TreeEntry.NEW_DIRECTORY : newDirectory(given));
     // Data that a local container has locked away holds no tracked file.
     tools
         .local()
@@ -180,9 +227,28 @@ final class WritableVolume {
         .forEach(
             (path, file) -> {
               if (includes.test(path) && !(path.isEmpty() && volume.isFile())) {
-                entries.put(path, tools.local().entry(file, tracked.contains(path)));
+                entries.put(path, entry(path, file, given));
               }
             });
+    return new FileTree(entries);
+  }
+
+  private static TreeEntry newDirectory(FileAccess given) {
+    return given.inVolume("", TreeEntry.NEW_DIRECTORY);
+  }
+
+  private TreeEntry entry(String path, LocalFile file, FileAccess given) {
+    return given.inVolume(path, tools.local().entry(file, isTracked(path)));
+  }
+
+  /// All files. The node would create a missing mount source for root.
+  private FileTree seed() {
+    var entries = new TreeMap<>(tree(_ -> true, access).entries());
+    for (var subpath : tools.users().keepsOwners() ? List.<String>of() : subpaths) {
+      for (var path = subpath; !entries.containsKey(path); path = FileTree.parent(path)) {
+        entries.put(path, newDirectory(access).withTracked(false));
+      }
+    }
     return new FileTree(entries);
   }
 
@@ -232,8 +298,13 @@ final class WritableVolume {
 
   /// A home that is down does not block changes of other services.
   private void keepDeployed(FileTree tree, Exception cause) {
-    var id = tree.id();
-    var same = parts.stream().flatMap(p -> deployed(p).stream()).filter(c -> c.tree().equals(id));
+    var ids = List.of(tree.id(), tree(this::isTracked, FileAccess.KEPT).id());
+    boolean isRequested =
+        parts.stream().anyMatch(part -> tools.untracked().isRequested(part.source()));
+    var same =
+        parts.stream()
+            .flatMap(part -> deployed(part).stream())
+            .filter(old -> ids.contains(old.tree()) && !isRequested);
     var content =
         same.findFirst()
             .orElseThrow(
@@ -249,8 +320,10 @@ final class WritableVolume {
 
   private void planFill(FileTree tree) {
     tools.local().requireComplete(directory, listing, _ -> true);
-    tools.size().beforeReading(listing.files().values());
-    var seed = tree(_ -> true);
+    if (exists()) {
+      tools.local().leaveUnread(tools.size().beforeReading(listing.files().values(), Set::of));
+    }
+    var seed = seed();
     var content =
         new Content(nextVersion(List.of()), tools.plan().add(tree), tools.plan().add(seed));
     boolean isNew = false;
@@ -264,11 +337,16 @@ final class WritableVolume {
     }
     if (isNew) {
       tools.plan().row(volume.display(), "volume " + name, "new: " + FilePlan.size(seed));
+      if (!volume.isFile()) {
+        tools.plan().copiedOnce.add(volume.display());
+      }
     }
   }
 
   /// A mount keeps its version, and its service its tasks, unless a file in it changes.
-  private void planUpdate(FileTree tree, List<SyncReport> reports) {
+  private void planUpdate(Comparison comparison) {
+    var tree = comparison.tree();
+    var reports = comparison.reports();
     var id = tree.id();
     var changed = paths(reports, SyncReport::changed);
     long received = reports.stream().mapToLong(SyncReport::version).min().orElse(0);
@@ -291,7 +369,6 @@ final class WritableVolume {
           "%s changed: %s".formatted(FilePlan.files(changed.size()), FilePlan.some(changed));
       tools.plan().row(volume.display(), "volume " + name, detail);
     }
-    warnOfUnsent(reports.getFirst().seeded());
   }
 
   private List<String> conflicts(List<SyncReport> reports) {
@@ -318,38 +395,71 @@ final class WritableVolume {
     return update.isEmpty() ? List.of() : conflicts(compare(update.get()));
   }
 
-  private void warnOfUnsent(Set<Long> seeded) {
+  /// The untracked files that are new or changed since they were sent.
+  private List<String> edited(Set<Long> seeded) {
+    return listing.files().entrySet().stream()
+        .filter(each -> each.getValue().kind() != EntryKind.DIRECTORY && !isTracked(each.getKey()))
+        .filter(each -> !tools.untracked().wasSent(each.getKey(), each.getValue(), seeded))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /// Adds the edited files that were asked for, and warns of the others. The node treats them like
+  /// tracked ones, except that it never deletes them.
+  private FileTree withRequested(FileTree tree, List<String> edited) {
+    var sent = new TreeSet<String>();
     var unsent = new ArrayList<String>();
-    listing
-        .files()
-        .forEach(
-            (path, file) -> {
-              if (file.kind() != EntryKind.DIRECTORY
-                  && !tracked.contains(path)
-                  && !wasSent(path, file, seeded)) {
-                unsent.add(path);
-              }
-            });
+    for (var path : edited) {
+      if (tools.untracked().isRequested(local(path))) {
+        for (var each = path; !each.isEmpty(); each = FileTree.parent(each)) {
+          sent.add(each);
+        }
+      } else {
+        unsent.add(path);
+      }
+    }
     if (!unsent.isEmpty()) {
+      var what = unsent.size() == 1 ? local(unsent.getFirst()) : directory;
+      var shown = tools.local().display(what);
+      tools.plan().unsent.add(shown);
       tools
           .plan()
           .warnings
           .add(
-              "local changes in %s were not sent, because %s: %s"
+              "local changes in %s were not sent, because %s: %s\n  `%s` sends them"
                   .formatted(
                       volume.display(),
                       git.problem().orElse("git does not track them"),
-                      FilePlan.some(unsent)));
+                      FilePlan.some(unsent),
+                      FilePlan.sendCommand(List.of(shown))));
     }
+    if (sent.isEmpty()) {
+      return tree;
+    }
+    tools.size().beforeReading(files(sent::contains), Set::of);
+    var entries = new TreeMap<>(tree.entries());
+    entries.putAll(tree(path -> isTracked(path) || sent.contains(path), access).entries());
+    return new FileTree(entries);
   }
 
-  private boolean wasSent(String path, LocalFile file, Set<Long> seeded) {
-    return seeded.contains(SyncReport.fingerprint(path, file.size() + " " + file.modified()))
-        || (seeded.contains(SyncReport.fingerprint(path, String.valueOf(file.size())))
-            && file.size() <= HASHED_BYTES_MAX
-            && Files.isReadable(file.path())
-            && seeded.contains(
-                SyncReport.fingerprint(path, tools.local().entry(file, false).content())));
+  /// A file that the volume received with another {@link FileAccess} has not changed.
+  private FileTree withReceivedModes(FileTree tree, FileAccess other, List<SyncReport> reports)
+      throws IOException {
+    var entries = new TreeMap<>(tree.entries());
+    for (var path : paths(reports, SyncReport::changed)) {
+      var file = listing.files().get(path);
+      if (file != null && entries.containsKey(path) && tree.at(path).kind() == EntryKind.FILE) {
+        int mode = entry(path, file, other).mode();
+        var entry = tree.at(path);
+        entries.put(path, FileAccess.with(entry, mode, new Owner(entry.uid(), entry.gid())));
+      }
+    }
+    if (!entries.equals(tree.entries())) {
+      for (var path : paths(compare(new FileTree(entries)), SyncReport::changed)) {
+        entries.computeIfPresent(path, (_, _) -> tree.at(path));
+      }
+    }
+    return new FileTree(entries);
   }
 
   private long nextVersion(List<SyncReport> reports) {

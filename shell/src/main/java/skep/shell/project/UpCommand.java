@@ -72,6 +72,7 @@ public final class UpCommand {
                 "Ask registries for newer images (always, missing, never; default missing)"),
             ConvergenceWait.QUIET,
             flag("--remove-orphans", "", "Remove services that are no longer in the files"),
+            Option.many("--send", "Also send the files at this path that git does not track"),
             Option.value(
                 "--timeout",
                 "duration",
@@ -97,12 +98,18 @@ public final class UpCommand {
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     checkOrphans(deployed);
     var specs = withImages(resolve);
-    var options = new FileOptions(isDry, arguments.isOn("--yes"));
-    var files = ProjectFiles.plan(context, app.directory(), specs, deployed, options);
+    var options = new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send"));
+    var files = ProjectFiles.plan(context, app, specs, deployed, options);
+    if (!arguments.isOn("--force-recreate")) {
+      files.keepEarlierForms(
+          earlier ->
+              StackDeploy.changedServices(StackDeploy.send(context, earlier, false, true))
+                  .keySet());
+    }
     specs = files.specs();
     var plan = StackDeploy.send(context, specs, prunes, true);
     files.showPlan();
-    showPlan(plan);
+    showPlan(plan, files);
     files.send(isDry);
     if (isDry) {
       StackDeploy.warn(context, plan);
@@ -166,9 +173,9 @@ public final class UpCommand {
     }
   }
 
-  private void showPlan(StackChanges plan) {
+  private void showPlan(StackChanges plan, ProjectFiles files) {
     if (plan.changes().isEmpty()) {
-      context.line(app.name() + " is up to date");
+      context.line(files.upToDate());
     } else {
       StackDeploy.show(context, plan, isDry ? "WOULD" : "PLAN");
     }

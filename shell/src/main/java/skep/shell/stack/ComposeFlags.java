@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
@@ -131,6 +132,17 @@ public final class ComposeFlags {
         throw new IllegalArgumentException("it has more than 8 MiB");
       }
       return bytes;
+    }
+
+    @Override
+    public OptionalLong size(String path) {
+      try {
+        return Files.isRegularFile(Path.of(path))
+            ? OptionalLong.of(Files.size(Path.of(path)))
+            : OptionalLong.empty();
+      } catch (IOException _) {
+        return OptionalLong.empty(); // Reading it reports the cause.
+      }
     }
 
     @Override

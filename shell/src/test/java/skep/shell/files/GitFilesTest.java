@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
@@ -20,5 +22,13 @@ final class GitFilesTest {
     Subprocess.of("git", "add", "app.py").in(project).run();
 
     assertThat(GitFiles.in(project).paths()).containsExactly("app.py");
+  }
+
+  @Test
+  void a_decomposed_name_is_the_one_that_git_reports_composed() {
+    var git = new GitFiles(Set.of("caf\u00e9.txt"), Optional.empty());
+
+    assertThat(git.tracks("cafe\u0301.txt")).isTrue();
+    assertThat(git.tracks("cafe.txt")).isFalse();
   }
 }

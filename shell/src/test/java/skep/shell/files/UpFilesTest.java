@@ -6,9 +6,13 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import skep.api.CommandHandler;
 import skep.client.ApiClient;
@@ -111,5 +115,151 @@ final class UpFilesTest {
         .containsSubsequence("more than 100MiB", "2GiB  ./data/dump.sql", "./data/small", "--yes");
     up("big", "'./data:/data'", "", "n").exits(9);
     skep("service inspect big_web").exits(3);
+  }
+
+  private void sparse(String path, long bytes) throws IOException {
+    try (var file = new RandomAccessFile(write(path, "").toFile(), "rw")) {
+      file.setLength(bytes);
+    }
+  }
+
+  private Run upFile(String project, String compose, String flags) throws IOException {
+    var file = write("compose.yaml", compose);
+    return skep("up --no-wait --pull never -f %s -p %s %s".formatted(file, project, flags));
+  }
+
+  private static String container(String project, String template) {
+    var format = "{{with .Spec.TaskTemplate.ContainerSpec}}" + template + "{{end}}";
+    return skep("service inspect %s_web --format '%s'".formatted(project, format)).exits(0).out();
+  }
+
+  @Test
+  @Timeout(60)
+  void nothing_large_is_read_before_the_question_or_in_a_dry_run() throws IOException {
+    sparse("big/dump", 1L << 40);
+    for (var mount : List.of("./big:/x:ro", "./big/dump:/x:ro", "./big/dump:/x", "./big:/x")) {
+      assertThat(up("huge", "'" + mount + "'", "").exits(9).err()).contains("./big/dump");
+      assertThat(up("huge", "'" + mount + "'", "--dry-run").exits(0).out()).contains("1TiB");
+    }
+    var compose = "{services: {web: {image: web, %s: [a]}}, %1$s: {a: {file: big/dump}}}";
+    upFile("huge", compose.formatted("configs"), "").exits(9);
+    assertThat(upFile("huge", compose.formatted("secrets"), "--yes").exits(1).err())
+        .contains("at most 32MiB");
+  }
+
+  @Test
+  @Tag("lab") // It sends 101MiB to three managers.
+  void a_large_file_that_the_stack_has_is_not_asked_about_again() throws IOException {
+    sparse("big/model", 101L << 20);
+    up("model", "'./big:/x:ro'", "", "y").exits(0);
+
+    assertThat(up("model", "'./big:/x:ro'", "", "n").exits(0).out()).contains("up to date");
+  }
+
+  @Test
+  void finder_changes_no_version() throws IOException {
+    write("site/index.html", "finder");
+    up("finder", "'./site:/x:ro'", "").exits(0);
+    write("site/.DS_Store", "opened");
+
+    assertThat(up("finder", "'./site:/x:ro'", "").exits(0).out()).contains("up to date");
+  }
+
+  @Test
+  void secrets_and_configs_are_what_their_files_are() throws IOException {
+    var key = Files.setAttribute(write("key", "k"), "unix:mode", 0400);
+    write("empty", "");
+    write("certs/a.pem", "pem");
+    sparse("large", 1_500_000);
+    Files.setAttribute(write("run.sh", "#!/bin/sh"), "unix:mode", 0755);
+    write(".env", "NOTHING=");
+    var compose =
+        """
+        services:
+          web:
+            image: web
+            secrets: [key, {source: key, target: own, uid: "7", mode: 0440}, empty, certs, large, no]
+            configs: [start, {source: dir, target: /etc/dir}]
+        secrets:
+          key: {file: key}
+          empty: {file: empty}
+          certs: {file: certs}
+          large: {file: large}
+          no: {environment: NOTHING}
+        configs: {start: {file: run.sh}, dir: {file: certs}}
+        """;
+
+    assertThat(upFile("sec", compose, "").exits(0).err()).contains("no is empty");
+
+    assertThat(container("sec", "{{range .Secrets}}{{.File.UID}}:{{.File.Mode}} {{end}}"))
+        .isEqualTo("%s:%d 7:%d \n", Files.getAttribute(key, "unix:uid"), 0400, 0440);
+    assertThat(
+            container("sec", "{{range .Mounts}}{{.Source}} {{.Target}},{{end}}")
+                .replaceAll("/var/lib/skep/files/|/tree-\\w+", "")
+                .strip()
+                .split(",", -1))
+        .containsExactlyInAnyOrder(
+            "trees/empty /run/secrets/empty",
+            "secrets /run/secrets/certs",
+            "secrets/large /run/secrets/large",
+            "trees/run.sh /start",
+            "trees /etc/dir",
+            "");
+    assertThat(upFile("sec", compose, "").exits(0).out()).contains("up to date");
+  }
+
+  @Test
+  void a_deployed_secret_gets_its_mode_only_when_the_tasks_are_replaced_anyway()
+      throws IOException {
+    var key = Files.setAttribute(write("key", "one"), "unix:mode", 0600);
+    var compose =
+        "{services: {web: {image: web, restart: always, secrets: [a]%s}}, secrets: {a: {file: key}}}";
+    var mode = "{{range .Secrets}}{{.File.Mode}}{{end}}";
+    for (var project : List.of("data", "force")) {
+      // Earlier versions of `up` made the same reference.
+      var file = write("compose.yaml", compose.formatted(""));
+      skep("stack deploy --detach --resolve-image never -c %s %s".formatted(file, project))
+          .exits(0);
+      assertThat(upFile(project, compose.formatted(", scale: 2"), "").exits(0).err())
+          .contains("stay as deployed in " + project + "_web");
+      assertThat(container(project, mode)).isEqualTo(0444 + "\n");
+    }
+
+    upFile("force", compose.formatted(""), "--force-recreate").exits(0);
+    Files.writeString(key, "two");
+    upFile("data", compose.formatted(""), "").exits(0);
+
+    assertThat(container("force", mode)).isEqualTo(0600 + "\n");
+    assertThat(container("data", mode)).isEqualTo(0600 + "\n");
+  }
+
+  @Test
+  void a_macs_private_files_do_not_restart_a_service_until_they_change() throws IOException {
+    var key = Files.setAttribute(write("conf/key", "mac"), "unix:mode", 0600);
+    var compose = "services: {web: {image: web, user: '4321', volumes: ['./conf:/c:ro']}}";
+    upFile("mac", compose, "").exits(0);
+    var kept = mounts("mac");
+    var mac = Map.of("SKEP_FILE_OWNERS", "container");
+    var line = "up --no-wait --pull never -p mac -f " + key.resolveSibling("../compose.yaml");
+
+    Run.live(mac, ApiClient.unix(demo.socket()), line).exits(0);
+    assertThat(mounts("mac")).isEqualTo(kept);
+
+    Run.live(mac, ApiClient.unix(demo.socket()), line + " --force-recreate").exits(0);
+    assertThat(mounts("mac")).isNotEqualTo(kept);
+    assertThat(Run.live(mac, ApiClient.unix(demo.socket()), line).exits(0).out())
+        .contains("up to date");
+  }
+
+  @Test
+  void a_path_to_send_must_be_in_a_writable_mount() throws IOException {
+    write("conf/a", "1");
+    write("consume/a", "1");
+    var mounts = "'./conf:/c:ro', './consume:/consume', '/proc:/host/proc:ro'";
+
+    assertThat(up("send", mounts, "--send nothing").exits(2).err()).contains("no such file");
+    assertThat(up("send", mounts, "--send conf/a").exits(2).err()).contains("mounts it writable");
+    assertThat(up("send", mounts, "--dry-run --send .").exits(0).err())
+        .contains("a copy of ./consume", "send_web watches only the node");
   }
 }

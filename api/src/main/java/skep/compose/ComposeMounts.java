@@ -1,0 +1,40 @@
+package skep.compose;
+
+import java.util.List;
+import java.util.OptionalInt;
+
+/// What a project's containers mount beyond what their specs say. `skep up` completes the specs
+/// from the caller's files and the images.
+public record ComposeMounts(List<FileUse> files, List<VolumesFrom> volumesFrom) {
+  public static final ComposeMounts NONE = new ComposeMounts(List.of(), List.of());
+
+  public ComposeMounts {
+    files = List.copyOf(files);
+    volumesFrom = List.copyOf(volumesFrom);
+  }
+
+  /// A service's use of a secret or config that has `file:`.
+  ///
+  /// @param service its name in the swarm
+  /// @param source absolute path on the caller's machine
+  /// @param target absolute path in the container
+  /// @param uid as the Compose file has it; likewise `gid` and `mode`
+  /// @param isStored false for what a swarm's secret or config cannot hold: an empty or large file,
+  ///   or a directory. The specs lack it then
+  public record FileUse(
+      String service,
+      boolean isSecret,
+      String source,
+      String target,
+      OptionalInt uid,
+      OptionalInt gid,
+      OptionalInt mode,
+      boolean isTemplate,
+      boolean isStored) {}
+
+  /// One item of `volumes_from`. The specs have the mounts that the Compose file gives `source`,
+  /// and lack the `VOLUME`s of its image.
+  ///
+  /// @param service its name in the swarm; likewise `source`
+  public record VolumesFrom(String service, String source, boolean isReadOnly) {}
+}
