@@ -48,6 +48,7 @@ public final class ApiClient {
   private final String name;
   private final Supplier<String> hint;
   private final DaemonDialer dialer;
+  private final boolean isUnix;
   private final Duration connectTimeout;
   private final Duration timeout;
 
@@ -55,11 +56,13 @@ public final class ApiClient {
       String name,
       Supplier<String> hint,
       DaemonDialer dialer,
+      boolean isUnix,
       Duration connectTimeout,
       Duration timeout) {
     this.name = name;
     this.hint = hint;
     this.dialer = dialer;
+    this.isUnix = isUnix;
     this.connectTimeout = connectTimeout;
     this.timeout = timeout;
   }
@@ -72,7 +75,7 @@ public final class ApiClient {
   /// @param hint says what to do when the daemon does not answer; called only then
   public static ApiClient unix(Path socket, Supplier<String> hint) {
     return new ApiClient(
-        socket.toString(), hint, DaemonDialer.unix(socket), CONNECT_TIMEOUT, DEFAULT_TIMEOUT);
+        socket.toString(), hint, DaemonDialer.unix(socket), true, CONNECT_TIMEOUT, DEFAULT_TIMEOUT);
   }
 
   /// A client of a daemon that is reached through `dialer`.
@@ -80,18 +83,18 @@ public final class ApiClient {
   /// @param name of the daemon, for messages
   /// @param hint what to do when the daemon does not answer
   public static ApiClient over(String name, String hint, DaemonDialer dialer) {
-    return new ApiClient(name, () -> hint, dialer, CONNECT_TIMEOUT, DEFAULT_TIMEOUT);
+    return new ApiClient(name, () -> hint, dialer, false, CONNECT_TIMEOUT, DEFAULT_TIMEOUT);
   }
 
   /// The same client with another limit for a whole response.
   public ApiClient withTimeout(Duration timeout) {
-    return new ApiClient(name, hint, dialer, connectTimeout, timeout);
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout);
   }
 
   /// The same client with another limit for connecting. A connection that has to log in over SSH
   /// first takes longer.
   public ApiClient withConnectTimeout(Duration connectTimeout) {
-    return new ApiClient(name, hint, dialer, connectTimeout, timeout);
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout);
   }
 
   /// What to do when the daemon does not answer.
@@ -281,8 +284,17 @@ public final class ApiClient {
         Thread.interrupted();
       }
       boolean isChange = !request.method().equals("GET");
-      var next = cause instanceof SocketDenied denied ? denied.hint() : hint.get();
-      return new UnreachableException(why(cause), next, sent && isChange, cause);
+      return new UnreachableException(why(cause), nextStep(cause), sent && isChange, cause);
+    }
+
+    private String nextStep(IOException cause) {
+      if (cause instanceof SocketDenied denied) {
+        return denied.hint();
+      }
+      // A socket without a daemon refuses at once.
+      return isUnix && watchdog.hasBitten()
+          ? "the daemon is busy or stuck: try again, or check the host's load and the daemon's log"
+          : hint.get();
     }
 
     String why(IOException cause) {

@@ -19,6 +19,8 @@ import skep.text.Sha256;
 /// @param name under which it was last pushed
 /// @param tags the names that mean this image now, such as `app:1`
 /// @param variants one for each platform
+/// @param builtTags those of `tags` that `skep up` gave; they go with the image's last use
+/// @param heldUntil the built tags stay until then even without a use, since a deploy is under way
 @Json
 @RecordBuilder
 public record PushedImage(
@@ -27,7 +29,9 @@ public record PushedImage(
     @Json.Property("UpdatedAt") Instant updatedAt,
     @Json.Property("Name") String name,
     @Json.Property("Tags") List<String> tags,
-    @Json.Property("Variants") List<ImageVariant> variants)
+    @Json.Property("Variants") List<ImageVariant> variants,
+    @Json.Property("BuiltTags") List<String> builtTags,
+    @Json.Property("HeldUntil") Optional<Instant> heldUntil)
     implements ClusterObject, PushedImageBuilder.With {
   public static final ObjectKind<PushedImage> KIND =
       new ObjectKind<>("PushedImage", "PUSHED_IMAGE", PushedImage.class, Access.NONE);
@@ -45,6 +49,19 @@ public record PushedImage(
     name = Fields.text(name);
     tags = Fields.list(tags);
     variants = Fields.list(variants);
+    builtTags = Fields.list(builtTags).stream().filter(tags::contains).toList();
+    heldUntil = Fields.option(heldUntil);
+  }
+
+  /// An image whose tags stay until somebody removes them.
+  public PushedImage(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String name,
+      List<String> tags,
+      List<ImageVariant> variants) {
+    this(id, version, updatedAt, name, tags, variants, List.of(), Optional.empty());
   }
 
   /// An image that is not stored yet.
@@ -110,7 +127,7 @@ public record PushedImage(
 
   @Override
   public PushedImage withVersion(Version version) {
-    return new PushedImage(id, version, updatedAt, name, tags, variants);
+    return new PushedImage(id, version, updatedAt, name, tags, variants, builtTags, heldUntil);
   }
 
   /// The image for one platform.

@@ -42,7 +42,9 @@ public record Problem(
     /// The scheduled backups of a volume; the id is its name.
     BACKUP,
     /// Data outside of volumes that a task has left behind; the id is the service's.
-    DATA;
+    DATA,
+    /// A pushed image; the id is its pinned reference.
+    IMAGE;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);

@@ -79,6 +79,7 @@ public final class ProblemList {
     list.networks();
     list.data();
     reports.data().volumes().forEach(list::backup);
+    list.problems.addAll(LostImages.of(reports.data().images(), list.nodes));
     // The sort is stable.
     list.problems.sort(Comparator.comparing(problem -> !problem.isError()));
     return List.copyOf(list.problems);

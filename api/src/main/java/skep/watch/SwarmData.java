@@ -3,15 +3,22 @@ package skep.watch;
 import java.util.List;
 import java.util.Optional;
 import skep.client.DataWarning;
+import skep.client.PushedImages.ImageUse;
 import skep.model.VolumeInfo;
 
-/// The swarm's volumes, and warnings of data that has no home.
-public record SwarmData(List<VolumeInfo> volumes, List<DataWarning> warnings) {
+/// The swarm's volumes, warnings of data that has no home, and the images that only its nodes have.
+public record SwarmData(
+    List<VolumeInfo> volumes, List<DataWarning> warnings, List<ImageUse> images) {
   public static final SwarmData NONE = new SwarmData(List.of(), List.of());
 
   public SwarmData {
     volumes = List.copyOf(volumes);
     warnings = List.copyOf(warnings);
+    images = List.copyOf(images);
+  }
+
+  public SwarmData(List<VolumeInfo> volumes, List<DataWarning> warnings) {
+    this(volumes, warnings, List.of());
   }
 
   public Optional<VolumeInfo> volume(String name) {

@@ -7,14 +7,16 @@ import java.util.Optional;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DataWarning;
+import skep.client.PushedImages;
+import skep.client.PushedImages.ImageUse;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopySize;
 
-/// Reads the volumes for a [SwarmWatch]. A node walks a volume's files to measure it, so sizes are
-/// requested rarely and in the background. Used by one thread.
+/// Reads the volumes and pushed images for a [SwarmWatch]. A node walks a volume's files to measure
+/// it, so sizes are requested rarely and in the background. Used by one thread.
 final class VolumePoller {
   private static final Duration SIZE_INTERVAL = Duration.ofMinutes(5);
 
@@ -43,9 +45,22 @@ final class VolumePoller {
         measuredAt = Instant.now();
         Thread.ofPlatform().daemon(true).name("skep-volume-sizes").start(this::measure);
       }
-      return Optional.of(new SwarmData(volumes, list(DataWarning.class, "/skep/data-warnings")));
+      return Optional.of(
+          new SwarmData(volumes, list(DataWarning.class, "/skep/data-warnings"), images()));
     } catch (ApiException _) {
       return Optional.empty();
+    }
+  }
+
+  /// None from a daemon of a version without pushed images.
+  private List<ImageUse> images() {
+    try {
+      return list(ImageUse.class, PushedImages.PATH);
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return List.of();
     }
   }
 

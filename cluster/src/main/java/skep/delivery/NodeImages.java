@@ -133,6 +133,10 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
           }
           sweeper.received(id);
         });
+    // A report that was listed before the load lacks the image. It must reach the leader before the
+    // client names this node as a holder, or it would undo that.
+    ImageStore.lock(reporting);
+    reporting.unlock();
   }
 
   private void send(TransferGrant grant, TransferStream stream) throws IOException {

@@ -46,6 +46,9 @@ public final class NoticeReconciler {
   /// Failed attempts to renew a certificate before somebody should know.
   private static final int RENEWALS = 3;
 
+  /// Discord refuses a message of more than 2,000 characters.
+  private static final int TEXT_CHARS_MAX = 1_500;
+
   private final ClusterState state;
   private final Webhook webhook;
   private final SortedMap<String, TroubleChange> before;
@@ -149,18 +152,19 @@ public final class NoticeReconciler {
                               || each.problem().isEmpty()
                               || each.failures() >= RENEWALS)
                   .map(each -> each.problem().isEmpty() ? byTone : FAILING);
-          case MANAGER, PROXY, PORT, ROUTE, NETWORK, VOLUME, BACKUP, DATA -> Optional.of(byTone);
+          case MANAGER, PROXY, PORT, ROUTE, NETWORK, VOLUME, BACKUP, DATA, IMAGE ->
+              Optional.of(byTone);
         };
     var noun =
         switch (problem.subject()) {
-          case SERVICE, NODE, MANAGER, PORT, ROUTE, CERTIFICATE, NETWORK -> about.kind() + " ";
+          case SERVICE, NODE, MANAGER, PORT, ROUTE, CERTIFICATE, NETWORK, IMAGE ->
+              about.kind() + " ";
           case DISK, PROXY -> "node ";
           case VOLUME, BACKUP, DATA -> "";
         };
-    var text =
-        noun
-            + problem.text()
-            + (problem.subject() == Problem.Subject.DISK ? ": " + problem.fix() : "");
+    boolean hasFix =
+        problem.subject() == Problem.Subject.DISK || problem.subject() == Problem.Subject.IMAGE;
+    var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
   }
 
@@ -194,6 +198,13 @@ public final class NoticeReconciler {
           state
               .object(Certificate.KIND, id)
               .ifPresent(each -> recover(each, true, "is " + each.status(now)));
+      case "image" -> {
+        var name = id.replaceFirst("@.*", "");
+        compare(
+            new About(kind, id, name),
+            NONE,
+            "image %s is back, or no longer needed".formatted(name));
+      }
       default -> {
         var name =
             state
@@ -290,7 +301,22 @@ public final class NoticeReconciler {
   private void add(About about, String event, String text) {
     var swarm = state.cluster().map(Cluster::id).orElse("");
     notices.add(
-        new Notice(text, ids.get(), now, swarm, event, about.kind(), about.id(), about.name()));
+        new Notice(
+            bounded(text), ids.get(), now, swarm, event, about.kind(), about.id(), about.name()));
+  }
+
+  /// Keeps both ends: a runtime's error has its cause last.
+  static String bounded(String text) {
+    if (text.length() <= TEXT_CHARS_MAX) {
+      return text;
+    }
+    var gap = " ... ";
+    int half = (TEXT_CHARS_MAX - gap.length()) / 2;
+    int head = Character.isLowSurrogate(text.charAt(half)) ? half - 1 : half;
+    int tail = text.length() - half;
+    return text.substring(0, head)
+        + gap
+        + text.substring(Character.isLowSurrogate(text.charAt(tail)) ? tail + 1 : tail);
   }
 
   /// The subject of a notice.

@@ -154,6 +154,23 @@ class NoticeReconcilerTest {
   }
 
   @Test
+  void a_long_text_keeps_its_ends_and_fits_into_a_chat_message() {
+    var node = world.state().node("n1").orElseThrow();
+    world.put(
+        node.withDescription(
+            node.description().withFullDisk(Optional.of("/" + "x".repeat(3_000)))));
+
+    assertThat(during(Duration.ofMinutes(1)))
+        .startsWith("node n1 has")
+        .contains("skep node df")
+        .hasSizeLessThanOrEqualTo(1_500);
+    for (var start : List.of("", "a")) {
+      assertThat(NoticeReconciler.bounded(start + "😀".repeat(2_000) + start).codePoints())
+          .noneMatch(point -> Character.getType(point) == Character.SURROGATE);
+    }
+  }
+
+  @Test
   void a_removed_object_has_no_troubles() {
     world.nodeState("n2", NodeState.DOWN);
     during(Duration.ofSeconds(20));

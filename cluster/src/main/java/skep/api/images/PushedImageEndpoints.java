@@ -1,6 +1,7 @@
 package skep.api.images;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import skep.api.WorkerRules;
 import skep.client.PushedImages;
 import skep.client.PushedImages.ImageSources;
 import skep.client.PushedImages.ImageUse;
+import skep.images.BuiltTags;
 import skep.images.ImageCopies;
 import skep.images.NamedImages;
 import skep.manager.requests.ControlException;
@@ -56,17 +58,17 @@ public final class PushedImageEndpoints {
   }
 
   private static ApiResponse list(ClusterReads reads, Call call) {
-    var state = reads.state();
+    return ApiResponse.json(200, uses(reads.state()));
+  }
+
+  /// The pushed images that have a name or a use.
+  public static List<ImageUse> uses(ClusterState state) {
     var images = state.all(PushedImage.KIND).values();
     var named = NamedImages.of(images.isEmpty() ? ClusterState.EMPTY : state);
-    return ApiResponse.json(
-        200,
-        images.stream()
-            .filter(image -> !ImageCopies.isGarbage(image, named))
-            .map(
-                image ->
-                    new ImageUse(image, ImageRules.services(state, image), named.contains(image)))
-            .toList());
+    return images.stream()
+        .filter(image -> !ImageCopies.isGarbage(image, named))
+        .map(image -> new ImageUse(image, ImageRules.services(state, image), named.contains(image)))
+        .toList();
   }
 
   private static CompletableFuture<ApiResponse> push(ClusterWrites writes, Call call) {
@@ -122,10 +124,12 @@ public final class PushedImageEndpoints {
 
   private static boolean changesNothing(ClusterState state, Node node, ImageReport report) {
     var named = NamedImages.of(state);
+    var now = Instant.now();
     return state.all(PushedImage.KIND).values().stream()
         .allMatch(
             image ->
                 !ImageCopies.isGarbage(image, named)
+                    && BuiltTags.expired(image, named, now).equals(image)
                     && ImageCopies.reported(state, image, node, report.pushed()).equals(image));
   }
 

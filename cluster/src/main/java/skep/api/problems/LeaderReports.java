@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import skep.api.ManagerAccess;
+import skep.api.images.PushedImageEndpoints;
 import skep.api.ingress.IngressView;
 import skep.api.ingress.RouteView;
 import skep.api.networks.NetworkEndpoints;
@@ -29,7 +30,10 @@ public final class LeaderReports {
                   new IngressView(state, facts).ports(),
                   new RouteView(state, facts).routes(now),
                   networks,
-                  new SwarmData(new VolumeView(state).all(), DataWarnings.recentMoves(state, now)));
+                  new SwarmData(
+                      new VolumeView(state).all(),
+                      DataWarnings.recentMoves(state, now),
+                      PushedImageEndpoints.uses(state)));
             });
   }
 }

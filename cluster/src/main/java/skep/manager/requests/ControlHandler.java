@@ -365,6 +365,7 @@ public final class ControlHandler {
     fits(service);
     checkData(service);
     draft.put(service);
+    new ImageRules(draft, now).deployed(given);
     return id;
   }
 
@@ -404,6 +405,7 @@ public final class ControlHandler {
             .withSpec(given)
             .withUpdatedAt(now);
     draft.put(isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed);
+    new ImageRules(draft, now).deployed(given);
   }
 
   /// The service's spec. When `given` pins its tag, the tag may have moved, so a rollback needs the

@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.images.BuiltTags;
 import skep.images.ImageCopies;
 import skep.images.NamedImages;
 import skep.manager.requests.ControlException.Kind;
+import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.Service;
@@ -43,8 +45,19 @@ public final class ImageRules {
     tagged(state, name)
         .filter(other -> !other.id().equals(image.id()))
         .ifPresent(other -> draft.put(without(other, List.of(name))));
-    draft.put(known.map(before -> merged(before, image)).orElse(image));
+    var merged = known.map(before -> merged(before, image)).orElse(image);
+    boolean isBuilt =
+        !given.builtTags().isEmpty() && state.managersWithout(Feature.BUILT_TAGS).isEmpty();
+    draft.put(BuiltTags.pushed(merged, known, isBuilt, !services(state, image).isEmpty(), now));
     return image.id();
+  }
+
+  /// A service has got this spec, so its image needs no hold any more.
+  void deployed(ServiceSpec spec) {
+    PushedImage.idIn(imageOf(spec))
+        .flatMap(id -> draft.state().object(PushedImage.KIND, id))
+        .filter(image -> image.heldUntil().isPresent())
+        .ifPresent(image -> draft.put(image.withHeldUntil(Optional.empty())));
   }
 
   private static void check(PushedImage image) {
@@ -126,8 +139,9 @@ public final class ImageRules {
     var node = Lookup.node(state, nodeId);
     var named = NamedImages.of(state);
     for (var image : state.all(PushedImage.KIND).values()) {
-      var reported = ImageCopies.reported(state, image, node, heldIds);
-      if (ImageCopies.isGarbage(image, named)) {
+      var reported =
+          ImageCopies.reported(state, BuiltTags.expired(image, named, now), node, heldIds);
+      if (ImageCopies.isGarbage(reported, named)) {
         draft.remove(PushedImage.KIND, image.id());
       } else if (!reported.equals(image)) {
         draft.put(reported);

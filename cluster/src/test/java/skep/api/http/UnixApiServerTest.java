@@ -217,6 +217,7 @@ class UnixApiServerTest {
           catchThrowableOfType(UnreachableException.class, () -> hasty.delete("/nodes/x", "id"));
 
       assertThat(failure).hasMessageContaining("did not answer in time");
+      assertThat(failure.hint()).contains("busy");
       assertThat(failure.isOutcomeUnknown()).as("nothing was to be changed").isFalse();
       assertThat(change.isOutcomeUnknown()).isTrue();
     }

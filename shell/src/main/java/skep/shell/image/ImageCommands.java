@@ -106,7 +106,7 @@ public final class ImageCommands {
             "would push %s for %s: at most %s"
                 .formatted(ImageName.complete(name), platforms(all), size(all)));
       } else {
-        pusher.push(name, variants);
+        pusher.push(name, variants, false);
       }
     } catch (IOException e) {
       throw ImagePusher.failed(name, e);

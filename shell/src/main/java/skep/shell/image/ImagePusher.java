@@ -124,7 +124,9 @@ final class ImagePusher {
   }
 
   /// Returns once a node of each platform has loaded the image and the swarm has stored its name.
-  PushedImage push(String name, List<LocalVariant> variants) throws IOException {
+  ///
+  /// @param isBuilt whether the name is to go with the last use of the image
+  PushedImage push(String name, List<LocalVariant> variants, boolean isBuilt) throws IOException {
     swarm = SwarmImages.read(context);
     sentLayers = 0;
     sentBytes = 0;
@@ -135,7 +137,8 @@ final class ImagePusher {
     for (var local : variants) {
       stored.add(delivered(image, local));
     }
-    var pushed = PushedImage.of(complete, stored);
+    var pushed =
+        PushedImage.of(complete, stored).withBuiltTags(isBuilt ? List.of(complete) : List.of());
     context.api().post(SwarmImages.path(), ModelJson.write(pushed));
     long layers = stored.stream().flatMap(each -> each.layers().stream()).distinct().count();
     context.line(

@@ -115,7 +115,7 @@ public final class ProjectImages {
       var references = new TreeMap<String, String>();
       for (var image : built.entrySet()) {
         name = image.getKey();
-        references.put(name, pusher.push(name, image.getValue()).reference());
+        references.put(name, pusher.push(name, image.getValue(), true).reference());
       }
       return references;
     } catch (IOException e) {

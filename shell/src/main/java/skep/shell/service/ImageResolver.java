@@ -34,12 +34,14 @@ public final class ImageResolver {
   ///
   /// @param logins of `--with-registry-auth`, by registry
   /// @param current the images of the services before the change; called only if a registry fails
+  /// @param unresolvedFlag the command's flag that asks no registry, for a hint
   /// @throws UserError when a registry says that there is no such image
   public ImageResolver(
       CommandContext context,
       Collection<String> images,
       Map<String, String> logins,
-      Supplier<List<String>> current) {
+      Supplier<List<String>> current,
+      String unresolvedFlag) {
     var questions = new ArrayList<TaggedImage>();
     for (var image : new TreeSet<>(images)) {
       if (!image.contains("@")) {
@@ -52,7 +54,7 @@ public final class ImageResolver {
           .forEach(response -> resolved.put(response.image(), response));
     }
     refuseInvalid();
-    refuseMissing();
+    refuseMissing(unresolvedFlag);
     warn(context, current);
   }
 
@@ -81,7 +83,9 @@ public final class ImageResolver {
     var login = spec.at("TaskTemplate.ContainerSpec.PullOptions.RegistryAuth").text();
     Map<String, String> logins =
         login.isEmpty() ? Map.of() : Map.of(RegistryAuth.registry(image), login);
-    return new ImageResolver(context, List.of(image), logins, () -> List.of(current)).pinned(spec);
+    return new ImageResolver(
+            context, List.of(image), logins, () -> List.of(current), "--no-resolve-image")
+        .pinned(spec);
   }
 
   /// The spec for `service update --image`. Naming the service's tag again asks for what it means
@@ -133,16 +137,17 @@ public final class ImageResolver {
     }
   }
 
-  private void refuseMissing() {
+  private void refuseMissing(String unresolvedFlag) {
     var missing = resolved.values().stream().filter(ResolvedImage::isMissing).toList();
     if (!missing.isEmpty()) {
       throw new UserError(
           Exit.FAILED,
           "No such image: "
               + String.join(", ", missing.stream().map(ResolvedImage::image).toList()),
-          "the registry says: %s; nothing was changed. For an image that only the nodes have, see"
+          "the registry says: %s; nothing was changed. Send an image of this machine with"
                   .formatted(missing.getFirst().error())
-              + " `--resolve-image never` and `--no-resolve-image`");
+              + " `skep image push %s`. For one that only the nodes have, use %s"
+                  .formatted(missing.getFirst().image(), unresolvedFlag));
     }
   }
 

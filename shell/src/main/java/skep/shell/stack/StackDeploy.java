@@ -175,8 +175,13 @@ public final class StackDeploy {
       currentImages(context, specs.stack())
           .forEach(image -> images.remove(image.replaceFirst("@.*", "")));
     }
+    var unresolved =
+        arguments.command().option(RESOLVE_IMAGE.name()).isPresent()
+            ? "--resolve-image never"
+            : "--pull never";
     var resolver =
-        new ImageResolver(context, images, logins, () -> currentImages(context, specs.stack()));
+        new ImageResolver(
+            context, images, logins, () -> currentImages(context, specs.stack()), unresolved);
     services.replaceAll((_, service) -> resolver.pinned(service));
     return specs.withServices(services);
   }

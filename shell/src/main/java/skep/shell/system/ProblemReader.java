@@ -7,6 +7,7 @@ import skep.client.ApiPath;
 import skep.client.DataWarning;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
+import skep.client.PushedImages.ImageUse;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus.Manager;
 import skep.model.Certificate;
@@ -36,7 +37,8 @@ public record ProblemReader(CommandContext context, BiConsumer<String, String> r
             list("networks", NetworkProblem.class, "skep", "networks", "problems"),
             new SwarmData(
                 list("volumes", VolumeInfo.class, "skep", "volumes"),
-                list("volumes", DataWarning.class, "skep", "data-warnings")));
+                list("volumes", DataWarning.class, "skep", "data-warnings"),
+                list("images", ImageUse.class, "skep", "images")));
     var certificates = list("certificates", Certificate.class, "certificates");
     return ProblemList.of(services, nodes, certificates, reports, context.pacer().now());
   }

@@ -120,6 +120,7 @@ public final class SwarmFindings {
           case NETWORK -> "networks";
           case VOLUME, DATA -> "volumes";
           case BACKUP -> "backups";
+          case IMAGE -> "images";
         };
     return problem.isError()
         ? Finding.fail(check, problem.text(), problem.fix())

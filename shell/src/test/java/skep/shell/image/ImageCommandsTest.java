@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -180,5 +181,32 @@ final class ImageCommandsTest {
     assertThat(PushedImage.idIn(imageOf("shop_web"))).isPresent();
     assertThat(imageOf("shop_worker")).isEqualTo(imageOf("shop_web"));
     assertThat(skep(up).exits(0).out()).contains("0 of 1 layers new", "shop is up to date");
+  }
+
+  @Test
+  void the_names_of_builds_go_with_their_last_revision() throws IOException {
+    for (var commit : List.of("one", "two")) {
+      Files.writeString(
+          directory.resolve("ci.yaml"),
+          "{name: ci, services: {web: {image: 'ci:%s', build: .}}}".formatted(commit));
+      SampleImages.write(directory.resolve("built.tar"), "commit " + commit);
+      skep("up --no-wait -f DIR/ci.yaml").exits(0);
+    }
+    push("ci:kept", "commit two");
+    skep("image prune");
+    assertThat(skep("image ls -q").out()).contains("ci:one", "ci:two");
+
+    skep("stack rm ci").exits(0);
+
+    await(
+        () -> {
+          skep("image prune");
+          return skep("image ls -q")
+              .out()
+              .lines()
+              .filter(name -> name.startsWith("ci:"))
+              .toList()
+              .equals(List.of("ci:kept"));
+        });
   }
 }

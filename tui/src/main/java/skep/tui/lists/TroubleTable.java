@@ -99,7 +99,7 @@ public final class TroubleTable {
       case SERVICE, ROUTE, CERTIFICATE, VOLUME, BACKUP, DATA -> new Hint(Action.Inspect.WHY, "why");
       case NODE -> new Hint(Action.Inspect.EVENTS_OF, "events");
       case MANAGER, DISK, PROXY, NETWORK -> new Hint(Action.Inspect.DESCRIBE, "describe");
-      case PORT -> new Hint(Action.Go.OPEN, "open");
+      case PORT, IMAGE -> new Hint(Action.Go.OPEN, "open");
     };
   }
 
@@ -111,6 +111,7 @@ public final class TroubleTable {
       case PORT -> new Ref(Ref.Kind.PORT, problem.id());
       case ROUTE -> new Ref(Ref.Kind.ROUTE, problem.id());
       case CERTIFICATE -> new Ref(Ref.Kind.CERTIFICATE, problem.name());
+      case IMAGE -> new Ref(Ref.Kind.IMAGE, problem.id());
       case VOLUME, BACKUP -> Ref.volume(problem.id());
     };
   }

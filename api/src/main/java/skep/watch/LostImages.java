@@ -1,0 +1,66 @@
+package skep.watch;
+
+import java.util.List;
+import java.util.Optional;
+import skep.client.PushedImages.ImageUse;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.PushedImage.ImageVariant;
+import skep.view.Problem;
+import skep.view.Tone;
+
+/// The problems of pushed images that are needed, but that no node can supply.
+final class LostImages {
+  private LostImages() {}
+
+  static List<Problem> of(List<ImageUse> images, List<Node> nodes) {
+    return images.stream()
+        .filter(ImageUse::isNamed)
+        .flatMap(use -> lost(use, nodes).map(variant -> problem(use, variant, nodes)).stream())
+        .toList();
+  }
+
+  /// A holder whose state is not known yet, as after a change of leader, still counts.
+  private static Optional<ImageVariant> lost(ImageUse use, List<Node> nodes) {
+    return use.image().variants().stream()
+        .filter(variant -> nodes.stream().anyMatch(node -> !isDown(node) && variant.runsOn(node)))
+        .filter(variant -> holders(variant, nodes).stream().allMatch(LostImages::isDown))
+        .findFirst();
+  }
+
+  private static boolean isDown(Node node) {
+    return node.status().state() == NodeState.DOWN;
+  }
+
+  private static List<Node> holders(ImageVariant variant, List<Node> nodes) {
+    return nodes.stream().filter(node -> variant.nodes().contains(node.id())).toList();
+  }
+
+  private static Problem problem(ImageUse use, ImageVariant variant, List<Node> nodes) {
+    var image = use.image();
+    var down =
+        String.join(", ", holders(variant, nodes).stream().map(Node::name).sorted().toList());
+    boolean isRun = !use.services().isEmpty();
+    var cause =
+        (down.isEmpty()
+                ? "is on no node any more"
+                : "is only on nodes that are down (" + down + ")")
+            + (image.variants().size() > 1 ? " for " + variant.platformName() : "")
+            + (isRun
+                ? "; new tasks of %s cannot start".formatted(String.join(", ", use.services()))
+                : "; a rollback to it would fail");
+    var push =
+        isRun
+            ? "run `skep up` in its project, or `skep image push %s`".formatted(image.name())
+            : "push that build again with `skep image push`; the problem also ends with its revision";
+    return new Problem(
+        Problem.Subject.IMAGE,
+        image.reference(),
+        image.name(),
+        isRun ? Tone.BAD : Tone.WARNING,
+        cause,
+        "%s (%s) %s".formatted(image.name(), image.id(), cause),
+        down.isEmpty() ? push : "start %s, or %s".formatted(down, push),
+        use.services());
+  }
+}
