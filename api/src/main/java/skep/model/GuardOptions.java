@@ -12,10 +12,12 @@ import skep.text.KeyValue;
 /// Reads the options of a `skep.route` label that make its {@link RouteGuards}.
 final class GuardOptions {
   static final String FORWARD_AUTH = "forward-auth";
+  static final String AUTH_COOKIE = "auth-cookie";
   private static final String ALLOW = "allow";
   private static final String AUTH_HEADER = "auth-header";
   private static final String RATE_LIMIT = "rate-limit";
-  static final List<String> NAMES = List.of(ALLOW, RATE_LIMIT, FORWARD_AUTH, AUTH_HEADER);
+  static final List<String> NAMES =
+      List.of(ALLOW, RATE_LIMIT, FORWARD_AUTH, AUTH_HEADER, AUTH_COOKIE);
 
   private static final Pattern RATE = Pattern.compile("([1-9]\\d{0,8})/([1-9]\\d{0,4})?([smh])");
 
@@ -32,10 +34,21 @@ final class GuardOptions {
     if (servers.isEmpty() && !headers.isEmpty()) {
       throw new IllegalArgumentException("auth-header needs forward-auth=URL");
     }
+    var cookies = values(options, AUTH_COOKIE);
+    if (servers.isEmpty() && !cookies.isEmpty()) {
+      throw new IllegalArgumentException("auth-cookie needs forward-auth=URL");
+    }
+    for (var name : cookies) {
+      if (!name.matches("[\\w!#$%&'*+.^`|~-]+")) {
+        throw new IllegalArgumentException("'%s' is not a cookie name".formatted(name));
+      }
+    }
     return new RouteGuards(
         ranges.isEmpty() ? List.of() : List.of(new AllowList(ranges, Optional.empty())),
         values(options, RATE_LIMIT).stream().map(GuardOptions::rateLimit).distinct().toList(),
-        servers.stream().map(url -> ForwardAuth.of(url, headers)).toList());
+        servers.stream()
+            .map(url -> ForwardAuth.of(url, headers).withResponseCookies(cookies))
+            .toList());
   }
 
   static List<String> values(List<KeyValue> options, String name) {

@@ -106,6 +106,7 @@ public record RouteGuards(
   /// @param keepsLocation whether a relative `Location` reaches the client unchanged
   /// @param strip prefixes that earlier middlewares remove from the path
   /// @param setHeaders headers that earlier middlewares set; an empty value removes one
+  /// @param responseCookies names of the cookies that a 2xx response may set in the client
   @Json
   public record ForwardAuth(
       @Json.Property("Address") String address,
@@ -114,7 +115,8 @@ public record RouteGuards(
       @Json.Property("RequestHeaders") List<String> requestHeaders,
       @Json.Property("KeepsLocation") boolean keepsLocation,
       @Json.Property("Strip") List<String> strip,
-      @Json.Property("SetHeaders") SortedMap<String, String> setHeaders) {
+      @Json.Property("SetHeaders") SortedMap<String, String> setHeaders,
+      @Json.Property("ResponseCookies") List<String> responseCookies) {
     public ForwardAuth {
       address = Fields.text(address);
       responseHeaders = headerNames(Fields.list(responseHeaders));
@@ -122,8 +124,41 @@ public record RouteGuards(
       requestHeaders = headerNames(Fields.list(requestHeaders));
       strip = Fields.list(strip);
       setHeaders = Fields.map(setHeaders);
+      responseCookies = Fields.list(responseCookies);
       var _ = AuthAddress.parse(address);
       var _ = Pattern.compile(responsePattern);
+    }
+
+    /// One that passes no cookie on.
+    public ForwardAuth(
+        String address,
+        List<String> responseHeaders,
+        String responsePattern,
+        List<String> requestHeaders,
+        boolean keepsLocation,
+        List<String> strip,
+        SortedMap<String, String> setHeaders) {
+      this(
+          address,
+          responseHeaders,
+          responsePattern,
+          requestHeaders,
+          keepsLocation,
+          strip,
+          setHeaders,
+          List.of());
+    }
+
+    ForwardAuth withResponseCookies(List<String> names) {
+      return new ForwardAuth(
+          address,
+          responseHeaders,
+          responsePattern,
+          requestHeaders,
+          keepsLocation,
+          strip,
+          setHeaders,
+          names);
     }
 
     public static ForwardAuth of(String address, List<String> responseHeaders) {

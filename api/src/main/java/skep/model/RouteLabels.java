@@ -64,11 +64,17 @@ public final class RouteLabels {
   /// An older leader could not read a label with guards, and would leave its requests to another
   /// route. Guards in Traefik's labels need no feature, since it closes their routes.
   static Feature feature(SortedMap<String, String> labels) {
-    boolean hasGuards =
+    var options =
         beginningWith(PREFIX, labels).values().stream()
             .flatMap(value -> KeyValue.list(value).stream())
-            .anyMatch(field -> GuardOptions.NAMES.contains(field.key()));
-    return hasGuards ? Feature.ROUTE_GUARDS : Feature.NONE;
+            .map(KeyValue::key)
+            .toList();
+    if (options.contains(GuardOptions.AUTH_COOKIE)) {
+      return Feature.AUTH_COOKIES;
+    }
+    return options.stream().anyMatch(GuardOptions.NAMES::contains)
+        ? Feature.ROUTE_GUARDS
+        : Feature.NONE;
   }
 
   /// The auth servers that these labels name, without the cost of reading their routes.

@@ -84,7 +84,6 @@ final class TraefikGuards {
     // These concern Traefik's access log and its buffers.
     List.of("headerfield", "maxbodysize", "maxresponsebodysize").forEach(this::take);
     List.of("forwardbody", "preserverequestmethod").forEach(this::takeIfOff);
-    skip("addauthcookiestoresponse");
     var auth =
         new ForwardAuth(
             take("address"),
@@ -93,7 +92,8 @@ final class TraefikGuards {
             words(take("authrequestheaders")),
             isOn(take("preservelocationheader")),
             route.strip(),
-            route.requestHeaders());
+            route.requestHeaders(),
+            words(take("addauthcookiestoresponse")));
     if (!auth.server().isTls()) {
       options.keySet().removeIf(option -> option.startsWith("tls."));
     }

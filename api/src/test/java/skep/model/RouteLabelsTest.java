@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -75,6 +76,25 @@ class RouteLabelsTest {
   }
 
   @Test
+  void both_kinds_of_labels_name_the_cookies_of_an_auth_server() {
+    var traefik =
+        new TreeMap<>(Map.of("address", "http://x", "addauthcookiestoresponse", "Sid, csrf"));
+    var own =
+        RouteLabels.route("a.test", "80,forward-auth=http://x,auth-cookie=Sid,auth-cookie=csrf");
+    var leftOut = new ArrayList<String>();
+
+    var translated =
+        TraefikGuards.add(RouteLabels.route("a.test", "80"), "forwardauth", traefik, leftOut::add);
+
+    assertThat(List.of(own, translated))
+        .allSatisfy(
+            route ->
+                assertThat(route.guards().forwardAuths().getFirst().responseCookies())
+                    .containsExactly("Sid", "csrf"));
+    assertThat(leftOut).isEmpty();
+  }
+
+  @Test
   void a_router_that_only_redirects_to_https_needs_no_note() {
     var labels =
         labels(
@@ -119,6 +139,8 @@ class RouteLabelsTest {
           skep.route.a.test=80,allow ~ '' is not an IP address
           skep.route.a.test=80,forward-auth=authelia ~ is a URL such as
           skep.route.a.test=80,auth-header=Remote-User ~ auth-header needs forward-auth
+          skep.route.a.test=80,auth-cookie=sid ~ auth-cookie needs forward-auth
+          skep.route.a.test=80,forward-auth=http://x,auth-cookie=a;b ~ is not a cookie name
           skep.route.a.test=80,rate-limit=0/s ~ '0/s' is not a rate
           skep.route.a.test=0 ~ '0' is not a port
           skep.route.a.test=80,gzip ~ 'gzip' is not an option

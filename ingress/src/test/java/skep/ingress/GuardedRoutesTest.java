@@ -70,6 +70,14 @@ class GuardedRoutesTest extends DataPathFixture {
                 case "ann" ->
                     respond(
                         exchange, 200, "ok", "Remote-User: ann", "Set-Cookie: ann", "X-Other: 1");
+                case "old" ->
+                    respond(
+                        exchange,
+                        200,
+                        "",
+                        "Set-Cookie: sid=new; Path=/; HttpOnly",
+                        "Set-Cookie: sid2=private",
+                        "Set-Cookie: csrf=; Max-Age=0");
                 case "challenge" ->
                     respond(exchange, 401, "", "WWW-Authenticate: Basic realm=\"sso\"");
                 case "huge" -> respond(exchange, 200, "x".repeat(1 << 20));
@@ -235,6 +243,26 @@ class GuardedRoutesTest extends DataPathFixture {
   }
 
   @Test
+  void the_client_gets_the_named_cookies_of_a_granted_request() throws IOException {
+    serve(PROTECTED, auth);
+    assertThat(get(UNTRUSTED, "Cookie: old")).startsWith("HTTP/1.1 200").doesNotContain("sid");
+
+    serve(PROTECTED + ",auth-cookie=sid,auth-cookie=csrf", auth);
+    assertThat(get(UNTRUSTED, "Cookie: old"))
+        .contains("Set-Cookie: sid=new; Path=/; HttpOnly\r\n", "Set-Cookie: csrf=; Max-Age=0\r\n")
+        .doesNotContain("private");
+    assertThat(get(UNTRUSTED, "Cookie: ann")).doesNotContainIgnoringCase("set-cookie");
+  }
+
+  @Test
+  void a_renewed_cookie_arrives_although_no_task_responds() throws IOException {
+    task = TcpTask.backend("t1", Client.freePort());
+    serve(PROTECTED + ",auth-cookie=sid", auth);
+
+    assertThat(get(UNTRUSTED, "Cookie: old")).startsWith("HTTP/1.1 50").contains("sid=new");
+  }
+
+  @Test
   void the_client_gets_the_refusal_of_the_auth_server() throws IOException {
     serve(PROTECTED, auth);
     get(UNTRUSTED, "Cookie: ann");
@@ -284,7 +312,7 @@ class GuardedRoutesTest extends DataPathFixture {
   void http2_requests_are_checked_one_by_one() throws Exception {
     host = "localhost";
     certificates.replace("swarm1", List.of(HttpsRoutesTest.certificate(host)));
-    serve(PROTECTED.replace("/http,", ","), auth);
+    serve(PROTECTED.replace("/http,", ",") + ",auth-cookie=sid,auth-cookie=csrf", auth);
     var client = started(HttpClient.newBuilder().sslContext(HttpsRoutesTest.trusting()).build());
     var request =
         HttpRequest.newBuilder(URI.create("https://localhost:" + tlsPort))
@@ -292,10 +320,14 @@ class GuardedRoutesTest extends DataPathFixture {
 
     var granted =
         client.send(request.copy().header("Cookie", "ann").build(), BodyHandlers.ofString());
+    var renewed =
+        client.send(request.copy().header("Cookie", "old").build(), BodyHandlers.ofString());
     var denied = client.send(request.build(), BodyHandlers.ofString());
 
     assertThat(granted.version()).isEqualTo(HttpClient.Version.HTTP_2);
     assertThat(granted.body()).contains("remote-user: ann\n");
+    assertThat(renewed.headers().allValues("set-cookie"))
+        .containsExactly("sid=new; Path=/; HttpOnly", "csrf=; Max-Age=0");
     assertThat(denied.statusCode()).isEqualTo(302);
     assertThat(denied.headers().allValues("set-cookie")).containsExactly("a=1", "b=2");
     assertThat(denied.body()).isEqualTo("<a>login</a>");

@@ -107,6 +107,15 @@ public final class AuthMessages {
         .getBytes(ISO_8859_1);
   }
 
+  /// The values of `Set-Cookie` in a 2xx response that the client gets, such as a renewed session.
+  public static List<String> cookies(ForwardAuth auth, List<AuthField> response) {
+    return response.stream()
+        .filter(field -> field.name().equalsIgnoreCase("set-cookie"))
+        .map(AuthField::value)
+        .filter(value -> auth.responseCookies().contains(value.split("=", 2)[0].strip()))
+        .toList();
+  }
+
   /// The auth server's refusal as the client gets it: a redirect to a login page, a challenge or an
   /// error.
   public static OwnResponse denied(int status, List<AuthField> response, byte[] body) {

@@ -1,5 +1,6 @@
 package skep.ingress.http;
 
+import java.util.List;
 import java.util.regex.Pattern;
 
 /// A response that the proxy gives without a task: a refusal, a redirect or a line of text.
@@ -17,6 +18,13 @@ public record OwnResponse(int status, String headerLines, String text) {
 
   public static OwnResponse redirect(String location) {
     return new OwnResponse(308, "Location: " + location + "\r\n", "");
+  }
+
+  /// @param cookies values of `Set-Cookie`
+  public OwnResponse withCookies(List<String> cookies) {
+    var lines = new StringBuilder();
+    cookies.forEach(cookie -> lines.append("Set-Cookie: ").append(cookie).append("\r\n"));
+    return new OwnResponse(status, lines + headerLines, text);
   }
 
   /// @param isToHead whether the request was a HEAD, whose response has no body

@@ -105,11 +105,11 @@ public final class ResponseHead {
   ///
   /// @param isClosing whether the connection ends with this response
   /// @param added header lines of the route; an empty value removes one
-  /// @param cookie value of `Set-Cookie`; empty: none
+  /// @param cookies values of `Set-Cookie`. They follow the task's, so they win in a browser
   public void write(
-      HeadWriter to, boolean isClosing, SortedMap<String, String> added, String cookie) {
+      HeadWriter to, boolean isClosing, SortedMap<String, String> added, List<String> cookies) {
     to.text("HTTP/1.1 ").bytes(statusText.buffer(), 0, statusText.length()).endLine();
-    passOn(to, added, cookie);
+    passOn(to, added, cookies);
     if (length == MessageBody.CHUNKED) {
       to.text("Transfer-Encoding: chunked\r\n");
     }
@@ -122,7 +122,7 @@ public final class ResponseHead {
   }
 
   /// Gives the lines that the client gets in every version of HTTP; see {@link #write}.
-  public void passOn(LineReader to, SortedMap<String, String> added, String cookie) {
+  public void passOn(LineReader to, SortedMap<String, String> added, List<String> cookies) {
     boolean isChanged = !added.isEmpty();
     for (int i = 0; i < lines.count(); i++) {
       if (isPassedOn(i) && (!isChanged || !RequestHead.isSet(added.keySet(), lines.name(i)))) {
@@ -132,8 +132,8 @@ public final class ResponseHead {
     if (isChanged) {
       to.addAll(added);
     }
-    if (!cookie.isEmpty()) {
-      to.add("Set-Cookie", cookie);
+    for (int i = 0; i < cookies.size(); i++) {
+      to.add("Set-Cookie", cookies.get(i));
     }
     // A response to HEAD and a 304 state how long the body would be.
     if (lengthLine >= 0 && length != MessageBody.CHUNKED && status >= 200 && status != 204) {

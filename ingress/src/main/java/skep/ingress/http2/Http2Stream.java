@@ -3,6 +3,7 @@ package skep.ingress.http2;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.http.BadMessage;
@@ -304,15 +305,15 @@ public final class Http2Stream {
       return size;
     }
     int size = heads.response(bytes, from, to, isToHead);
-    respond(heads.response(), Fields.map(null), "");
+    respond(heads.response(), Fields.map(null), List.of());
     return size;
   }
 
   /// Sends the head of a response that was read already; {@link #write} takes its body.
   ///
-  /// @param added and `cookie` as for {@link ResponseHead#write}
+  /// @param added and `cookies` as for {@link ResponseHead#write}
   /// @return bytes of the head
-  public int respond(ResponseHead response, SortedMap<String, String> added, String cookie) {
+  public int respond(ResponseHead response, SortedMap<String, String> added, List<String> cookies) {
     if (isBroken) {
       return 0;
     }
@@ -320,7 +321,7 @@ public final class Http2Stream {
       beginBody(response.length());
     }
     var encoded = session.hpack().begin().status(response.status());
-    response.passOn(encoded, added, cookie);
+    response.passOn(encoded, added, cookies);
     session.send(this, encoded, isSent);
     return encoded.length();
   }

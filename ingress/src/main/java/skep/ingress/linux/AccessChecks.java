@@ -30,8 +30,9 @@ final class AccessChecks {
   sealed interface Verdict {}
 
   /// @param head that the task gets
+  /// @param cookies values of `Set-Cookie` for the response
   @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
-  record Allow(byte[] head) implements Verdict {}
+  record Allow(byte[] head, List<String> cookies) implements Verdict {}
 
   record Deny(OwnResponse response) implements Verdict {}
 
@@ -41,6 +42,9 @@ final class AccessChecks {
 
   /// For each auth server, the headers of its request.
   private final List<List<AuthField>> questions = new ArrayList<>();
+
+  /// From the auth servers that have agreed so far.
+  private final List<String> cookies = new ArrayList<>();
 
   private AccessChecks(HttpLoop http, RouteSpec spec, List<AuthService> services) {
     this.http = http;
@@ -102,7 +106,7 @@ final class AccessChecks {
   /// Asks the auth servers from number `index` on.
   private CompletableFuture<Verdict> ask(int index, byte[] head) {
     if (index == questions.size()) {
-      return CompletableFuture.completedFuture(new Allow(head));
+      return CompletableFuture.completedFuture(new Allow(head, List.copyOf(cookies)));
     }
     var auth = spec.guards().forwardAuths().get(index);
     Optional<AuthService> service =
@@ -118,13 +122,14 @@ final class AccessChecks {
       return denied(AuthMessages.denied(response.status(), response.fields(), response.body()));
     }
     var auth = spec.guards().forwardAuths().get(index);
+    cookies.addAll(AuthMessages.cookies(auth, response.fields()));
     for (int later = index + 1; later < questions.size(); later++) {
       questions.set(later, AuthMessages.granted(auth, questions.get(later), response.fields()));
     }
     return ask(index + 1, AuthMessages.granted(auth, head, response.fields()));
   }
 
-  private static CompletableFuture<Verdict> denied(OwnResponse response) {
-    return CompletableFuture.completedFuture(new Deny(response));
+  private CompletableFuture<Verdict> denied(OwnResponse response) {
+    return CompletableFuture.completedFuture(new Deny(response.withCookies(cookies)));
   }
 }

@@ -1,5 +1,7 @@
 package skep.ingress.linux;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.ServedRoute;
 import skep.ingress.http.BadMessage;
@@ -38,6 +40,10 @@ final class Exchange {
 
   private @Nullable HttpTask task;
   private byte[] head = HttpEnd.NOTHING;
+
+  /// Values of `Set-Cookie` from auth servers.
+  private List<String> authCookies = List.of();
+
   private boolean isSent;
   private boolean isBodyRefused;
   private boolean isResponding;
@@ -81,6 +87,7 @@ final class Exchange {
     switch (verdict) {
       case AccessChecks.Allow allow -> {
         head = allow.head();
+        authCookies = allow.cookies();
         connector.connect();
       }
       case AccessChecks.Deny deny -> client.respond(deny.response());
@@ -107,7 +114,11 @@ final class Exchange {
   }
 
   long heldBytes() {
-    return (long) head.length + connector.heldBytes();
+    long cookieBytes = 0;
+    for (int i = 0; i < authCookies.size(); i++) {
+      cookieBytes += authCookies.get(i).length();
+    }
+    return head.length + cookieBytes + connector.heldBytes();
   }
 
   /// Updates the memory budget for the task's connection.
@@ -133,7 +144,7 @@ final class Exchange {
   /// No task responds to the request.
   void fail(int status, String reason) {
     route.requests().refused();
-    client.respond(OwnResponse.refusal(status, reason));
+    client.respond(OwnResponse.refusal(status, reason).withCookies(authCookies));
   }
 
   void sendRequest(HttpTask to) {
@@ -333,7 +344,7 @@ final class Exchange {
     var writer = http.writer.clear();
     if (response.isInformational()) {
       if (isVersion11) {
-        response.write(writer, false, Fields.map(null), "");
+        response.write(writer, false, Fields.map(null), List.of());
         client.sendOrAbort(writer);
       }
       return 0;
@@ -357,18 +368,19 @@ final class Exchange {
     if (isSwitch || response.isEventStream()) {
       awaitNoMore(by);
     }
-    var cookie =
-        spec.cookie().isEmpty() || connector.isStickyTo(by.target())
-            ? ""
-            : spec.cookieFor(by.target().taskId());
+    var cookies = authCookies;
+    if (!spec.cookie().isEmpty() && !connector.isStickyTo(by.target())) {
+      cookies = new ArrayList<>(cookies);
+      cookies.add(spec.cookieFor(by.target().taskId()));
+    }
     int body =
         responseBody.isChunked()
             ? responseBody.take(from, begin, end)
             : responseBody.take(end - begin);
     if (client.stream instanceof Http2ByteStream stream) {
-      countOut(by, stream.respond(response, spec.responseHeaders(), cookie));
+      countOut(by, stream.respond(response, spec.responseHeaders(), cookies));
     } else {
-      response.write(writer, client.isLast(), spec.responseHeaders(), cookie);
+      response.write(writer, client.isLast(), spec.responseHeaders(), cookies);
     }
     writer.bytes(from, begin, begin + body);
     if (responseBody.isComplete() && client.mayDelay(writer.length())) {

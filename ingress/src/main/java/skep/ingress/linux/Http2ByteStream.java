@@ -1,6 +1,7 @@
 package skep.ingress.linux;
 
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.SortedMap;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.ResponseHead;
@@ -27,9 +28,9 @@ final class Http2ByteStream implements ClientStream {
   }
 
   /// See {@link Http2Stream#respond}.
-  int respond(ResponseHead head, SortedMap<String, String> added, String cookie) {
+  int respond(ResponseHead head, SortedMap<String, String> added, List<String> cookies) {
     connection.soon();
-    return stream.respond(head, added, cookie);
+    return stream.respond(head, added, cookies);
   }
 
   @Override

@@ -76,7 +76,7 @@ public class Http1FuzzTest {
       return;
     }
     var written = new HeadWriter();
-    head.write(written, false, Fields.map(null), "");
+    head.write(written, false, Fields.map(null), List.of());
     var again = new ResponseHead(1 << 20, 2000);
     try {
       assertEquals(written.length(), again.read(written.toBytes(), 0, 0, written.length(), false));

@@ -198,7 +198,7 @@ class HttpMessagesTest {
       assertThat(expected).isEqualTo("refused");
       return;
     }
-    head.write(written, false, new TreeMap<>(), "");
+    head.write(written, false, new TreeMap<>(), List.of());
 
     assertThat(written.toBytes()).isEqualTo(bytes("HTTP/1.1 200 OK|" + expected + "||"));
     assertThat(head.isKeptAlive()).isFalse();
