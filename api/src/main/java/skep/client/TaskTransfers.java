@@ -27,6 +27,11 @@ public final class TaskTransfers {
 
   public static final String TASK = "task";
   public static final String PORT = "port";
+
+  /// With {@link #CONNECT}: from the node, like its proxy, and not from inside the container, so a
+  /// server that listens only on loopback is not reached. Earlier versions ignore it.
+  public static final String FROM_NODE = "fromNode";
+
   public static final String PATH = "path";
 
   /// Container label: the node attaches to the output before the start, for {@link #OUTPUT}.

@@ -1,5 +1,7 @@
 package skep.compose;
 
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -22,6 +24,7 @@ public record ComposeApp(
     SortedMap<String, ComposeBuild> builds,
     SortedSet<String> omitted,
     ComposeMounts mounts) {
+  private static final int NAME_LENGTH_MAX = 63;
 
   /// A project whose specs name everything that it mounts.
   public ComposeApp(
@@ -46,12 +49,26 @@ public record ComposeApp(
 
   /// @throws ComposeException with everything that is wrong
   public static ComposeApp read(ProjectOptions options) throws ComposeException {
+    return read(options, true);
+  }
+
+  /// @param withDependencies false: only the services that the options name, if they name any
+  /// @throws ComposeException with everything that is wrong
+  public static ComposeApp read(ProjectOptions options, boolean withDependencies)
+      throws ComposeException {
     var project = new ComposeProject(options, Dialect.COMPOSE);
     var location = project.location();
     var name = location.name();
     checkName(location, project.faults());
     var rules = new UpRules(project);
+    project.rewrite(new OrderLabels(project)::added);
     project.rewrite(rules::complete);
+    if (!withDependencies && !options.services().isEmpty()) {
+      var named = new LinkedHashMap<>(project.tree().fields("services"));
+      named.keySet().retainAll(options.services());
+      project.rewrite(file -> file.with("services", new ComposeNode.Mapping(named, file.place())));
+    }
+    checkLengths(project);
     var builds = new TreeMap<String, ComposeBuild>();
     project
         .tree()
@@ -92,6 +109,31 @@ public record ComposeApp(
     checkName(location, faults);
     faults.check();
     return location.name();
+  }
+
+  private static void checkLengths(ComposeProject project) {
+    var name = project.location().name();
+    project.tree().fields("services").entrySet().stream()
+        .max(Comparator.comparingInt(service -> service.getKey().length()))
+        .ifPresent(
+            longest -> {
+              int room = NAME_LENGTH_MAX - StackSpecs.serviceName("", longest.getKey()).length();
+              if (name.length() > room) {
+                project
+                    .faults()
+                    .fault(
+                        longest.getValue().place(),
+                        "services." + longest.getKey(),
+                        "its name in the swarm, %s, is longer than the %d characters of a DNS name; %s"
+                            .formatted(
+                                StackSpecs.serviceName(name, longest.getKey()),
+                                NAME_LENGTH_MAX,
+                                room < 1
+                                    ? "shorten the service's name"
+                                    : "choose a project name of at most %d characters with -p or name:"
+                                        .formatted(room)));
+              }
+            });
   }
 
   private static void checkName(ProjectLocation location, ComposeFaults faults) {

@@ -228,8 +228,7 @@ final class ComposeKeys {
                                       "service_started",
                                       "service_healthy",
                                       "service_completed_successfully")),
-                              key("restart", FLAG)
-                                  .ignored("services are updated by their own update_config"),
+                              key("restart", FLAG),
                               key("required", FLAG))
                           .nullable())
                       .or(list(TEXT))

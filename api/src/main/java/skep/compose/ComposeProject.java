@@ -58,6 +58,7 @@ public final class ComposeProject {
   private final ProjectLocation location;
   private final Mapping complete;
   private Mapping tree;
+  private final Mapping neighbours;
 
   /// Reads the project without the values that are wrong; the caller checks the faults.
   ComposeProject(ProjectOptions options, Dialect dialect) {
@@ -67,6 +68,13 @@ public final class ComposeProject {
     var home = options.source().environment().getOrDefault("HOME", "~");
     this.complete = new ComposeLoader(files, location, home, faults).load();
     this.tree = wanted(complete);
+    var near = new LinkedHashMap<>(complete.fields("services"));
+    near.entrySet()
+        .removeIf(
+            each ->
+                !tree.fields("services").containsKey(each.getKey())
+                    && !isActive(each.getValue().texts("profiles"), profiles()));
+    this.neighbours = complete.with("services", new Mapping(near, complete.place()));
     References.check(tree, faults);
     VolumeLabels.check(tree, faults);
   }
@@ -90,6 +98,17 @@ public final class ComposeProject {
 
   Mapping tree() {
     return tree;
+  }
+
+  /// The file as written, with the chosen services and those of the active profiles. A service's
+  /// spec reads others here, so that it is the same whichever services the caller names.
+  Mapping neighbours() {
+    return neighbours;
+  }
+
+  /// The file as written, with all services.
+  Mapping complete() {
+    return complete;
   }
 
   void rewrite(UnaryOperator<Mapping> change) {
@@ -183,8 +202,7 @@ public final class ComposeProject {
     }
     var kept = new LinkedHashMap<>(services.get().fields());
     if (options.services().isEmpty()) {
-      var active = new TreeSet<>(options.source().profiles());
-      active.addAll(List.of(variable("COMPOSE_PROFILES").orElse("").split(" *, *", -1)));
+      var active = profiles();
       kept.values().removeIf(service -> !isActive(service.texts("profiles"), active));
     } else {
       kept.keySet().retainAll(chosen(services.get().fields()));
@@ -198,6 +216,12 @@ public final class ComposeProject {
               : "no service is left: choose a profile");
     }
     return file.with("services", new Mapping(kept, services.get().place()));
+  }
+
+  private Set<String> profiles() {
+    var active = new TreeSet<>(options.source().profiles());
+    active.addAll(List.of(variable("COMPOSE_PROFILES").orElse("").split(" *, *", -1)));
+    return active;
   }
 
   private static boolean isActive(List<String> profiles, Set<String> active) {
@@ -223,8 +247,7 @@ public final class ComposeProject {
       var service = services.get(name);
       if (service != null && chosen.add(name)) {
         open.addAll(service.fields("depends_on").keySet());
-        service.texts("links").forEach(link -> open.add(link.replaceFirst(":.*", "")));
-        service.texts("volumes_from").forEach(from -> open.add(from.replaceFirst(":.*", "")));
+        open.addAll(OrderLabels.implied(service).keySet());
       }
     }
     return chosen;

@@ -153,7 +153,7 @@ final class ServiceConverter {
             (other, dependency) -> {
               var condition = dependency.text("condition");
               // One that is not required may be missing.
-              if (file.fields("services").containsKey(other)) {
+              if (project.neighbours().fields("services").containsKey(other)) {
                 conditions.put(
                     StackSpecs.serviceName(stack, other),
                     Value.of(condition.isEmpty() ? "service_started" : condition));
@@ -428,7 +428,7 @@ final class ServiceConverter {
     var all = new TreeMap<>(labels(stack, service, "labels").fields());
     all.keySet().removeIf(JobSchedule::isLabel);
     for (var link : Link.of(service)) {
-      if (link.isAmbiguous(file)) {
+      if (link.isAmbiguous(project.neighbours())) {
         all.put(
             ServiceLinks.label(link.alias()),
             Value.of(StackSpecs.serviceName(stack, link.service())));

@@ -141,9 +141,9 @@ public record StackSpecs(
     /// Names under which services want to find others besides their own: `links: [db:database]`.
     private SortedMap<String, SortedSet<String>> linked() {
       var aliases = new TreeMap<String, SortedSet<String>>();
-      for (var service : file.fields("services").values()) {
+      for (var service : project.neighbours().fields("services").values()) {
         for (var link : Link.of(service)) {
-          if (!link.isAmbiguous(file)) {
+          if (!link.isAmbiguous(project.neighbours())) {
             aliases.computeIfAbsent(link.service(), _ -> new TreeSet<>()).add(link.alias());
           }
         }

@@ -15,6 +15,17 @@ final class UpDifferences {
               var path = "services." + name;
               service.items("volumes").forEach(mount -> mount(path + ".volumes", mount, faults));
               service
+                  .fields("depends_on")
+                  .forEach(
+                      (other, use) ->
+                          use.get("restart")
+                              .ifPresent(
+                                  restart ->
+                                      faults.warn(
+                                          restart.place(),
+                                          path + ".depends_on." + other + ".restart",
+                                          "has no effect: services are updated by their own update_config")));
+              service
                   .fields("environment")
                   .forEach((key, value) -> template(path + ".environment." + key, value, faults));
             });

@@ -27,6 +27,7 @@ import skep.model.TaskSpec.RestartPolicy;
 ///   still (skep's field)
 /// @param jobStatus only in responses of the API, see {@link JobStatus}
 /// @param scheduleStatus the runs of a job that has a schedule (skep's field)
+/// @param hold present while its template waits for its dependencies (skep's field)
 @Json
 @RecordBuilder
 public record Service(
@@ -42,7 +43,8 @@ public record Service(
     @Json.Property("UpdateStatus") Optional<UpdateStatus> updateStatus,
     @Json.Property("SkepReleased") boolean isReleased,
     @Json.Property("JobStatus") Optional<JobStatus> jobStatus,
-    @Json.Property("SkepSchedule") Optional<ScheduleStatus> scheduleStatus)
+    @Json.Property("SkepSchedule") Optional<ScheduleStatus> scheduleStatus,
+    @Json.Property("SkepHold") Optional<DeployHold> hold)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -69,6 +71,39 @@ public record Service(
     updateStatus = Fields.option(updateStatus);
     jobStatus = Fields.option(jobStatus);
     scheduleStatus = Fields.option(scheduleStatus);
+    hold = Fields.option(hold);
+  }
+
+  /// A service that is not held.
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus,
+      Optional<ScheduleStatus> scheduleStatus) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        scheduleStatus,
+        Optional.empty());
   }
 
   /// A service without runs on a schedule.
@@ -150,6 +185,23 @@ public record Service(
             new RestartPolicy(
                 RestartCondition.ON_FAILURE, policy.delay(), policy.maxAttempts(), policy.window()))
         : template;
+  }
+
+  /// The spec that runs while the service is held.
+  public Optional<ServiceSpec> servingSpec() {
+    return hold.flatMap(DeployHold::serving);
+  }
+
+  /// The spec whose ports, routes and networks apply. That is the serving one while the held one
+  /// would lead to ports or networks that the running tasks do not have.
+  public ServiceSpec reachedSpec() {
+    return servingSpec()
+        .filter(
+            old ->
+                !containerPorts(withSpec(old).taskEndpoint())
+                        .containsAll(containerPorts(taskEndpoint()))
+                    || !old.taskTemplate().networkIds().equals(spec.taskTemplate().networkIds()))
+        .orElse(spec);
   }
 
   /// The ports of this service: those the allocator chose, or those of the spec until it has run.
@@ -239,6 +291,12 @@ public record Service(
   /// Ids of its networks, secrets and configs.
   @Override
   public List<String> uses() {
+    return servingSpec()
+        .map(old -> Stream.concat(uses(spec).stream(), uses(old).stream()).distinct().toList())
+        .orElseGet(() -> uses(spec));
+  }
+
+  private static List<String> uses(ServiceSpec spec) {
     var template = spec.taskTemplate();
     var files = template.containerSpec().files();
     return files.isEmpty()
@@ -252,6 +310,7 @@ public record Service(
     return (spec.mode().isJob() ? Feature.JOBS : Feature.NONE)
         .and(schedule().isEmpty() && scheduleStatus.isEmpty() ? Feature.NONE : Feature.SCHEDULES)
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
+        .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(RouteLabels.feature(spec.labels()))
         .and(spec.taskTemplate().feature());
@@ -270,7 +329,9 @@ public record Service(
   /// Without registry credentials.
   @Override
   public Service redacted() {
-    return withSpec(spec.redacted()).withPreviousSpec(previousSpec.map(ServiceSpec::redacted));
+    return withSpec(spec.redacted())
+        .withPreviousSpec(previousSpec.map(ServiceSpec::redacted))
+        .withHold(hold.map(DeployHold::redacted));
   }
 
   /// Task counts. The API fills them in on request (`status=true`); they are never stored.

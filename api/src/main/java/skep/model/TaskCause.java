@@ -12,6 +12,9 @@ import java.util.Locale;
 public record TaskCause(
     @Json.Property("Kind") String name, @Json.Property("Subjects") List<String> subjects) {
 
+  /// Subject of [CauseKind#NOT_HEALTHY_YET] when Docker calls the container unhealthy.
+  public static final String RETRIES_USED = "retries-used";
+
   public TaskCause {
     name = Fields.text(name);
     subjects = Fields.list(subjects);

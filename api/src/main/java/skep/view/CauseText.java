@@ -3,7 +3,6 @@ package skep.view;
 import java.util.regex.Pattern;
 import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
-import skep.view.ServiceHealth.ServiceState;
 
 /// Short cause of a service's state, for one line of a list. `skep service why` says the rest.
 public final class CauseText {
@@ -14,7 +13,7 @@ public final class CauseText {
 
   /// Empty if all is well or the cause is unknown.
   public static String of(ServiceHealth row) {
-    if (row.state() == ServiceState.PAUSED) {
+    if (row.isUpdateStopped()) {
       return row.updateMessage();
     }
     return row.trouble().map(task -> of(row, task)).orElseGet(row::lostRun);

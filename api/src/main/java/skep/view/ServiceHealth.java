@@ -284,6 +284,10 @@ public record ServiceHealth(
   }
 
   private static Optional<ServiceState> updating(Service service) {
+    var hold = service.hold().filter(found -> found.released().index() > 0);
+    if (hold.isPresent()) {
+      return Optional.of(hold.get().hasFailed() ? ServiceState.PAUSED : ServiceState.UPDATING);
+    }
     return service
         .updateStatus()
         .filter(update -> update.isActive() || update.isPaused())
@@ -415,14 +419,23 @@ public record ServiceHealth(
 
   /// The reason for the state, on one line; empty if all is well or the reason is unknown.
   public String reason() {
-    return state == ServiceState.PAUSED
+    return isUpdateStopped()
         ? updateMessage()
         : trouble.map(TaskHealth::error).orElseGet(this::lostRun);
+  }
+
+  /// Whether the state is that of an update that is paused, or waits for a dependency.
+  public boolean isUpdateStopped() {
+    return state == ServiceState.PAUSED
+        || (state == ServiceState.UPDATING && service.hold().isPresent());
   }
 
   /// The message of the last update. Docker's names a failed task by its id; this one has the
   /// task's name and error, as long as the task is known.
   public String updateMessage() {
+    if (service.hold().isPresent()) {
+      return "the update " + service.hold().get().message();
+    }
     var message = service.updateStatus().map(UpdateStatus::message).orElse("");
     int at = message.indexOf(" due to failure or early termination of task ");
     return tasks.stream()

@@ -18,6 +18,7 @@ public final class UpdateBlame {
     var service = health.service();
     // A scheduled job runs long after its update, or was updated to fix the failed run.
     if (service.schedule().isPresent()
+        || service.hold().isPresent()
         || health.isHeld()
         || health.isInitializing()
         || health.trouble().filter(TaskHealth::isInterrupted).isPresent()) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
 import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
 import skep.model.Task;
@@ -67,6 +69,68 @@ class ComposeAppTest {
     assertThat(at(up(text).specs(), "web", CONTAINER + "Labels").fields())
         .doesNotContainKey(ComposeLabels.MARK);
     assertThat(at(deploy(text), "web", "Labels").fields()).doesNotContainKey(ComposeLabels.MARK);
+  }
+
+  private static List<String> order(StackSpecs specs, String service) {
+    var labels = at(specs, service, "Labels");
+    return Stream.of(
+            ComposeOrder.AFTER,
+            ComposeOrder.OPTIONAL,
+            ComposeOrder.RESTART_WITH,
+            ComposeOrder.ONE_SHOT)
+        .map(label -> labels.get(label).text().replace("myshop_", ""))
+        .toList();
+  }
+
+  @Test
+  void options_of_depends_on_and_implied_dependencies_are_labels() throws ComposeException {
+    var text =
+        """
+        services:
+          web:
+            image: a
+            links: ["cache:redis", db]
+            volumes_from: ["files:ro"]
+            depends_on:
+              db: {condition: service_healthy}
+              init: {condition: service_completed_successfully, required: false}
+              seed: {condition: service_completed_successfully, restart: true}
+          db: {image: a}
+          cache: {image: a, links: [files]}
+          files: {image: a, links: [cache]}
+          init: {image: a}
+          seed: {image: a, restart: on-failure}
+        """;
+    var specs = up(text).specs();
+
+    assertThat(specs.warnings()).isEmpty();
+    assertThat(order(specs, "web")).containsExactly("cache,files", "init", "cache,seed", "");
+    assertThat(at(specs, "web", "SkepDependsOn").fields())
+        .containsOnlyKeys("myshop_db", "myshop_init", "myshop_seed");
+    assertThat(order(specs, "cache")).containsExactly("files", "", "files", "");
+    assertThat(order(specs, "files")).as("no circle").containsOnly("");
+    assertThat(order(specs, "init").getLast()).isEqualTo("once");
+    assertThat(at(specs, "init", "TaskTemplate.RestartPolicy.Condition").text())
+        .isEqualTo("on-failure");
+    assertThat(order(specs, "seed").getLast()).isEqualTo("retry");
+
+    for (var name : List.of("web", "cache", "init")) {
+      var options = new ProjectOptions(source("/home/My Shop"), "", "", List.of(), List.of(name));
+      assertThat(ComposeApp.read(options, false).specs().services())
+          .as("the same spec alone")
+          .containsOnlyKeys("myshop_" + name)
+          .containsValue(specs.services().get("myshop_" + name));
+    }
+  }
+
+  @Test
+  void a_name_that_is_too_long_says_how_long_the_project_name_may_be() {
+    assertThatThrownBy(
+            () ->
+                up(
+                    "name: %s\nservices: {a: {image: a}, worker: {image: a}}"
+                        .formatted("x".repeat(57))))
+        .hasMessageContaining("choose a project name of at most 56 characters with -p");
   }
 
   private static List<String> mounts(StackSpecs specs, String service) {

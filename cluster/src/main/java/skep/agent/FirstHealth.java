@@ -7,6 +7,7 @@ import skep.engine.TaskContainer;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause;
 import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
 import skep.store.TaskReason;
@@ -48,7 +49,7 @@ final class FirstHealth {
     var start =
         container.changedAt().isAfter(Instant.EPOCH) ? container.changedAt() : status.timestamp();
     var age = Duration.between(start, now);
-    var reason = reason(task, container.failedCheck(), age);
+    var reason = reason(task, container, age);
     boolean isNews =
         reason.cause().equals(status.cause())
             ? !reason.text().equals(status.err()) && !isPausing(seen.reportedAt(), age, now)
@@ -56,16 +57,21 @@ final class FirstHealth {
     return isNews ? Optional.of(reason) : Optional.empty();
   }
 
-  private static TaskReason reason(Task task, String check, Duration age) {
+  private static TaskReason reason(Task task, TaskContainer container, Duration age) {
+    var check = container.failedCheck();
     var timeout = StartTimeout.of(task.serviceLabels()).orElseThrow();
     if (age.compareTo(timeout) >= 0) {
       var time = GoDuration.format(timeout);
       var text = "not healthy within " + time + (check.isEmpty() ? "" : ": " + check);
       return TaskReason.of(CauseKind.START_TIMEOUT, text, time);
     }
-    return check.isEmpty()
-        ? TaskReason.NONE
-        : TaskReason.of(CauseKind.NOT_HEALTHY_YET, "not healthy yet: " + check);
+    if (check.isEmpty()) {
+      return TaskReason.NONE;
+    }
+    var text = "not healthy yet: " + check;
+    return container.health() == TaskContainer.Health.UNHEALTHY
+        ? TaskReason.of(CauseKind.NOT_HEALTHY_YET, text, TaskCause.RETRIES_USED)
+        : TaskReason.of(CauseKind.NOT_HEALTHY_YET, text);
   }
 
   private static boolean isPausing(Instant reportedAt, Duration age, Instant now) {

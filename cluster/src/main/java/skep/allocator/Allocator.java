@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import skep.allocator.NetworkAddresses.NoneFree;
 import skep.model.PortConfig;
@@ -35,21 +36,18 @@ public final class Allocator implements Reconciler {
     var draft = new Draft(inputs.state());
     var addresses = new NetworkAddresses(inputs.state());
     for (var id : servicesToCheck(inputs)) {
-      var lacking =
-          inputs
-              .state()
-              .service(id)
-              .map(
-                  found -> {
-                    var missing = endpoint(draft, found, addresses, inputs.now(), plan);
-                    return missing.isEmpty()
-                        ? Dependencies.awaited(inputs.state(), found).orElse(TaskReason.NONE)
-                        : TaskReason.of(CauseKind.ALLOCATION, missing);
-                  })
-              .orElse(TaskReason.NONE);
+      Function<Task, TaskReason> lacking = _ -> TaskReason.NONE;
+      var service = inputs.state().service(id);
+      if (service.isPresent()) {
+        var missing = endpoint(draft, service.get(), addresses, inputs.now(), plan);
+        lacking =
+            missing.isEmpty()
+                ? Dependencies.awaited(inputs, service.get())
+                : _ -> TaskReason.of(CauseKind.ALLOCATION, missing);
+      }
       for (var task : inputs.state().tasksOfService(id).values()) {
         if (task.state() == TaskState.NEW && task.isLive() && !plan.isFull(id, inputs.now())) {
-          tasks(task, lacking, inputs, addresses, plan);
+          tasks(task, lacking.apply(task), inputs, addresses, plan);
         }
       }
     }
@@ -91,6 +89,9 @@ public final class Allocator implements Reconciler {
     if (service.spec().endpointSpec().ports().isEmpty()
         && service.endpoint().isEmpty()
         && service.spec().taskTemplate().networkIds().isEmpty()) {
+      return "";
+    }
+    if (service.hold().isPresent() && !service.reachedSpec().equals(service.spec())) {
       return "";
     }
     var given = PublishedPorts.give(draft.state(), service);

@@ -7,6 +7,10 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -14,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import skep.base.Failures;
 import skep.client.ExecChannel;
 import skep.client.ExecChannel.Packet;
@@ -25,6 +31,7 @@ import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.engine.ContainerAccess;
 import skep.engine.Engine.EngineException;
+import skep.engine.TaskContainer;
 import skep.engine.TaskStreams;
 import skep.engine.TaskStreams.ExecEvent;
 import skep.engine.TaskStreams.ExecProcess;
@@ -35,12 +42,15 @@ import skep.transfer.TransferHandler;
 ///
 /// @param access empty for an engine that only simulates containers
 /// @param spool directory for archives on their way into a container
+/// @param containerOf finds the container of one of this swarm's tasks
 public record TaskPipes(
     TaskStreams streams,
     Optional<ContainerAccess> access,
     ContainerAccess.NamespaceDialer namespaces,
-    Path spool) {
+    Path spool,
+    Function<String, CompletableFuture<Optional<TaskContainer>>> containerOf) {
   private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int CONNECT_MILLIS = 5_000;
   private static final int BUFFER_BYTES = 256 << 10;
 
   /// The spool shares a disk with the node's state.
@@ -137,16 +147,52 @@ public record TaskPipes(
   }
 
   private void connect(String taskId, TransferRequest request, TransferStream stream)
-      throws IOException {
-    var containers = containers();
+      throws IOException, InterruptedException {
     var port = request.param(TaskTransfers.PORT);
     if (port.isEmpty()) {
+      var _ = containers();
       stream.writeText("");
       return;
     }
-    try (var socket = containers.connect(taskId, Integer.parseInt(port), namespaces)) {
+    int number = Integer.parseInt(port);
+    var published =
+        request.param(TaskTransfers.FROM_NODE).isEmpty()
+            ? Optional.<InetSocketAddress>empty()
+            : published(taskId, number);
+    try (var socket =
+        published.isPresent()
+            ? dial(published.get(), number)
+            : containers().connect(taskId, number, namespaces)) {
       stream.writeText("");
       SocketBridge.join(socket, stream);
+    }
+  }
+
+  /// Where this node reaches a published port of a running task; empty if it is not published.
+  private Optional<InetSocketAddress> published(String taskId, int port)
+      throws IOException, InterruptedException {
+    var container =
+        ContainerCalls.await(containerOf.apply(taskId))
+            .filter(found -> found.phase() == TaskContainer.Phase.RUNNING)
+            .orElseThrow(() -> new IOException("the task's container is not running"));
+    return container.ports().stream()
+        .filter(given -> given.targetPort() == port && given.protocol().equals("tcp"))
+        .findFirst()
+        .map(
+            given ->
+                container.address().isEmpty()
+                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), given.publishedPort())
+                    : new InetSocketAddress(InetAddress.ofLiteral(container.address()), port));
+  }
+
+  private static Socket dial(InetSocketAddress address, int port) throws IOException {
+    var socket = new Socket(Proxy.NO_PROXY);
+    try {
+      socket.connect(address, CONNECT_MILLIS);
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw new IOException("nothing accepts connections on port " + port + " of the task", e);
     }
   }
 

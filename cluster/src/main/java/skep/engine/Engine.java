@@ -26,6 +26,12 @@ public interface Engine {
   /// All containers of this swarm on this engine, in any state.
   CompletableFuture<List<TaskContainer>> containers();
 
+  /// The one of [#containers] that belongs to a task.
+  default CompletableFuture<Optional<TaskContainer>> containerOf(String taskId) {
+    return containers()
+        .thenApply(all -> all.stream().filter(each -> each.taskId().equals(taskId)).findFirst());
+  }
+
   /// Pulls the task's image if it is absent or named by a tag without a digest, unless its pull
   /// policy says otherwise. If a tag cannot be pulled, the node's cached image is used, and {@link
   /// TaskContainer#image} says so. Fails with the registry's own message.

@@ -1,8 +1,13 @@
 package skep.orchestrator;
 
 import java.util.Optional;
+import java.util.function.Function;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.DeployHold.Awaited;
 import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
+import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Plan.PlanBuilder;
@@ -13,13 +18,14 @@ import skep.store.TaskReason;
 /// Holds back the first tasks of services until the services that they depend on are ready. A
 /// service that was released stays so while any task of its stack runs: a dead database must not
 /// keep the web server from being replaced. After the whole stack stood still, it waits again.
+/// [DeployHolds] orders the updates of services of `skep up`.
 public final class Dependencies implements Reconciler {
 
   @Override
   public Plan reconcile(Inputs inputs) {
     var plan = new PlanBuilder();
     for (var service : inputs.dirtyServices()) {
-      if (!service.spec().dependsOn().isEmpty()) {
+      if (ComposeOrder.hasDependencies(service.spec())) {
         release(inputs, service, plan);
       }
     }
@@ -28,38 +34,82 @@ public final class Dependencies implements Reconciler {
 
   private static void release(Inputs inputs, Service service, PlanBuilder plan) {
     var state = inputs.state();
-    var unmet = unmet(state, service);
-    boolean isReleased = unmet.isEmpty() || (service.isReleased() && runs(state, service.stack()));
-    if (isReleased != service.isReleased()) {
+    boolean isAboutToStart = ComposeLabels.isMarked(service.labels()) && !hasRun(state, service);
+    if (service.isReleased() && (isAboutToStart || runs(state, service.stack()))) {
+      return;
+    }
+    var unmet = unmet(inputs, service);
+    if (unmet.isEmpty() != service.isReleased()) {
       plan.put(
-          service.name()
-              + (isReleased
-                  ? " -> released"
-                  : " -> held   " + unmet.map(TaskReason::text).orElse("")),
-          service.withIsReleased(isReleased).withUpdatedAt(inputs.now()));
+          service.name() + unmet.map(why -> " -> held   " + why.text()).orElse(" -> released"),
+          service.withIsReleased(unmet.isEmpty()).withUpdatedAt(inputs.now()));
     }
   }
 
-  /// What the new tasks of a service wait for, `waits for shop_db to be healthy`; empty: nothing.
-  public static Optional<TaskReason> awaited(ClusterState state, Service service) {
-    return service.isReleased() ? Optional.empty() : unmet(state, service);
+  /// What each new task of a service waits for, `waits for shop_db to be healthy`;
+  /// [TaskReason#NONE] if it may start.
+  public static Function<Task, TaskReason> awaited(Inputs inputs, Service service) {
+    var start =
+        service.isReleased() ? TaskReason.NONE : unmet(inputs, service).orElse(TaskReason.NONE);
+    return task ->
+        service
+            .hold()
+            .filter(hold -> !hold.allows(task))
+            .map(hold -> reason(hold.awaited().map(Awaited::service).orElse(""), hold.message()))
+            .orElse(start);
   }
 
-  private static Optional<TaskReason> unmet(ClusterState state, Service service) {
-    for (var dependency : service.spec().dependsOn().entrySet()) {
+  /// Nothing waits for a service that was removed, or for a job's schedule.
+  public static Optional<Service> find(ClusterState state, String name) {
+    return Optional.ofNullable(state.serviceIds().get(name))
+        .flatMap(state::service)
+        .filter(other -> other.schedule().isEmpty());
+  }
+
+  /// Whether any of the service's tasks was let go.
+  public static boolean hasRun(ClusterState state, Service service) {
+    return state.tasksOfService(service.id()).values().stream()
+        .anyMatch(task -> task.state() != TaskState.NEW);
+  }
+
+  private static Optional<TaskReason> unmet(Inputs inputs, Service service) {
+    var state = inputs.state();
+    if (!ComposeOrder.hasDependencies(service.spec())) {
+      return Optional.empty();
+    }
+    boolean isCompose = ComposeLabels.isMarked(service.labels());
+    if (isCompose && service.servingSpec().isEmpty() && !hasRun(state, service)) {
+      return DeployHolds.awaited(state, service, inputs.now())
+          .map(first -> reason(first.service(), first.message()));
+    }
+    for (var dependency : ComposeOrder.of(service.spec()).dependencies().entrySet()) {
       var name = dependency.getKey();
-      var condition = dependency.getValue();
-      var other = Optional.ofNullable(state.serviceIds().get(name)).flatMap(state::service);
-      // Nothing waits for a service that was removed, or for a job's schedule.
-      if (other.isPresent()
-          && other.get().schedule().isEmpty()
-          && !isMet(state, other.get(), condition)) {
-        return Optional.of(
-            TaskReason.of(
-                CauseKind.DEPENDENCY, "waits for %s to %s".formatted(name, verb(condition)), name));
+      var condition = dependency.getValue().condition();
+      if (find(state, name)
+          .filter(
+              other ->
+                  isCompose ? isComing(inputs, other, condition) : !isMet(state, other, condition))
+          .isPresent()) {
+        return Optional.of(reason(name, text(name, condition)));
       }
     }
     return Optional.empty();
+  }
+
+  /// Compose restarts a container whatever its dependencies do. So a service of `skep up` that has
+  /// run waits only for those that are starting without trouble, as after a reboot.
+  private static boolean isComing(Inputs inputs, Service other, DependencyCondition condition) {
+    return condition != DependencyCondition.SERVICE_COMPLETED_SUCCESSFULLY
+        && (other.hold().isEmpty() || other.servingSpec().isPresent())
+        && Readiness.of(inputs.state(), other, condition, false, inputs.now()) == Readiness.PENDING;
+  }
+
+  private static TaskReason reason(String service, String text) {
+    return TaskReason.of(CauseKind.DEPENDENCY, text, service);
+  }
+
+  static String text(String service, DependencyCondition condition) {
+    return "waits for %s to %s".formatted(service, verb(condition));
   }
 
   private static String verb(DependencyCondition condition) {
@@ -70,7 +120,7 @@ public final class Dependencies implements Reconciler {
     };
   }
 
-  /// A task with a health check is RUNNING only once it is healthy.
+  /// For `stack deploy`. A task with a health check is RUNNING only once it is healthy.
   private static boolean isMet(ClusterState state, Service other, DependencyCondition condition) {
     var tasks = state.tasksOfService(other.id()).values();
     long running = tasks.stream().filter(task -> NodeFitness.isRunning(state, task)).count();

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import skep.model.Cluster;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -92,7 +94,12 @@ public record Dirty(
           after.tasksOfNode(node.id()).values().forEach(task -> services.add(task.serviceId()));
         }
         case Service service -> services.add(service.id());
-        case Task task -> addTask(before.task(task.id()), after.task(task.id()), services, nodes);
+        case Task task -> {
+          addTask(before.task(task.id()), after.task(task.id()), services, nodes);
+          if (isAwaitedStep(before, after, task)) {
+            services.add(task.serviceId());
+          }
+        }
         case Network network when before.object(Network.KIND, network.id()).isEmpty() ->
             nodes.addAll(after.nodes().keySet());
         case null, default -> {}
@@ -130,7 +137,7 @@ public record Dirty(
     }
     if (!stacks.isEmpty()) {
       after.services().values().stream()
-          .filter(service -> !service.spec().dependsOn().isEmpty())
+          .filter(service -> ComposeOrder.hasDependencies(service.spec()))
           .filter(service -> stacks.contains(service.stack()))
           .forEach(service -> services.add(service.id()));
     }
@@ -145,6 +152,23 @@ public record Dirty(
     after.ifPresent(task -> services.add(task.serviceId()));
     boolean isOver = after.isEmpty() || !after.get().isLive();
     before.filter(Task::isLive).filter(live -> isOver).flatMap(Task::nodeId).ifPresent(nodes::add);
+  }
+
+  /// Whether dependents may react to a task that is not healthy yet: it has started, or its cause
+  /// has changed.
+  private static boolean isAwaitedStep(ClusterState before, ClusterState after, Task task) {
+    return task.state() == TaskState.STARTING
+        && after
+            .service(task.serviceId())
+            .filter(own -> ComposeLabels.isMarked(own.labels()))
+            .isPresent()
+        && before
+            .task(task.id())
+            .filter(
+                old ->
+                    old.state() == task.state()
+                        && old.status().cause().equals(task.status().cause()))
+            .isEmpty();
   }
 
   /// Whether no reconciler reacts to this change.

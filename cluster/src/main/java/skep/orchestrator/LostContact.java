@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeTexts;
+import skep.model.ComposeOrder;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
@@ -35,7 +36,9 @@ public final class LostContact implements Reconciler {
   /// update, as a task of a global job would hold up the job.
   static boolean keeps(ClusterState state, Task task, Node node) {
     var service =
-        state.service(task.serviceId()).filter(known -> !known.isOutdated(task, state::node));
+        state
+            .service(task.serviceId())
+            .filter(known -> known.hold().isPresent() || !known.isOutdated(task, state::node));
     if (service.isEmpty()
         || (task.state() != TaskState.RUNNING && !StartTimeout.protects(service.get(), task))
         || StatusTexts.hasNodeLeft(node.status().message())) {
@@ -69,7 +72,8 @@ public final class LostContact implements Reconciler {
 
   /// The task with the status that its agent reports. A kept task that ended while its node was
   /// away counts as shut down, like one that was not kept: a reboot must not use up its restart
-  /// attempts, or pass for a successful end. The result of a job stands.
+  /// attempts, or pass for a successful end. The result of a job stands, and so does the success of
+  /// a one-shot.
   public static Task reported(ClusterState state, Task task, TaskStatus status) {
     boolean endedWithNode =
         status.state().isTerminal()
@@ -78,6 +82,10 @@ public final class LostContact implements Reconciler {
             && state
                 .service(task.serviceId())
                 .filter(service -> !service.spec().mode().isJob())
+                .filter(
+                    service ->
+                        status.state() != TaskState.COMPLETE
+                            || !ComposeOrder.of(service.spec()).isOneShot())
                 .isPresent();
     return endedWithNode
         ? task.withDesiredState(TaskState.SHUTDOWN)

@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import skep.base.Backoff;
+import skep.model.ComposeOrder;
+import skep.model.ComposeOrder.Role;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -24,10 +27,14 @@ final class Restarts {
 
   private Restarts() {}
 
-  /// Whether the policy of `ended` allows a new task in its slot.
+  /// Whether the policy of `ended` allows a new task in its slot. A one-shot that runs once is
+  /// replaced only if it did not get to its end.
   ///
   /// @param inSlot all tasks of the slot, including `ended`
-  static boolean allows(Task ended, List<Task> inSlot, Instant now) {
+  static boolean allows(Service service, Task ended, List<Task> inSlot, Instant now) {
+    if (endedByItself(ended) && ComposeOrder.of(service.spec()).role() == Role.ONCE) {
+      return false;
+    }
     var policy = ended.spec().restartPolicy();
     boolean allowed =
         switch (policy.condition()) {

@@ -26,7 +26,8 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   /// @param slots in the order of the update, all needed and none free
   void keep(List<Slot> slots) {
     var keeper = new SlotKeeper(inputs, service, plan);
-    if (service.updateStatus().filter(UpdateStatus::isPaused).isPresent()) {
+    if (service.hold().isPresent()
+        || service.updateStatus().filter(UpdateStatus::isPaused).isPresent()) {
       slots.forEach(keeper::keep);
       return;
     }

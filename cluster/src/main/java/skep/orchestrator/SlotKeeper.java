@@ -9,13 +9,12 @@ import skep.data.volumes.UpdateRoom;
 import skep.data.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.Service;
-import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.orchestrator.DeployHolds.Blueprint;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
-import skep.routing.AuthServices;
 
 /// Keeps the slots of one service filled: replaces tasks that ended, moves tasks that lost their
 /// node, and starts tasks whose delay is over. A replacement stays at desired state READY until its
@@ -29,7 +28,7 @@ final class SlotKeeper {
   private final Service service;
   private final PlanBuilder plan;
   private OptionalInt eligibleNodes = OptionalInt.empty();
-  private Optional<EndpointSpec> endpoint = Optional.empty();
+  private Optional<Blueprint> blueprint = Optional.empty();
 
   SlotKeeper(Inputs inputs, Service service, PlanBuilder plan) {
     this.inputs = inputs;
@@ -129,7 +128,7 @@ final class SlotKeeper {
     }
     var end = ended.status().err().isEmpty() ? ended.state().wire() : ended.status().err();
     stop(ended, end);
-    if (!Restarts.allows(ended, slot.tasks(), inputs.now())) {
+    if (!Restarts.allows(service, ended, slot.tasks(), inputs.now())) {
       return ended.withDesiredState(TaskState.SHUTDOWN);
     }
     return succeed(slot, ended);
@@ -144,7 +143,7 @@ final class SlotKeeper {
     boolean isOpen =
         slot.nodeId().isEmpty()
             || slot.nodeId().flatMap(inputs.state()::node).filter(NodeFitness::isOpen).isPresent();
-    return isOpen && !isCounted && Restarts.allows(task, slot.tasks(), inputs.now());
+    return isOpen && !isCounted && Restarts.allows(service, task, slot.tasks(), inputs.now());
   }
 
   private Task succeed(Slot slot, Task before) {
@@ -180,7 +179,7 @@ final class SlotKeeper {
     stop(task, cause);
     // A move of its volumes gives a service back as it found it, whatever the restart policy.
     boolean isAllowed =
-        Restarts.allows(task, slot.tasks(), inputs.now())
+        Restarts.allows(service, task, slot.tasks(), inputs.now())
             || (!service.spec().mode().isJob()
                 && new CopyFacts(inputs.state()).hold(task).isPresent());
     if (slot.nodeId().isPresent() || !isAllowed) {
@@ -209,11 +208,11 @@ final class SlotKeeper {
   private record Start(Optional<Instant> notBefore, int failures) {}
 
   /// Computed once, because it reads the labels of all services.
-  private EndpointSpec endpoint() {
-    if (endpoint.isEmpty()) {
-      endpoint = Optional.of(AuthServices.taskEndpoint(inputs.state(), service));
+  private Blueprint blueprint() {
+    if (blueprint.isEmpty()) {
+      blueprint = Optional.of(DeployHolds.blueprint(inputs.state(), service));
     }
-    return endpoint.get();
+    return blueprint.get();
   }
 
   private Task create(Slot slot, Start start, String cause) {
@@ -228,9 +227,9 @@ final class SlotKeeper {
             service.spec().name(),
             slot.number(),
             slot.nodeId(),
-            service.taskSpec(),
-            endpoint(),
-            service.specVersion(),
+            blueprint().spec(),
+            blueprint().endpoint(),
+            blueprint().version(),
             TaskStatus.of(now, TaskState.NEW, "created"),
             TaskState.READY,
             start.notBefore().filter(now::isBefore),

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
@@ -45,7 +46,7 @@ final class UpdateProgress {
 
   private Service next(Service service, List<Slot> slots) {
     var status = service.updateStatus();
-    if (status.filter(UpdateStatus::isPaused).isPresent()) {
+    if (service.hold().isPresent() || status.filter(UpdateStatus::isPaused).isPresent()) {
       return service;
     }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
@@ -60,7 +61,10 @@ final class UpdateProgress {
       return service.withUpdateStatus(Optional.of(active.withSlots(placed(service, slots))));
     }
     var failed = slots.stream().flatMap(slot -> failure(service, slot).stream()).toList();
-    if (!failed.isEmpty() && isTooMany(failed.size(), active, service.updateRules())) {
+    // A one-shot that was rolled back by itself would pass for the version that others await.
+    if (!failed.isEmpty()
+        && !ComposeOrder.of(service.spec()).isOneShot()
+        && isTooMany(failed.size(), active, service.updateRules())) {
       return failed(service, active, failed.getFirst(), slots);
     }
     boolean isDone = outdated == 0 && areSettled(service, active, slots);

@@ -12,6 +12,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.Capacity;
 import skep.orchestrator.Dependencies;
+import skep.orchestrator.DeployHolds;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.FileVersionReaper;
 import skep.orchestrator.GlobalReconciler;
@@ -47,6 +48,7 @@ public final class Pass {
           new VolumeReconciler(),
           new MoveReconciler(Scheduler::refusal),
           new SlotNodesReconciler(),
+          new DeployHolds(),
           new ReplicatedReconciler(Scheduler::fitsInPlaceOf),
           new GlobalReconciler(Scheduler::fitsInPlaceOf),
           new JobReconciler(),

@@ -87,9 +87,11 @@ public final class Revisions {
         ownSpecs(service), stored(state, service.id()).stream().map(ServiceRevision::spec));
   }
 
-  /// The spec and the previous spec, which no limit on revisions removes.
+  /// The spec, the previous spec and the one that serves during a hold, which no limit on revisions
+  /// removes.
   public static Stream<ServiceSpec> ownSpecs(Service service) {
-    return Stream.concat(Stream.of(service.spec()), service.previousSpec().stream());
+    return Stream.of(Optional.of(service.spec()), service.previousSpec(), service.servingSpec())
+        .flatMap(Optional::stream);
   }
 
   /// What differs, for people.

@@ -110,7 +110,7 @@ public final class IngressRouter {
     var shared = new TreeMap<String, String>();
     for (var service : state.services().values()) {
       if (!service.name().equals(name)) {
-        shared.putAll(RouteLabels.shared(service.labels()));
+        shared.putAll(RouteLabels.shared(service.reachedSpec().labels()));
       }
     }
     state.all(Middleware.KIND).values().forEach(each -> shared.putAll(each.asLabels()));
@@ -123,7 +123,7 @@ public final class IngressRouter {
   public static List<HttpRoute> wantedRoutes(ClusterState state) {
     var asking = new ArrayList<Service>();
     for (var service : state.services().values()) {
-      if (RouteLabels.areIn(service.labels())) {
+      if (RouteLabels.areIn(service.reachedSpec().labels())) {
         asking.add(service);
       }
     }
@@ -131,7 +131,7 @@ public final class IngressRouter {
     asking.sort(Comparator.comparing(Service::createdAt).thenComparing(Service::id));
     var routes = new TreeMap<Match, HttpRoute>();
     for (var service : asking) {
-      for (var spec : RouteLabels.read(service.labels(), shared).routes()) {
+      for (var spec : RouteLabels.read(service.reachedSpec().labels(), shared).routes()) {
         var older = routes.get(spec.match());
         if (older == null || outranks(spec, older.spec())) {
           routes.put(spec.match(), httpRoute(state, service, spec));

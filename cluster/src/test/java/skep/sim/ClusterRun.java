@@ -63,6 +63,7 @@ final class ClusterRun {
   private final Workload workload;
   private final SimStack stack;
   private final SimMoves moves;
+  private final Optional<SimOrder> order;
   private final Map<String, Optional<Long>> acknowledged = new TreeMap<>();
   private final TreeSet<String> removed = new TreeSet<>();
 
@@ -84,7 +85,11 @@ final class ClusterRun {
     /// The same with {@link SimMoves}.
     MOVES,
     /// The stack alone, with scratch volumes.
-    STACK_WITHOUT_HOMES
+    STACK_WITHOUT_HOMES,
+    /// A {@link SimOrder} alone.
+    ORDERED,
+    /// The same without the labels of `skep up`.
+    UNORDERED
   }
 
   ClusterRun(long seed, Workload workload) {
@@ -101,11 +106,23 @@ final class ClusterRun {
             (id, request) -> ask(id, request, () -> {}, 0),
             workload != Workload.STACK_WITHOUT_HOMES);
     moves = new SimMoves(world, cluster, stack, (id, request) -> ask(id, request, () -> {}, 0));
+    order =
+        workload == Workload.ORDERED || workload == Workload.UNORDERED
+            ? Optional.of(
+                new SimOrder(
+                    world,
+                    cluster,
+                    (id, request) -> ask(id, request, () -> {}, 0),
+                    workload == Workload.ORDERED))
+            : Optional.empty();
     cluster.onContainerStart(this::startsOnce);
   }
 
   /// A digest of all that happened: equal for equal seeds.
   String run() {
+    if (order.isPresent()) {
+      return runOrdered(order.get());
+    }
     world.schedule(Duration.ofSeconds(1), this::operate);
     var nemesis = new ClusterNemesis(world, cluster);
     if (workload != Workload.STATELESS) {
@@ -133,6 +150,27 @@ final class ClusterRun {
     return world.eventCount() + " events, revision " + cluster.committed().revision();
   }
 
+  /// After the faults the version that was released last runs, and then the next one.
+  private String runOrdered(SimOrder project) {
+    var nemesis = new ClusterNemesis(world, cluster);
+    project.start();
+    world.runFor(FAULTS);
+    project.stop();
+    nemesis.stop();
+    heal();
+    world.runFor(Duration.ofMinutes(1));
+    awaitNothing(() -> project.whatIsMissing(false));
+    project.deploy();
+    awaitNothing(() -> project.whatIsMissing(true));
+    return project.seen().toString();
+  }
+
+  private void awaitNothing(Supplier<Optional<String>> missing) {
+    if (!world.runUntil(() -> world.eventCount() % 64 == 0 && missing.get().isEmpty(), CONVERGE)) {
+      throw new AssertionError("no convergence: " + missing.get().orElse(""));
+    }
+  }
+
   /// See {@link SimMoves#seen}.
   Set<String> movesSeen() {
     return moves.seen();
@@ -156,6 +194,9 @@ final class ClusterRun {
       }
       if (moves != null) {
         moves.committed(before, log.get(checked));
+      }
+      if (order != null) {
+        order.ifPresent(project -> project.committed(before, after, log.get(checked)));
       }
       checked++;
     }
@@ -395,10 +436,7 @@ final class ClusterRun {
   private void stackRunsAgain() {
     stack.deploy();
     world.runFor(Duration.ofSeconds(15));
-    Supplier<Optional<String>> missing = () -> moves.whatIsMissing().or(stack::whatIsMissing);
-    if (!world.runUntil(() -> world.eventCount() % 64 == 0 && missing.get().isEmpty(), CONVERGE)) {
-      throw new AssertionError("no convergence: " + missing.get().orElse(""));
-    }
+    awaitNothing(() -> moves.whatIsMissing().or(stack::whatIsMissing));
     stack.remove();
   }
 

@@ -64,6 +64,21 @@ class ClusterSimulationTest {
         .allMatch(text -> text.contains("starts on empty or older data"));
   }
 
+  @Test
+  void no_release_starts_before_its_one_shots_have_completed() {
+    runSeeds(8, _ -> Workload.ORDERED);
+    assertThat(new ClusterRun(1, Workload.ORDERED).run()).contains("old task during a hold");
+    var failures = new ArrayList<String>();
+    run(1, Workload.UNORDERED, failures);
+    assertThat(failures).singleElement().asString().contains("has completed");
+  }
+
+  @Test
+  @Tag("slow")
+  void more_seeds_of_ordered_deploys_keep_the_order() {
+    runSeeds(300, _ -> Workload.ORDERED);
+  }
+
   private static void runSeeds(long count, LongFunction<Workload> workload) {
     var seeds =
         System.getProperty("skep.seed") == null

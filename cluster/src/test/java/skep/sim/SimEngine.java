@@ -30,7 +30,8 @@ import skep.model.Task;
 import skep.overlay.plan.BridgeNetwork;
 
 /// One simulated host's containers. They outlive the daemon, not the host. Images named `missing`
-/// cannot be pulled, those named `crash` exit with 1 after a second, all others run until stopped.
+/// cannot be pulled, those named `crash` exit with 1 after a second, `done` with 0 after some
+/// seconds, all others run until stopped.
 final class SimEngine implements Engine {
   /// The volumes on the host's disk. A direct change causes no event.
   final TreeMap<String, VolumeCopy> disk = new TreeMap<>();
@@ -226,6 +227,8 @@ final class SimEngine implements Engine {
             changed(container);
             if (containerId.endsWith("crash")) {
               world.schedule(Duration.ofSeconds(1), () -> end(containerId, 1));
+            } else if (containerId.endsWith("done")) {
+              world.schedule(Duration.ofSeconds(random.nextInt(15)), () -> end(containerId, 0));
             }
           }
         });

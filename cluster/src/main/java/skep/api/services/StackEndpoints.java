@@ -32,7 +32,8 @@ public final class StackEndpoints {
             List.copyOf(given.secrets().values()),
             List.copyOf(given.configs().values()),
             List.copyOf(given.services().values()),
-            call.flag("prune"));
+            call.flag("prune"),
+            List.of(call.request().query().getOrDefault("spare", "").split(",", -1)));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

@@ -192,6 +192,15 @@ public final class DockerEngine implements Engine, AutoCloseable {
         });
   }
 
+  @Override
+  public CompletableFuture<Optional<TaskContainer>> containerOf(String taskId) {
+    return async(
+        () ->
+            ids(Map.of(Labels.SWARM_ID, clusterId, Labels.TASK_ID, taskId)).stream()
+                .findFirst()
+                .flatMap(this::inspectIfPresent));
+  }
+
   private Optional<TaskContainer> inspectIfPresent(String containerId) {
     return DockerErrors.ifFound(
         () -> exits.explained(health.container(client.inspectContainerCmd(containerId).exec())));

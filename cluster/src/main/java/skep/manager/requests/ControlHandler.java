@@ -18,6 +18,7 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.MetricsAddress;
@@ -388,21 +389,27 @@ public final class ControlHandler {
     allManagersKnow(service.withSpec(given).feature());
     fits(service.withSpec(given));
     checkData(service.withSpec(given));
+    var before = draft.state();
     changeService(
         update.isRollback() ? service : ScheduleRules.requested(service, given),
         given,
         update.isRollback());
+    if (!isInDeployment && ComposeLabels.isMarked(service.labels())) {
+      new DeployOrder(before, draft, this).updated(service.stack());
+    }
     return service.id();
   }
 
-  private void changeService(Service service, ServiceSpec given, boolean isRollback) {
+  void changeService(Service service, ServiceSpec given, boolean isRollback) {
     boolean isTemplateChanged =
         !given.taskTemplate().isEquivalent(service.spec().taskTemplate())
             || !service.withSpec(given).taskEndpoint().equals(service.taskEndpoint());
     var changed =
         begun(service, isRollback)
-            .withPreviousSpec(Optional.of(rollbackTarget(service, given)))
+            .withPreviousSpec(
+                service.servingSpec().or(() -> Optional.of(rollbackTarget(service, given))))
             .withSpec(given)
+            .withHold(service.hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
     draft.put(isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed);
     new ImageRules(draft, now).deployed(given);

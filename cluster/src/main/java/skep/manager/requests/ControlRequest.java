@@ -115,14 +115,26 @@ public sealed interface ControlRequest {
   /// skep.client.StackDocument.StackChanges} as JSON.
   ///
   /// @param prunes whether to remove the stack's other objects
+  /// @param spared names of services that are not removed then, nor is what they use
   record DeployStack(
       String stack,
       List<NetworkSpec> networks,
       List<FileSpec> secrets,
       List<FileSpec> configs,
       List<ServiceSpec> services,
-      boolean prunes)
-      implements ControlRequest {}
+      boolean prunes,
+      List<String> spared)
+      implements ControlRequest {
+    public DeployStack(
+        String stack,
+        List<NetworkSpec> networks,
+        List<FileSpec> secrets,
+        List<FileSpec> configs,
+        List<ServiceSpec> services,
+        boolean prunes) {
+      this(stack, networks, secrets, configs, services, prunes, List.of());
+    }
+  }
 
   /// Stores a volume's settings. An Engine creates the volume with its first task.
   ///

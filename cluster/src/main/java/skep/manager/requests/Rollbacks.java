@@ -56,12 +56,16 @@ public final class Rollbacks {
                 Revisions.difference(before, service.spec(), stored)));
       }
     }
+    int unchanged = history.members().size() - changes.size();
+    if (request.isStack()) {
+      changes.addAll(new DeployOrder(before, draft, handler).rolledBack(request.name()));
+    }
     var after = draft.state();
     VolumeGuards.checkServices(
         before,
         after,
         changes.stream().flatMap(each -> after.service(each.id()).stream()).toList());
-    var result = new StackChanges(changes, history.members().size() - changes.size(), warnings);
+    var result = new StackChanges(changes, unchanged, warnings);
     StackDeployment.requireOneEntry(draft, result);
     return result;
   }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import skep.model.ComposeOrder;
 import skep.model.Constraint;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
@@ -84,6 +85,7 @@ final class ServiceSpecCheck {
     }
     SocketAccess.problem(spec.labels())
         .or(() -> StartTimeout.problem(spec.labels()))
+        .or(() -> ComposeOrder.problem(spec))
         .ifPresent(
             problem -> {
               throw invalid(problem);

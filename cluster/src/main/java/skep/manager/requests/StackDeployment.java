@@ -16,6 +16,7 @@ import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.ControlRequest.DeployStack;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.ComposeLabels;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -63,9 +64,13 @@ final class StackDeployment {
     missing();
     refuse();
     // A renamed service needs the ports and routes that it had under its old name.
-    prune(Service.KIND, wanted.services().stream().map(ServiceSpec::name).toList());
+    var names = wanted.services().stream().map(ServiceSpec::name).toList();
+    prune(Service.KIND, names);
     wanted.services().forEach(this::service);
     refuse();
+    new DeployOrder(before, draft, handler)
+        .deployed(wanted.stack(), names)
+        .forEach(this::restarted);
     draft.state().all(Network.KIND).values().stream()
         .filter(network -> !servicesIn(network.name()).isEmpty())
         .forEach(network -> checkAddresses(before, network));
@@ -274,8 +279,11 @@ final class StackDeployment {
     }
     var old = known.get();
     var template = spec.taskTemplate();
+    // `skep up` restarts services by a higher count, in order with the rest of the deployment.
+    long restarts = ComposeLabels.isMarked(spec.labels()) ? template.forceUpdate() : 0;
     var next =
-        spec.withTaskTemplate(template.withForceUpdate(old.spec().taskTemplate().forceUpdate()));
+        spec.withTaskTemplate(
+            template.withForceUpdate(Math.max(restarts, old.spec().taskTemplate().forceUpdate())));
     List<String> details;
     try {
       details = SpecDifference.of(old.spec(), handler.replacing(old, next), this::networkName);
@@ -295,6 +303,20 @@ final class StackDeployment {
     }
   }
 
+  /// Adds the restart to the service's other changes, if it has any.
+  private void restarted(StackChange restart) {
+    var details = new ArrayList<String>();
+    changes.stream()
+        .filter(other -> other.id().equals(restart.id()))
+        .forEach(other -> details.addAll(other.details()));
+    details.addAll(restart.details());
+    if (!changes.removeIf(other -> other.id().equals(restart.id()))) {
+      unchanged--;
+    }
+    changes.add(
+        new StackChange(restart.action(), restart.kind(), restart.id(), restart.name(), details));
+  }
+
   private String networkName(String target) {
     return draft.state().object(Network.KIND, target).map(Network::name).orElse(target);
   }
@@ -306,8 +328,20 @@ final class StackDeployment {
       return;
     }
     var kept = new TreeSet<>(names);
+    var spared = new TreeSet<String>();
+    for (var name : wanted.spared()) {
+      present(Service.KIND, name)
+          .ifPresent(
+              service -> {
+                spared.add(service.id());
+                spared.addAll(service.uses());
+              });
+    }
     for (var object : List.copyOf(draft.state().all(kind).values())) {
-      if (!isOwn(object) || isLeaving(object) || kept.contains(object.name())) {
+      if (!isOwn(object)
+          || isLeaving(object)
+          || kept.contains(object.name())
+          || spared.contains(object.id())) {
         continue;
       }
       try {

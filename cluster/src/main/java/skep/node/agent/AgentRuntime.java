@@ -140,7 +140,8 @@ public final class AgentRuntime implements AutoCloseable {
             means.engine().streams(),
             means.engine().access(),
             (file, dial) -> new NetworkNamespace(file).call(dial),
-            stateDirectory.resolve("spool"))
+            stateDirectory.resolve("spool"),
+            means.engine()::containerOf)
         .register(transfers::register);
     this.images =
         means

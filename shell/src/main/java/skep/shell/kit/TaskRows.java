@@ -11,10 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.model.ComposeLabels;
 import skep.model.Node;
 import skep.model.PortConfig;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.shell.format.HumanTime;
@@ -23,6 +26,7 @@ import skep.shell.kit.Command.Option;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
+import skep.view.SafeText;
 
 /// The rows of `service ps` and `node ps`. Unlike Docker's, ERROR is never cut.
 public final class TaskRows {
@@ -89,6 +93,27 @@ public final class TaskRows {
     boolean cuts = !arguments.isOn("--no-trunc") && !arguments.text("--format").equals("wide");
     var clock = OutputFlags.isIso(arguments) ? Instant.MIN : context.pacer().now();
     OutputFlags.list(context, arguments, listing(tasks, names, clock, cuts));
+    if (resolves && tasks.stream().anyMatch(task -> !task.stack().isEmpty())) {
+      warnOfHolds(context, tasks);
+    }
+  }
+
+  /// The tasks of a held update are old ones that run, and show nothing of it.
+  private static void warnOfHolds(CommandContext context, List<Task> tasks) {
+    var ids = tasks.stream().map(Task::serviceId).collect(Collectors.toSet());
+    try {
+      for (var service :
+          context.list(Service.class, ApiPath.of("services").filter("label", ComposeLabels.MARK))) {
+        service
+            .hold()
+            .filter(hold -> hold.serving().isPresent() && ids.contains(service.id()))
+            .ifPresent(
+                hold ->
+                    context.warn(SafeText.line(service.name() + ": the update " + hold.message())));
+      }
+    } catch (ApiException _) {
+      // A worker may know only its own tasks.
+    }
   }
 
   /// A worker does not know the other nodes: their ids have to do.

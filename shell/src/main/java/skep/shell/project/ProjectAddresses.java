@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import skep.client.RouteInfo;
 import skep.model.PortConfig;
+import skep.shell.project.AnswerWait.Expectation;
 
 /// Decides which addresses of a project are shown, and which of them is the application's URL.
 final class ProjectAddresses {
@@ -41,23 +42,29 @@ final class ProjectAddresses {
         route.route().contains("*") ? 0 : rank);
   }
 
+  /// What the port's number suggests.
+  ///
   /// @param host the address of a node that has the port
   static ProjectAddress of(String service, PortConfig port, String host) {
+    return of(service, port, host, rank(port) == 0 ? "" : isHttps(port) ? "https" : "http");
+  }
+
+  /// @param scheme empty: the port is no web server's
+  static ProjectAddress of(String service, PortConfig port, String host, String scheme) {
+    boolean isDefault = port.publishedPort() == (scheme.equals("https") ? 443 : 80);
     var name =
         port.hostIps().isEmpty()
             ? host.contains(":") ? "[" + host + "]" : host
             : port.hosts().getFirst();
     var address =
-        rank(port) == 0
+        scheme.isEmpty()
             ? "%s:%d/%s".formatted(name, port.publishedPort(), port.protocol())
-            : (isHttps(port) ? "https://" : "http://")
-                + name
-                + (isDefault(port) ? "" : ":" + port.publishedPort());
+            : scheme + "://" + name + (isDefault ? "" : ":" + port.publishedPort());
     boolean isLoopback = name.startsWith("127.") || name.equals("[::1]");
     return isLoopback && !port.hostIps().isEmpty()
         ? new ProjectAddress(
             service, address + " on the nodes only" + forwardHint(service, port), 0)
-        : new ProjectAddress(service, address, rank(port));
+        : new ProjectAddress(service, address, scheme.isEmpty() ? 0 : rank(port));
   }
 
   private static String forwardHint(String service, PortConfig port) {
@@ -78,7 +85,17 @@ final class ProjectAddresses {
         + (isDefault(port) ? 20 : 0);
   }
 
-  private static boolean isHttps(PortConfig port) {
+  static Expectation expectation(PortConfig port) {
+    int target = port.targetPort();
+    if (target == 80 || target == 443) {
+      return Expectation.STANDARD;
+    }
+    return WEB_PORTS.contains(target) || isHttps(port) || isDefault(port)
+        ? Expectation.LIKELY
+        : Expectation.UNKNOWN;
+  }
+
+  static boolean isHttps(PortConfig port) {
     return HTTPS_PORTS.contains(port.targetPort());
   }
 

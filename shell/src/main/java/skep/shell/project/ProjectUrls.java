@@ -21,6 +21,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.project.CheckedAddresses.Published;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.StackDeploy;
@@ -34,8 +35,10 @@ final class ProjectUrls {
 
   private ProjectUrls() {}
 
-  /// @throws UserError when a route does not serve its clients
-  static Exit print(CommandContext context, Arguments arguments, StackSpecs specs) {
+  /// @param answerLimit how long the application may take to answer
+  /// @throws UserError when a route does not serve its clients, or the application does not answer
+  static Exit print(
+      CommandContext context, Arguments arguments, StackSpecs specs, Duration answerLimit) {
     if (isOrdering(routes(context, specs))) {
       context.line("waiting for certificates");
       var exit =
@@ -55,8 +58,13 @@ final class ProjectUrls {
       }
     }
     var routes = routes(context, specs);
-    var addresses = new ArrayList<>(ports(context, specs));
-    routes.stream().filter(ProjectUrls::isServed).map(ProjectAddresses::of).forEach(addresses::add);
+    var services =
+        context.list(Service.class, StackDeploy.servicesOf(specs.stack())).stream()
+            .filter(service -> specs.services().containsKey(service.name()))
+            .toList();
+    var served = routes.stream().filter(ProjectUrls::isServed).toList();
+    var addresses =
+        new CheckedAddresses(context, answerLimit).of(services, served, ports(context, services));
     show(context, specs.stack(), ProjectAddresses.sorted(addresses));
     var broken = routes.stream().filter(RouteInfo::refusesClients).toList();
     for (var route : broken) {
@@ -101,12 +109,8 @@ final class ProjectUrls {
     return route.isProxied() || route.state().equals(RouteInfo.PARTLY_BLOCKED);
   }
 
-  private static List<ProjectAddress> ports(CommandContext context, StackSpecs specs) {
+  private static List<Published> ports(CommandContext context, List<Service> services) {
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
-    var services =
-        context.list(Service.class, StackDeploy.servicesOf(specs.stack())).stream()
-            .filter(service -> specs.services().containsKey(service.name()))
-            .toList();
     var hosts = sshHosts(context);
     var host =
         hosts.isEmpty()
@@ -118,13 +122,13 @@ final class ProjectUrls {
                 .max(Comparator.comparingInt(ProjectAddresses::rank))
                 .map(port -> reachable(context, hosts, port.publishedPort()))
                 .orElse(hosts.getFirst());
-    var addresses = new ArrayList<ProjectAddress>();
+    var addresses = new ArrayList<Published>();
     for (var service : services) {
       for (var port : service.ports()) {
         if (port.isHostMode()) {
           addresses.addAll(hostPorts(context, service, port, nodes));
         } else {
-          addresses.add(ProjectAddresses.of(service.name(), port, host));
+          addresses.add(new Published(service, port, host));
         }
       }
     }
@@ -132,7 +136,7 @@ final class ProjectUrls {
   }
 
   /// A port in host mode exists only where a task runs.
-  private static List<ProjectAddress> hostPorts(
+  private static List<Published> hostPorts(
       CommandContext context, Service service, PortConfig port, List<Node> nodes) {
     var path =
         ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", "running");
@@ -141,7 +145,7 @@ final class ProjectUrls {
     return nodes.stream()
         .filter(node -> port.publishedPort() != 0 && running.contains(node.id()))
         .limit(1)
-        .map(node -> ProjectAddresses.of(service.name(), port, node.status().addr()))
+        .map(node -> new Published(service, port, node.status().addr()))
         .toList();
   }
 

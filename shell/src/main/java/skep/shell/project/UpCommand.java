@@ -2,14 +2,17 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import skep.client.StackDocument.StackChanges;
+import skep.client.ApiPath;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
+import skep.model.Feature;
+import skep.model.Node;
 import skep.model.Service;
 import skep.shell.files.ProjectFiles;
 import skep.shell.files.ProjectFiles.FileOptions;
@@ -33,19 +36,27 @@ public final class UpCommand {
   /// Longer than for other commands: a first start pulls images and initializes databases.
   private static final String DEFAULT_TIMEOUT = "5m";
 
+  /// How long a running application may take to answer, unless `--timeout` is given.
+  private static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
+
   private final CommandContext context;
   private final Arguments arguments;
   private final ComposeApp app;
   private final boolean isDry;
   private final boolean prunes;
+  private final Duration answerLimit;
 
   private UpCommand(CommandContext context, Arguments arguments) {
     this.context = context;
     this.arguments = withDefaultTimeout(arguments);
     this.isDry = arguments.isOn("--dry-run");
     this.prunes = arguments.isOn("--remove-orphans");
+    this.answerLimit = arguments.duration("--timeout").orElse(ANSWER_LIMIT);
     try {
-      this.app = ComposeApp.read(ProjectFlags.options(context, arguments, arguments.positionals()));
+      this.app =
+          ComposeApp.read(
+              ProjectFlags.options(context, arguments, arguments.positionals()),
+              !arguments.isOn("--no-deps"));
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);
     }
@@ -62,6 +73,7 @@ public final class UpCommand {
             ProjectFlags.FILE,
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
             flag("--no-build", "", "Use the images that were built or pulled before"),
+            flag("--no-deps", "", "Leave out the dependencies of the named services"),
             flag("--no-wait", "", "Exit without waiting for the services"),
             ComposeFlags.PROFILE,
             ProjectFlags.DIRECTORY,
@@ -80,7 +92,7 @@ public final class UpCommand {
             flag("--wait", "", "Wait until the services run (the default)"),
             StackDeploy.REGISTRY_AUTH,
             flag("--yes", "-y", "Send more than 100MiB of project files without asking"))
-        .lacks("--abort-on-container-exit! --no-deps! --renew-anon-volumes! --scale --watch!")
+        .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")
         .examples(
             "skep up", "skep up --dry-run", "skep up -f compose.yaml -f production.yaml -p shop")
         .runs((context, arguments) -> new UpCommand(context, arguments).run());
@@ -96,7 +108,7 @@ public final class UpCommand {
     var resolve = resolve();
     ComposeFlags.warn(context, app.specs().warnings());
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
-    checkOrphans(deployed);
+    var spared = checkOrphans(deployed, checkManagers());
     var specs = withImages(resolve);
     var options = new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send"));
     var files = ProjectFiles.plan(context, app, specs, deployed, options);
@@ -107,17 +119,22 @@ public final class UpCommand {
                   .keySet());
     }
     specs = files.specs();
-    var plan = StackDeploy.send(context, specs, prunes, true);
+    var plan = StackDeploy.send(context, specs, prunes, spared, true);
     files.showPlan();
-    showPlan(plan, files);
+    var shown = new UpPlan(app.name(), plan, deployed);
+    shown.show(context, isDry, files.upToDate());
     files.send(isDry);
     if (isDry) {
       StackDeploy.warn(context, plan);
       return Exit.OK;
     }
-    var changes = StackDeploy.send(context, specs, prunes, false);
+    boolean isForced = arguments.isOn("--force-recreate");
+    var restarts =
+        UpRestarts.of(
+            context, specs, deployed, name -> isForced && isNamed(name), shown.onlyAddsLabels());
+    var changes = StackDeploy.send(context, restarts.addedTo(specs), prunes, spared, false);
     StackDeploy.warn(context, changes);
-    var restarted = UpRestarts.run(context, specs, changes, arguments.isOn("--force-recreate"));
+    var restarted = restarts.finish(plan);
     FirewallWarnings.print(context, specs.services().keySet());
     if (arguments.isOn("--no-wait")) {
       return Exit.OK;
@@ -127,7 +144,7 @@ public final class UpCommand {
       return exit;
     }
     files.verify();
-    return ProjectUrls.print(context, arguments, specs);
+    return ProjectUrls.print(context, arguments, specs, answerLimit);
   }
 
   /// As in Compose, a tag that has moved does not change a running service unless that is asked
@@ -146,24 +163,72 @@ public final class UpCommand {
 
   /// The specs with pinned images: those of `build:` are built and pushed, the others resolved.
   private StackSpecs withImages(Resolve resolve) {
-    UnaryOperator<StackSpecs> resolved =
-        specs -> StackDeploy.pinned(context, arguments, specs, resolve);
+    UnaryOperator<StackSpecs> resolved = specs -> pinned(specs, resolve);
     return arguments.isOn("--no-build")
         ? resolved.apply(app.specs())
         : new ProjectImages(context, app, arguments.isOn("--quiet"))
             .pinned(app.specs(), isDry, resolved);
   }
 
-  private void checkOrphans(List<Service> deployed) {
+  /// `--pull always` concerns the named services and the one-shots that prepare them. Their other
+  /// dependencies keep their images.
+  private StackSpecs pinned(StackSpecs specs, Resolve resolve) {
+    var kept = new TreeMap<>(specs.services());
+    kept.entrySet()
+        .removeIf(
+            each ->
+                resolve != Resolve.ALWAYS
+                    || isNamed(each.getKey())
+                    || UpRestarts.isOneShot(each.getValue()));
+    var others = new TreeMap<>(specs.services());
+    others.keySet().removeAll(kept.keySet());
+    var all =
+        new TreeMap<>(
+            StackDeploy.pinned(context, arguments, specs.withServices(others), resolve).services());
+    if (!kept.isEmpty()) {
+      all.putAll(
+          StackDeploy.pinned(context, arguments, specs.withServices(kept), Resolve.CHANGED)
+              .services());
+    }
+    return specs.withServices(all);
+  }
+
+  /// Whether the command is about this service, and not only about one that depends on it.
+  private boolean isNamed(String service) {
+    return arguments.positionals().isEmpty()
+        || arguments.positionals().stream()
+            .anyMatch(key -> StackSpecs.serviceName(app.name(), key).equals(service));
+  }
+
+  /// @return whether all managers know Compose's rules
+  private boolean checkManagers() {
+    var older =
+        context.list(Node.class, ApiPath.of("nodes")).stream()
+            .filter(Node::isManagerOrToBe)
+            .filter(node -> node.description().level() < Feature.ORDERED_DEPLOYS.level())
+            .map(Node::name)
+            .sorted()
+            .toList();
+    if (!older.isEmpty()) {
+      context.warn(
+          "warning: skep on %s is too old for Compose's rules, so updates do not wait for depends_on and services run by Swarm's rules; `skep bootstrap apply` upgrades it"
+              .formatted(String.join(", ", older)));
+    }
+    return older.isEmpty();
+  }
+
+  /// @param canSpare whether the leader can remove some services of a stack and leave others
+  /// @return the deployed services that are in the files, and that this run leaves out
+  private List<String> checkOrphans(List<Service> deployed, boolean canSpare) {
     var others = new TreeSet<String>();
     deployed.forEach(service -> others.add(service.name()));
     others.removeAll(app.specs().services().keySet());
     var omitted = others.stream().filter(name -> app.omitted().contains(name)).toList();
-    if (prunes && !omitted.isEmpty()) {
+    if (prunes && !omitted.isEmpty() && !canSpare) {
       throw UserError.usage(
-          "--remove-orphans would also remove %s, which this run leaves out"
+          "with these managers --remove-orphans would also remove %s, which this run leaves out"
               .formatted(String.join(", ", omitted)),
-          "name no services, and add --profile for theirs; nothing was changed");
+          "upgrade them, or name no services and add --profile for theirs; nothing was changed");
     }
     omitted.forEach(others::remove);
     if (!prunes && !others.isEmpty()) {
@@ -171,13 +236,6 @@ public final class UpCommand {
           "warning: no longer in the files: %s; --remove-orphans removes them"
               .formatted(String.join(", ", others)));
     }
-  }
-
-  private void showPlan(StackChanges plan, ProjectFiles files) {
-    if (plan.changes().isEmpty()) {
-      context.line(files.upToDate());
-    } else {
-      StackDeploy.show(context, plan, isDry ? "WOULD" : "PLAN");
-    }
+    return omitted;
   }
 }

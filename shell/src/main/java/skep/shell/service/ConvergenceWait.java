@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import skep.client.ApiPath;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.DeployHold;
 import skep.model.Node;
 import skep.model.ScheduleStatus;
 import skep.model.ScheduleStatus.RunState;
@@ -16,6 +19,7 @@ import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 import skep.model.TaskSpec.RestartCondition;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
@@ -53,6 +57,8 @@ public final class ConvergenceWait {
   /// How long tasks must keep running when the spec has no update monitor (Docker: 5 s).
   private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(1);
 
+  private static final int LOG_LINES = 20;
+
   private final CommandContext context;
   private final String id;
   private final ProgressDisplay screen;
@@ -62,6 +68,14 @@ public final class ConvergenceWait {
 
   /// Why the update that is waited for was taken back.
   private Optional<String> takenBack = Optional.empty();
+
+  /// Whether the wait ends when the version that serves during a hold has its replicas.
+  private boolean acceptsHold;
+
+  private String lastSaid = "";
+
+  /// The latest failed task of a one-shot.
+  private Optional<TaskHealth> failedRun = Optional.empty();
 
   private boolean sawDrop;
   private boolean sawUpdate;
@@ -100,20 +114,55 @@ public final class ConvergenceWait {
     var screen = new ProgressScreen(context.console(), arguments.isOn("--quiet"));
     var wait = new ConvergenceWait(context, id, screen);
     wait.needsAllTasks = needsAllTasks;
+    wait.acceptsHold = !needsAllTasks;
     var farewell =
         "Operation continuing in background.\nUse `skep service ps " + id + "` to check progress.";
-    var exit =
-        asLongAs(context, arguments)
-            .until(context, farewell, wait::poll, () -> wait.late(name, timeout(arguments)));
-    if (exit == Exit.OK) {
-      wait.warnOfData();
+    try {
+      var exit =
+          asLongAs(context, arguments)
+              .until(context, farewell, wait::poll, () -> wait.late(name, timeout(arguments)));
+      if (exit == Exit.OK) {
+        wait.warnOfData();
+      }
+      return exit;
+    } finally {
+      wait.showFailedRun();
     }
-    return exit;
+  }
+
+  /// Prints the end of the log of a one-shot that has failed. Call it when the wait has ended,
+  /// because the progress is redrawn in place.
+  public void showFailedRun() {
+    failedRun.ifPresent(
+        run -> {
+          var lines = ServiceWhy.lastLines(context, run.task().id(), LOG_LINES);
+          if (!lines.isEmpty()) {
+            context.warn(run.name() + " printed last:");
+            lines.forEach(line -> context.warn("  | " + line));
+          }
+        });
+  }
+
+  /// Whether the tasks of a service of `skep up` wait for another service without a hold.
+  public boolean awaitsDependency() {
+    return last.filter(
+            health ->
+                ComposeLabels.isMarked(health.service().labels())
+                    && health.service().hold().isEmpty())
+        .flatMap(ServiceHealth::trouble)
+        .filter(row -> row.task().status().cause().kind() == CauseKind.DEPENDENCY)
+        .isPresent();
   }
 
   /// Prints what shows only once the service's tasks run: which image a tag without a digest means,
   /// and risks to its data.
   public void warnOfData() {
+    last.filter(health -> health.service().hold().isPresent())
+        .ifPresent(
+            health ->
+                context.warn(
+                    "warning: %s runs its previous version: %s"
+                        .formatted(health.name(), health.updateMessage())));
     last.map(RunningImages::of)
         .ifPresent(
             images ->
@@ -177,11 +226,21 @@ public final class ConvergenceWait {
       isRollbackShown = true;
       takenBack = Optional.of(message).filter(StatusTexts::isAutomaticRollback);
     }
-    var path = ApiPath.of("tasks").filter("service", id).filter("_up-to-date", "true");
+    boolean isOneShot = ComposeOrder.of(service.spec()).isOneShot() && service.schedule().isEmpty();
+    var path = ApiPath.of("tasks").filter("service", id);
+    if (!isOneShot && service.hold().isEmpty()) {
+      path = path.filter("_up-to-date", "true");
+    }
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
     var health =
         ServiceHealth.of(service, context.list(Task.class, path), nodes, context.pacer().now());
     last = Optional.of(health);
+    if (service.hold().isPresent()) {
+      return verifyHold(health, service.hold().get());
+    }
+    if (isOneShot) {
+      return verifyOneShot(health, OneShotProgress.of(health, nodes));
+    }
     if (update.filter(UpdateStatus::isPaused).isPresent()) {
       sayLastWords(health);
       var what = isRollback ? "service rollback paused: " : "service update paused: ";
@@ -193,6 +252,59 @@ public final class ConvergenceWait {
       throw new UserError(Exit.FAILED, what + cause.orElse(message), waysOn(health));
     }
     return verify(health, isRollback);
+  }
+
+  /// A command that left the held template as it was, such as `scale`, does not wait for it.
+  private boolean verifyHold(ServiceHealth health, DeployHold hold) {
+    var service = health.service();
+    if (acceptsHold
+        && hold.serving().isPresent()
+        && service.specVersion().index() <= hold.since().index()) {
+      return verify(health, false);
+    }
+    if (hold.hasFailed()) {
+      var what =
+          health.running() > 0
+              ? "the previous version keeps running; the update "
+              : "not started: it ";
+      throw new UserError(Exit.FAILED, what + hold.message(), waysOutOfHold(service));
+    }
+    hold.awaited().ifPresent(awaited -> sayOnce(awaited.message()));
+    return false;
+  }
+
+  static String waysOutOfHold(Service service) {
+    var again = "run `skep up` to try again";
+    return service.hold().filter(hold -> hold.stackRevision() > 0).isPresent()
+        ? again + ", or `skep stack rollback %s` to go back".formatted(service.stack())
+        : again;
+  }
+
+  private boolean verifyOneShot(ServiceHealth health, OneShotProgress progress) {
+    failedRun = progress.failed();
+    if (progress.hasGivenUp()) {
+      var why =
+          failedRun
+              .map(run -> run.error().replaceFirst("^task: ", ""))
+              .orElse("its task was stopped");
+      throw new UserError(Exit.FAILED, why, "see `skep service logs %s`".formatted(health.name()));
+    }
+    var state = progress.isComplete() ? "complete" : "waiting for it to complete";
+    var error =
+        progress.isComplete()
+            ? ""
+            : errors(health).stream()
+                .findFirst()
+                .orElse(failedRun.map(TaskHealth::error).orElse(""));
+    sayOnce(error.isEmpty() ? state : state + "  " + error);
+    return progress.isComplete();
+  }
+
+  private void sayOnce(String line) {
+    if (!line.equals(lastSaid)) {
+      lastSaid = line;
+      screen.say(line);
+    }
   }
 
   /// A job is done when all its tasks have completed.

@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.SpecDifference;
+import skep.model.ClusterObject;
+import skep.model.DeployHold;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.shell.format.HumanTime;
@@ -114,7 +117,23 @@ public record RevisionCommands(String noun) {
           "%s %s has no earlier revision".formatted(noun, name),
           "deploy the earlier version of its files instead");
     }
-    return revisions.get(revisions.size() - 2).number();
+    return beforeHold(context, name)
+        .filter(number -> revisions.stream().anyMatch(kept -> kept.number() == number))
+        .filter(number -> number < revisions.getLast().number())
+        .orElse(revisions.get(revisions.size() - 2).number());
+  }
+
+  /// The revision that still serves while updates of a stack are held, however many followed it.
+  private Optional<Long> beforeHold(CommandContext context, String name) {
+    if (!noun.equals("stack")) {
+      return Optional.empty();
+    }
+    var path = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + name);
+    return context.list(Service.class, path).stream()
+        .flatMap(service -> service.hold().stream())
+        .filter(hold -> hold.serving().isPresent())
+        .map(DeployHold::stackRevision)
+        .min(Long::compare);
   }
 
   /// Says what a plain rollback has returned.

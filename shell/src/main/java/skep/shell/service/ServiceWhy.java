@@ -12,7 +12,9 @@ import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.NetworkProblem;
 import skep.client.UnreachableException;
+import skep.model.ComposeOrder;
 import skep.model.Constraint;
+import skep.model.DeployHold;
 import skep.model.GenericResource;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -100,6 +102,7 @@ public final class ServiceWhy {
                 .formatted(health.name(), health.completed(), health.desired())
             : "%s: %d of %d tasks run"
                 .formatted(health.name(), health.running(), health.desired()));
+    service.hold().filter(_ -> health.isUpdateStopped()).ifPresent(this::hold);
     service
         .updateStatus()
         .filter(UpdateStatus::isPaused)
@@ -145,6 +148,16 @@ public final class ServiceWhy {
     }
     context.console().out().flush();
     return Exit.OK;
+  }
+
+  private void hold(DeployHold hold) {
+    line(
+        health.updateMessage()
+            + (health.running() > 0 ? "; the previous version keeps running" : ""));
+    hold.awaited().ifPresent(awaited -> line("    see: skep service why " + awaited.service()));
+    if (hold.hasFailed()) {
+      line("    " + ConvergenceWait.waysOutOfHold(health.service()));
+    }
   }
 
   /// Where the service's data is and, for a volume that needs a decision, its copies.
@@ -208,7 +221,11 @@ public final class ServiceWhy {
   }
 
   /// The leader replaces a task in the step in which it gives it up, if the restart policy allows.
-  private static Optional<String> whyNotRestarted(Task task) {
+  private Optional<String> whyNotRestarted(Task task) {
+    if (task.state() != TaskState.COMPLETE
+        && ComposeOrder.of(health.service().spec()).role() == ComposeOrder.Role.ONCE) {
+      return Optional.of("it runs once for each `skep up`, because other services await it");
+    }
     var policy = task.spec().restartPolicy();
     boolean isExcluded =
         switch (policy.condition()) {

@@ -4,6 +4,7 @@ import static skep.shell.kit.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.model.ClusterObject;
@@ -172,7 +173,7 @@ public final class StackCommands {
     var changed = new RevisionCommands("stack").rollBack(context, arguments);
     return changed.isEmpty() || arguments.isOn("--detach")
         ? Exit.OK
-        : StackWait.run(context, arguments, stack, changed);
+        : StackWait.run(context, arguments, stack, changed, Set.of());
   }
 
   /// No error, as with Docker: scripts remove stacks that may not be there.

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -15,6 +17,7 @@ import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
+import skep.model.ComposeOrder;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Service;
@@ -96,12 +99,33 @@ public final class StackDeploy {
     var names = specs.services().keySet();
     var awaited = changedServices(changes);
     awaited.putAll(more);
-    if (awaited.size() < names.size()) {
-      context.list(Service.class, servicesOf(specs.stack()).with("status", "true")).stream()
-          .filter(service -> names.contains(service.name()) && !isSettled(service))
-          .forEach(service -> awaited.put(service.name(), service.id()));
+    var services =
+        context.list(Service.class, servicesOf(specs.stack()).with("status", "true")).stream()
+            .filter(service -> names.contains(service.name()))
+            .toList();
+    services.stream()
+        .filter(service -> !isSettled(service))
+        .forEach(service -> awaited.put(service.name(), service.id()));
+    return awaited.isEmpty()
+        ? Exit.OK
+        : StackWait.run(context, arguments, specs.stack(), awaited, optional(services));
+  }
+
+  /// The one-shots that are awaited only with `required: false`.
+  private static Set<String> optional(List<Service> services) {
+    var isRequired = new TreeMap<String, Boolean>();
+    for (var service : services) {
+      ComposeOrder.of(service.spec())
+          .dependencies()
+          .forEach(
+              (name, dependency) ->
+                  isRequired.merge(name, dependency.isRequired(), Boolean::logicalOr));
     }
-    return awaited.isEmpty() ? Exit.OK : StackWait.run(context, arguments, specs.stack(), awaited);
+    return services.stream()
+        .filter(service -> ComposeOrder.of(service.spec()).isOneShot())
+        .map(Service::name)
+        .filter(name -> !isRequired.getOrDefault(name, true))
+        .collect(Collectors.toSet());
   }
 
   /// Ids by name of the services that were created or updated.
@@ -116,11 +140,13 @@ public final class StackDeploy {
     return changed;
   }
 
-  /// Whether a service runs, has completed or is to have no tasks. A job that runs is not settled.
+  /// Whether a service runs, has completed or is to have no tasks. A job or one-shot that runs is
+  /// not settled.
   private static boolean isSettled(Service service) {
+    boolean isToEnd = service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot();
     var word = service.serviceStatus().map(ServiceStatus::state).orElse("");
     return Stream.of(ServiceState.values())
-        .filter(state -> state != ServiceState.RUNNING || !service.spec().mode().isJob())
+        .filter(state -> state != ServiceState.RUNNING || !isToEnd)
         .anyMatch(state -> state.isSettled() && state.name().equalsIgnoreCase(word));
   }
 
@@ -214,7 +240,25 @@ public final class StackDeploy {
   /// @param prunes whether to remove what is not in the document
   public static StackChanges send(
       CommandContext context, String stack, Value document, boolean prunes, boolean isDry) {
-    var path = ApiPath.of("skep", "stacks", stack);
+    return send(context, ApiPath.of("skep", "stacks", stack), document, prunes, isDry);
+  }
+
+  /// @param spared names of services that stay although they are not in `specs`
+  public static StackChanges send(
+      CommandContext context,
+      StackSpecs specs,
+      boolean prunes,
+      List<String> spared,
+      boolean isDry) {
+    var path = ApiPath.of("skep", "stacks", specs.stack());
+    if (prunes && !spared.isEmpty()) {
+      path.with("spare", String.join(",", spared));
+    }
+    return send(context, path, specs.toValue(), prunes, isDry);
+  }
+
+  private static StackChanges send(
+      CommandContext context, ApiPath path, Value document, boolean prunes, boolean isDry) {
     if (prunes) {
       path.with("prune", "1");
     }

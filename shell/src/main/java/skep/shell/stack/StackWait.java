@@ -2,6 +2,7 @@ package skep.shell.stack;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.Service.UpdateStatus;
@@ -27,6 +28,9 @@ final class StackWait {
     private boolean isDone;
     private boolean hasFailed;
     private boolean isUpdate;
+
+    /// Whether its failure is only a warning.
+    private boolean isOptional;
 
     /// The next step after its failure.
     private String hint = "";
@@ -60,10 +64,10 @@ final class StackWait {
       try {
         isDone = wait.poll();
       } catch (UserError e) {
-        state = "failed: " + e.getMessage();
+        state = (isOptional ? "failed, but is not required: " : "failed: ") + e.getMessage();
         isDone = true;
-        hasFailed = true;
-        hint = e.hint();
+        hasFailed = !isOptional;
+        hint = isOptional ? "" : e.hint();
       }
     }
   }
@@ -80,14 +84,17 @@ final class StackWait {
   }
 
   /// @param services ids by name
+  /// @param optional names of those that may fail
   /// @throws UserError when one of them fails or the time is up
   static Exit run(
       CommandContext context,
       Arguments arguments,
       String stack,
-      SortedMap<String, String> services) {
+      SortedMap<String, String> services,
+      Set<String> optional) {
     var wait = new StackWait(context, arguments.isOn("--quiet"));
     services.forEach((name, id) -> wait.rows.put(name, new Row(context, id)));
+    wait.rows.forEach((name, row) -> row.isOptional = optional.contains(name));
     var psCommand = "`skep stack ps " + stack + "`";
     var exit =
         ConvergenceWait.asLongAs(context, arguments)
@@ -96,6 +103,7 @@ final class StackWait {
                 "Operation continuing in background.\nUse " + psCommand + " to check progress.",
                 wait::poll,
                 () -> {
+                  wait.rows.values().forEach(row -> row.wait.showFailedRun());
                   throw new UserError(
                       Exit.TIMED_OUT,
                       "not converged within %s: %s"
@@ -104,13 +112,20 @@ final class StackWait {
                               String.join(", ", wait.names(false))),
                       "they continue in background; see why: " + psCommand);
                 });
+    wait.rows.values().forEach(row -> row.wait.showFailedRun());
     if (exit == Exit.OK) {
-      wait.rows.values().forEach(row -> row.wait.warnOfData());
+      wait.rows.values().stream()
+          .filter(row -> !row.hasFailed)
+          .forEach(row -> row.wait.warnOfData());
     }
     var failed = wait.names(true);
     if (!failed.isEmpty()) {
       var hints =
-          wait.rows.values().stream().map(row -> row.hint).filter(hint -> !hint.isEmpty()).toList();
+          wait.rows.values().stream()
+              .map(row -> row.hint)
+              .filter(hint -> !hint.isEmpty())
+              .distinct()
+              .toList();
       throw new UserError(
           Exit.FAILED,
           "failed: " + String.join(", ", failed),
@@ -132,7 +147,10 @@ final class StackWait {
     if (!isQuiet) {
       draw();
     }
-    return rows.values().stream().allMatch(row -> row.isDone);
+    // An older leader does not say that a dependency has failed.
+    boolean isLost = rows.values().stream().anyMatch(row -> row.hasFailed);
+    return rows.values().stream()
+        .allMatch(row -> row.isDone || (isLost && row.wait.awaitsDependency()));
   }
 
   private void draw() {

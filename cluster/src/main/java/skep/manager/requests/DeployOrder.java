@@ -1,0 +1,176 @@
+package skep.manager.requests;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import skep.client.StackDocument.StackChange;
+import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.DeployHold;
+import skep.model.Feature;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.orchestrator.Dependencies;
+import skep.revisions.RevisionHistory;
+import skep.revisions.Revisions;
+import skep.store.ClusterState;
+import skep.store.Draft;
+
+/// Adds to a change of services what their `depends_on` asks for: restarts of dependents, and holds
+/// on new templates. Both are in the same entry of the log as the change. Concerns only services of
+/// `skep up`.
+///
+/// @param before the state without the change
+/// @param draft has the change
+/// @param handler of `draft`
+record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
+
+  /// After a deployment, which touches only the services that it names. One that comes without its
+  /// dependencies (`--no-deps`) does not wait for them.
+  ///
+  /// @return the restarts
+  List<StackChange> deployed(String stack, Collection<String> names) {
+    members(stack).forEach(this::keepPause);
+    var restarts = restart(stack, service -> names.contains(service.name()), this::isUpdated);
+    for (var service : members(stack)) {
+      if (!names.contains(service.name())) {
+        continue;
+      }
+      var dependencies = ComposeOrder.of(service.spec()).dependencies().keySet();
+      if (dependencies.stream().anyMatch(names::contains)) {
+        hold(service);
+      } else if (service.hold().isPresent() || (!dependencies.isEmpty() && isChanged(service))) {
+        draft.put(service.withHold(Optional.empty()).withIsReleased(true));
+      }
+    }
+    return restarts;
+  }
+
+  /// After a stack's rollback. Only one-shots keep their order: the earlier migration may fail on
+  /// today's data, and must not keep the earlier code from coming back.
+  ///
+  /// @return the restarts
+  List<StackChange> rolledBack(String stack) {
+    var restarts = restart(stack, _ -> true, other -> isUpdated(other) && !isOneShot(other));
+    members(stack).stream()
+        .filter(service -> isOneShot(service) || isIn(restarts, service))
+        .filter(service -> ComposeOrder.hasDependencies(service.spec()))
+        .forEach(this::hold);
+    return restarts;
+  }
+
+  /// After an update or restart of one service. Restarts pass on, as with `docker compose restart`.
+  void updated(String stack) {
+    var restarts = new ArrayList<StackChange>();
+    while (restarts.addAll(restart(stack, _ -> true, this::isChanged))) {
+      members(stack).stream().filter(service -> isIn(restarts, service)).forEach(this::hold);
+    }
+  }
+
+  /// The labels that the first `up` after an upgrade adds do not resume a paused update.
+  private void keepPause(Service service) {
+    before
+        .service(service.id())
+        .filter(old -> !ComposeLabels.isMarked(old.labels()) && !isChanged(service))
+        .flatMap(Service::updateStatus)
+        .filter(UpdateStatus::isPaused)
+        .ifPresent(paused -> draft.put(service.withUpdateStatus(Optional.of(paused))));
+  }
+
+  /// None while a manager would drop a hold.
+  private List<Service> members(String stack) {
+    return stack.isEmpty() || !before.managersWithout(Feature.ORDERED_DEPLOYS).isEmpty()
+        ? List.of()
+        : Revisions.servicesOf(draft.state(), stack).stream()
+            .filter(service -> ComposeLabels.isMarked(service.labels()))
+            .toList();
+  }
+
+  /// A restart would be a run of a scheduled job, and would resume a paused update.
+  private List<StackChange> restart(
+      String stack, Predicate<Service> mayRestart, Predicate<Service> isCause) {
+    var state = draft.state();
+    var restarts = new ArrayList<StackChange>();
+    for (var service : members(stack)) {
+      var cause =
+          ComposeOrder.of(service.spec()).dependencies().entrySet().stream()
+              .filter(dependency -> dependency.getValue().restarts())
+              .flatMap(dependency -> Dependencies.find(state, dependency.getKey()).stream())
+              .filter(isCause)
+              .findFirst();
+      if (cause.isPresent()
+          && mayRestart.test(service)
+          && !isChanged(service)
+          && service.schedule().isEmpty()
+          && service.updateStatus().filter(UpdateStatus::isPaused).isEmpty()) {
+        var template = service.spec().taskTemplate();
+        handler.changeService(
+            service,
+            service.spec().withTaskTemplate(template.withForceUpdate(template.forceUpdate() + 1)),
+            false);
+        restarts.add(
+            new StackChange(
+                StackChange.UPDATE,
+                Service.KIND.word(),
+                service.id(),
+                service.name(),
+                List.of("restarts after " + cause.get().name())));
+      }
+    }
+    return restarts;
+  }
+
+  private void hold(Service service) {
+    var now = draft.nextVersion();
+    var hold =
+        service
+            .hold()
+            .map(known -> known.renewed(now))
+            .or(() -> isChanged(service) ? Optional.of(first(service, now)) : Optional.empty());
+    hold.ifPresent(_ -> draft.put(service.withHold(hold)));
+  }
+
+  /// The earlier version of a job or one-shot does not run again.
+  private DeployHold first(Service service, Version now) {
+    var old = before.service(service.id());
+    var serving =
+        old.filter(known -> Dependencies.hasRun(before, known))
+            .filter(_ -> !service.spec().mode().isJob() && !isOneShot(service));
+    var revisions = RevisionHistory.ofStack(before, service.stack()).numbers();
+    return new DeployHold(
+        serving.map(Service::spec),
+        old.map(Service::specVersion).orElse(Version.NONE),
+        now,
+        revisions.isEmpty() ? 0 : revisions.getLast(),
+        Optional.empty());
+  }
+
+  /// Whether the service is new or gets new tasks.
+  private boolean isChanged(Service service) {
+    return before
+        .service(service.id())
+        .filter(old -> old.specVersion().equals(service.specVersion()))
+        .isEmpty();
+  }
+
+  /// Whether it gets another template. That an exited service runs again does not count.
+  private boolean isUpdated(Service service) {
+    var template = service.spec().taskTemplate();
+    return before
+        .service(service.id())
+        .map(old -> old.spec().taskTemplate().withForceUpdate(template.forceUpdate()))
+        .filter(old -> !old.isEquivalent(template))
+        .isPresent();
+  }
+
+  private static boolean isOneShot(Service service) {
+    return ComposeOrder.of(service.spec()).isOneShot();
+  }
+
+  private static boolean isIn(List<StackChange> changes, Service service) {
+    return changes.stream().anyMatch(change -> change.id().equals(service.id()));
+  }
+}

@@ -1,0 +1,130 @@
+package skep.shell.project;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import skep.shell.kit.Exit;
+import skep.shell.kit.Pacer;
+import skep.shell.kit.UserError;
+import skep.shell.project.HttpProbe.Reply;
+import skep.text.GoDuration;
+
+/// Waits until an application answers a request with a status below 500. All waits of one instance
+/// share its time limit.
+final class AnswerWait {
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /// A port that may speak anything gets this long to respond.
+  static final Duration SHORT = Duration.ofSeconds(5);
+
+  /// A web application's first response may compile or fill caches.
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  /// A port that stays closed for this long, while another of the service works, is not in use.
+  private static final Duration UNUSED_AFTER = Duration.ofSeconds(10);
+
+  /// How sure it is that a web server is behind a port.
+  enum Expectation {
+    UNKNOWN,
+    /// A port that web servers often use.
+    LIKELY,
+    /// Port 80 or 443.
+    STANDARD,
+    ROUTE
+  }
+
+  /// @param url what would be printed
+  /// @param port inside the containers
+  /// @param probe sends a request, with a timeout
+  record Target(
+      String service,
+      String url,
+      int port,
+      Expectation expected,
+      Function<Duration, Reply> probe) {}
+
+  private final Pacer pacer;
+  private final Duration limit;
+  private final Instant deadline;
+  private final Consumer<String> progress;
+
+  AnswerWait(Pacer pacer, Duration limit, Consumer<String> progress) {
+    this.pacer = pacer;
+    this.limit = limit;
+    this.deadline = pacer.now().plus(limit);
+    this.progress = progress;
+  }
+
+  /// @param siblings the service's other ports
+  /// @return a good status, or a reply that shows that this is no web server
+  /// @throws UserError if it does not answer in time
+  Reply await(Target target, List<Target> siblings) {
+    var start = pacer.now();
+    for (boolean isFirst = true; ; isFirst = false) {
+      var reply = target.probe().apply(target.expected() == Expectation.UNKNOWN ? SHORT : LONG);
+      var waited = Duration.between(start, pacer.now());
+      boolean isLate = !pacer.now().isBefore(deadline);
+      boolean isRoute = target.expected() == Expectation.ROUTE;
+      boolean isFinal =
+          switch (reply) {
+            case Reply.Status _ -> reply.isGood();
+            case Reply.NotHttp _ -> !isRoute;
+            case Reply.Closed _ -> !isRoute && (isLate || waited.compareTo(SHORT) >= 0);
+            case Reply.Silent _ -> target.expected().compareTo(Expectation.STANDARD) < 0;
+            case Reply.NoConnection _ ->
+                (isLate || waited.compareTo(UNUSED_AFTER) >= 0)
+                    && siblings.stream().anyMatch(other -> standsIn(other, target));
+          };
+      if (isFinal) {
+        return reply;
+      }
+      if (isLate) {
+        throw failure(target, reply);
+      }
+      if (isFirst) {
+        progress.accept("waiting for %s to answer: %s".formatted(target.service(), text(reply)));
+      }
+      pause();
+    }
+  }
+
+  /// An SSH or database port does not excuse a web server's port.
+  private static boolean standsIn(Target other, Target closed) {
+    var reply = other.probe().apply(SHORT);
+    return reply instanceof Reply.Status
+        ? reply.isGood()
+        : closed.expected() == Expectation.UNKNOWN && !(reply instanceof Reply.NoConnection);
+  }
+
+  private UserError failure(Target target, Reply reply) {
+    var listen =
+        reply instanceof Reply.NoConnection
+            ? "it must listen on port %d of all addresses (0.0.0.0); ".formatted(target.port())
+            : "";
+    return new UserError(
+        Exit.FAILED,
+        "%s runs, but %s does not work after %s: %s"
+            .formatted(target.service(), target.url(), GoDuration.format(limit), text(reply)),
+        listen + "see `skep service logs %s`; --timeout waits longer".formatted(target.service()));
+  }
+
+  static String text(Reply reply) {
+    return switch (reply) {
+      case Reply.Status status -> "it answers with status " + status.code();
+      case Reply.NotHttp _ -> "its response is not HTTP";
+      case Reply.Closed _ -> "it closes the connection without a response";
+      case Reply.Silent _ -> "it accepts a connection and does not respond";
+      case Reply.NoConnection(var why) -> why;
+    };
+  }
+
+  private void pause() {
+    try {
+      pacer.pause(PAUSE);
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", "the services run");
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package skep.shell.project;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+import skep.base.Closeables;
+
+/// Sends one `GET` to a port and tells what is behind it.
+final class HttpProbe {
+  private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.\\d (\\d{3})");
+  private static final int STATUS_LINE_BYTES = "HTTP/1.1 200".length();
+  private static final int BAD_REQUEST = 400;
+  private static final int OK = 200;
+
+  /// The client's preface and an empty SETTINGS frame.
+  private static final String HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
+
+  private static final int FRAME_HEAD_BYTES = 9;
+  private static final int SETTINGS = 4;
+
+  private HttpProbe() {}
+
+  /// Opens a connection to the port.
+  @FunctionalInterface
+  interface Dialer {
+    Socket dial() throws IOException;
+  }
+
+  /// What the port is expected to speak.
+  enum Protocol {
+    /// HTTP/1.1 without TLS, and nothing else.
+    PLAIN,
+    /// HTTP/2 without TLS. The server's preface counts as its response.
+    HTTP2,
+    /// With or without TLS.
+    PROBABLY_PLAIN,
+    PROBABLY_TLS
+  }
+
+  /// @param host the value of `Host`
+  /// @param scheme that clients use, for `X-Forwarded-Proto`; empty: there is no proxy
+  record Request(String host, String path, String scheme, Protocol protocol) {}
+
+  /// What came back.
+  sealed interface Reply {
+    record Status(int code, boolean isTls) implements Reply {}
+
+    /// Bytes of another protocol.
+    record NotHttp() implements Reply {}
+
+    /// The server closed the connection without a byte.
+    record Closed() implements Reply {}
+
+    record Silent() implements Reply {}
+
+    record NoConnection(String why) implements Reply {}
+
+    default boolean isGood() {
+      return this instanceof Status status && status.code() < 500;
+    }
+  }
+
+  /// Web servers answer plain text on a TLS port with 400, so that status is checked with TLS too.
+  static Reply ask(Dialer dialer, Request request, Duration timeout) {
+    boolean isTls = request.protocol() == Protocol.PROBABLY_TLS;
+    var first = once(dialer, request, isTls, timeout);
+    boolean isDoubtful =
+        switch (first) {
+          case Reply.Status status -> !isTls && status.code() == BAD_REQUEST;
+          case Reply.NotHttp _, Reply.Closed _ -> true;
+          case Reply.Silent _ -> isTls;
+          case Reply.NoConnection _ -> false;
+        };
+    if (!isDoubtful || !(isTls || request.protocol() == Protocol.PROBABLY_PLAIN)) {
+      return first;
+    }
+    return once(dialer, request, !isTls, timeout) instanceof Reply.Status second
+            && (second.isTls() || second.code() != BAD_REQUEST)
+        ? second
+        : first;
+  }
+
+  private static Reply once(Dialer dialer, Request request, boolean isTls, Duration timeout) {
+    Socket socket;
+    try {
+      socket = dialer.dial();
+    } catch (IOException e) {
+      return new Reply.NoConnection(String.valueOf(e.getMessage()));
+    }
+    var isLate = new AtomicBoolean();
+    CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              isLate.set(true);
+              Closeables.closeQuietly(socket);
+            });
+    try (socket) {
+      var channel = isTls ? withTls(socket, request.host()) : socket;
+      channel.getOutputStream().write(text(request).getBytes(UTF_8));
+      channel.getOutputStream().flush();
+      return read(channel.getInputStream(), request.protocol(), isTls);
+    } catch (IOException _) {
+      return isLate.get() ? new Reply.Silent() : new Reply.Closed();
+    }
+  }
+
+  private static String text(Request request) {
+    if (request.protocol() == Protocol.HTTP2) {
+      return HTTP2_PREFACE;
+    }
+    return "GET %s HTTP/1.1\r\nHost: %s\r\n".formatted(request.path(), request.host())
+        + (request.scheme().isEmpty() ? "" : "X-Forwarded-Proto: " + request.scheme() + "\r\n")
+        + "User-Agent: skep-up\r\nAccept: */*\r\nConnection: close\r\n\r\n";
+  }
+
+  private static Reply read(InputStream in, Protocol protocol, boolean isTls) throws IOException {
+    int first = in.read();
+    if (first < 0) {
+      return new Reply.Closed();
+    }
+    if (protocol == Protocol.HTTP2) {
+      var rest = in.readNBytes(FRAME_HEAD_BYTES - 1);
+      return rest.length > 2 && rest[2] == SETTINGS
+          ? new Reply.Status(OK, false)
+          : new Reply.NotHttp();
+    }
+    if (first != 'H') {
+      return new Reply.NotHttp();
+    }
+    var line =
+        STATUS_LINE.matcher("H" + new String(in.readNBytes(STATUS_LINE_BYTES - 1), ISO_8859_1));
+    return line.matches()
+        ? new Reply.Status(Integer.parseInt(line.group(1)), isTls)
+        : new Reply.NotHttp();
+  }
+
+  private static Socket withTls(Socket socket, String host) throws IOException {
+    try {
+      var tls = SSLContext.getInstance("TLS");
+      tls.init(null, new TrustManager[] {new AnyCertificate()}, null);
+      return tls.getSocketFactory().createSocket(socket, host.replaceFirst(":\\d+$", ""), 0, true);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e);
+    }
+  }
+
+  /// The connection leads to a known task, and only a status is read from it.
+  private static final class AnyCertificate implements X509TrustManager {
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return new X509Certificate[0];
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package skep.shell.project;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.util.Map;
+import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.TaskTransfers;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.client.UnreachableException;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.shell.kit.CommandContext;
+
+/// Has a node connect to a published port of a service's task, as its proxy would. So neither this
+/// machine's network nor DNS matters. The running tasks take turns. Not thread-safe.
+final class TaskDialer implements HttpProbe.Dialer {
+  private final CommandContext context;
+  private final String serviceId;
+  private final int port;
+  private int turn;
+
+  /// @param port inside the containers
+  TaskDialer(CommandContext context, String serviceId, int port) {
+    this.context = context;
+    this.serviceId = serviceId;
+    this.port = port;
+  }
+
+  @Override
+  public Socket dial() throws IOException {
+    try {
+      var path =
+          ApiPath.of("tasks").filter("service", serviceId).filter("desired-state", "running");
+      // A task that was kept on a Down node has an error.
+      var running =
+          context.list(Task.class, path).stream()
+              .filter(task -> task.state() == TaskState.RUNNING && task.status().err().isEmpty())
+              .toList();
+      if (running.isEmpty()) {
+        throw new IOException("no task runs");
+      }
+      return connect(running.get(turn++ % running.size()));
+    } catch (ApiException | UnreachableException e) {
+      throw new IOException(ApiException.reason(e), e);
+    }
+  }
+
+  private Socket connect(Task task) throws IOException {
+    var params =
+        new TreeMap<>(
+            Map.of(
+                TaskTransfers.TASK, task.id(),
+                TaskTransfers.PORT, String.valueOf(port),
+                TaskTransfers.FROM_NODE, "1"));
+    var stream =
+        context
+            .api()
+            .transfer(
+                new TransferRequest(task.nodeId().orElseThrow(), TaskTransfers.CONNECT, params));
+    try {
+      var _ = stream.readText();
+      return new TransferSocket(stream);
+    } catch (IOException e) {
+      stream.close();
+      throw e;
+    }
+  }
+
+  /// As much of a socket as TLS needs.
+  private static final class TransferSocket extends Socket {
+    private final TransferStream stream;
+
+    TransferSocket(TransferStream stream) {
+      this.stream = stream;
+    }
+
+    @Override
+    public InputStream getInputStream() {
+      return stream.in();
+    }
+
+    @Override
+    public OutputStream getOutputStream() {
+      return stream.out();
+    }
+
+    @Override
+    public boolean isConnected() {
+      return true;
+    }
+
+    @Override
+    public void close() throws IOException {
+      stream.close();
+      super.close();
+    }
+  }
+}

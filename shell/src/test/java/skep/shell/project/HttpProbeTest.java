@@ -1,0 +1,137 @@
+package skep.shell.project;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.shell.project.HttpProbe.Protocol;
+import skep.shell.project.HttpProbe.Reply;
+import skep.shell.project.HttpProbe.Request;
+
+final class HttpProbeTest {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+
+  /// Asks a server that answers each connection with `response` and closes it.
+  private Reply ask(ServerSocket server, String response, Protocol protocol) throws IOException {
+    try (server) {
+      Thread.startVirtualThread(
+          () -> {
+            while (!server.isClosed()) {
+              try (var client = server.accept()) {
+                var buffer = new byte[8192];
+                int length = Math.max(0, client.getInputStream().read(buffer));
+                requests.add(new String(buffer, 0, length, ISO_8859_1));
+                client.getOutputStream().write(response.getBytes(ISO_8859_1));
+              } catch (IOException _) {
+                // The client spoke another protocol, or the test is over.
+              }
+            }
+          });
+      return HttpProbe.ask(
+          dialer(server), new Request("shop.test:81", "/app", "https", protocol), TIMEOUT);
+    }
+  }
+
+  private static HttpProbe.Dialer dialer(ServerSocket server) {
+    return () -> new Socket(LOOPBACK, server.getLocalPort());
+  }
+
+  private static ServerSocket plain() throws IOException {
+    return new ServerSocket(0, 0, LOOPBACK);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          HTTP/1.1 200 OK          | PLAIN          | Status[code=200, isTls=false]
+          HTTP/1.0 503 Unavailable | PROBABLY_PLAIN | Status[code=503, isTls=false]
+          HTTP/1.1 400 Bad Request | PROBABLY_PLAIN | Status[code=400, isTls=false]
+          HTTP/1.1 302 Found       | PROBABLY_TLS   | Status[code=302, isTls=false]
+          HTTP/1.1 400 Bad Request | PROBABLY_TLS   | Closed[]
+          220 mail.test ESMTP      | PROBABLY_PLAIN | NotHttp[]
+          HELLO from a queue       | PROBABLY_PLAIN | NotHttp[]
+          ''                       | PROBABLY_PLAIN | Closed[]
+          HTTP/1.1 505 No          | HTTP2          | NotHttp[]
+          """)
+  void a_reply_is_told_from_its_first_bytes(String response, Protocol protocol, String reply)
+      throws IOException {
+    assertThat(ask(plain(), response, protocol)).hasToString(reply);
+  }
+
+  @Test
+  void the_request_is_the_one_that_a_proxy_would_send() throws IOException {
+    assertThat(ask(plain(), "HTTP/1.1 404 No", Protocol.PLAIN).isGood()).isTrue();
+    assertThat(requests)
+        .singleElement()
+        .asString()
+        .startsWith("GET /app HTTP/1.1\r\nHost: shop.test:81\r\nX-Forwarded-Proto: https\r\n");
+    assertThat(ask(plain(), "\0\0\0\4\0\0\0\0\0", Protocol.HTTP2).isGood()).isTrue();
+  }
+
+  @Test
+  void silence_ends_and_a_refusal_is_not_a_reply() throws IOException {
+    var request = new Request("a", "/", "", Protocol.PROBABLY_PLAIN);
+    try (var server = plain()) {
+      assertThat(HttpProbe.ask(dialer(server), request, Duration.ofMillis(50)))
+          .isEqualTo(new Reply.Silent());
+    }
+    HttpProbe.Dialer refused =
+        () -> {
+          throw new IOException("refused");
+        };
+    assertThat(HttpProbe.ask(refused, request, TIMEOUT))
+        .isEqualTo(new Reply.NoConnection("refused"));
+  }
+
+  @Test
+  void tls_is_found_on_any_port_and_is_not_taken_for_https(@TempDir Path directory)
+      throws Exception {
+    var store = directory.resolve("store.p12");
+    var keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+    var process =
+        new ProcessBuilder(
+                keytool,
+                "-genkeypair",
+                "-keyalg",
+                "EC",
+                "-dname",
+                "CN=other",
+                "-storepass",
+                "secret",
+                "-keystore",
+                store.toString())
+            .start();
+    assertThat(process.waitFor()).isZero();
+    var keys = KeyManagerFactory.getInstance("PKIX");
+    keys.init(KeyStore.getInstance(store.toFile(), "secret".toCharArray()), "secret".toCharArray());
+    var tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), null, null);
+    var servers = tls.getServerSocketFactory();
+
+    for (var protocol : List.of(Protocol.PROBABLY_PLAIN, Protocol.PROBABLY_TLS)) {
+      assertThat(ask(servers.createServerSocket(0, 0, LOOPBACK), "HTTP/1.1 200 OK", protocol))
+          .isEqualTo(new Reply.Status(200, true));
+      assertThat(ask(servers.createServerSocket(0, 0, LOOPBACK), "* OK IMAP", protocol))
+          .isNotInstanceOf(Reply.Status.class);
+    }
+  }
+}
