@@ -55,6 +55,7 @@ final class UpRules {
               var changed = withVolumesFrom(name, service, all, new TreeSet<>());
               changed = withStartTimeout(name, withImage(name, changed));
               changed = withRouteLabels(name, withMark(withRestartPolicy(changed)));
+              changed = RolloutRules.withLabels(changed);
               return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));
             })
         .with("volumes", new Mapping(volumes, file.place()));

@@ -25,6 +25,8 @@ public final class StatusTexts {
   /// The text about a node that is not connected to the leader.
   public static final String NO_SESSION = "the node has no session";
 
+  private static final String STOPS_FIRST = " stops before its successor starts: ";
+
   private static final Pattern VOLUMES =
       Pattern.compile("^volume (\\S+)(?: is on [^,;]+ and volume (\\S+) on )?");
   private static final Pattern DEPENDENCY = Pattern.compile("^waits for (\\S+) ");
@@ -40,6 +42,15 @@ public final class StatusTexts {
 
   public static boolean isAutomaticRollback(String updateMessage) {
     return updateMessage.startsWith(ROLLED_BACK);
+  }
+
+  /// The message of an update in which `task` stops first, although start-first was planned.
+  public static String stopsFirst(String task, String why) {
+    return task + STOPS_FIRST + why;
+  }
+
+  public static boolean isStopsFirst(String updateMessage) {
+    return updateMessage.contains(STOPS_FIRST);
   }
 
   public static boolean isProxyDown(String text) {

@@ -211,6 +211,11 @@ public record Task(
     return status.containerStatus().flatMap(ContainerStatus::image);
   }
 
+  /// What its node measured when a successor was last ready to replace it.
+  public Optional<TaskProbe> probe() {
+    return status.probe();
+  }
+
   /// The slot for people, from 1; 0 for a task that belongs to its node.
   public int number() {
     return jobIteration.map(JobIteration::slot).orElse(slot);
@@ -311,6 +316,16 @@ public record Task(
       return storedCause.filter(TaskCause::isKnown).orElseGet(() -> StatusTexts.causeOf(this));
     }
 
+    public Optional<TaskProbe> probe() {
+      return containerStatus.flatMap(ContainerStatus::probe);
+    }
+
+    /// The status with this probe in its container's status.
+    public TaskStatus withProbe(TaskProbe probe) {
+      var known = containerStatus.orElse(new ContainerStatus("", 0, 0));
+      return withContainerStatus(Optional.of(known.withProbe(Optional.of(probe))));
+    }
+
     /// The status as versions below [Feature#TASK_CAUSES] know it.
     public TaskStatus withoutCause() {
       return withStoredCause(Optional.empty());
@@ -339,17 +354,30 @@ public record Task(
   /// @param image absent if the task's spec names a digest (skep's field). Earlier versions drop
   ///   it, which only costs a restart when the service gets a digest, so it does not raise the
   ///   log's level
+  /// @param probe see [Task#probe] (skep's field). Earlier versions drop it, and stop an old task
+  ///   without it, so it does not raise the log's level
   @Json
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
       @Json.Property("PID") int pid,
       @Json.Property("ExitCode") int exitCode,
-      @Json.Property("SkepImage") Optional<TaskImage> image) {
+      @Json.Property("SkepImage") Optional<TaskImage> image,
+      @Json.Property("SkepProbe") Optional<TaskProbe> probe) {
 
     @Json.Creator
     public ContainerStatus {
       containerId = Fields.text(containerId);
       image = Fields.option(image);
+      probe = Fields.option(probe);
+    }
+
+    /// Without a probe.
+    public ContainerStatus(String containerId, int pid, int exitCode, Optional<TaskImage> image) {
+      this(containerId, pid, exitCode, image, Optional.empty());
+    }
+
+    public ContainerStatus withProbe(Optional<TaskProbe> probe) {
+      return new ContainerStatus(containerId, pid, exitCode, image, probe);
     }
 
     /// Without its image.

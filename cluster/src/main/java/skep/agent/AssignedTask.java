@@ -209,7 +209,7 @@ final class AssignedTask {
           : TaskStep.WAIT;
     }
     if (task.isPresent()) {
-      return AgentReconciler.next(task.get(), seen, now);
+      return AgentReconciler.next(task.get(), ProbeRunner.withReadiness(task.get(), seen), now);
     }
     return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
   }

@@ -2,6 +2,7 @@ package skep.agent;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import skep.engine.TaskContainer;
 import skep.model.Task.TaskStatus;
@@ -20,6 +21,7 @@ import skep.store.TaskReason;
 /// @param isEngineReachable false: nothing can be done or learned
 /// @param busyMount a volume or host path of the task that a stopping container still writes
 /// @param busyPort a host port of the task that another task's container still has
+/// @param listening the ports of its container at the last probe
 /// @param volumeProblem why the last check of its volumes and files failed, if it did
 /// @param reportedAt when this agent last reported a status of the task
 @RecordBuilder
@@ -34,6 +36,7 @@ public record Observation(
     boolean isEngineReachable,
     Optional<String> busyMount,
     Optional<String> busyPort,
+    List<String> listening,
     TaskReason volumeProblem,
     Instant reportedAt)
     implements ObservationBuilder.With {
@@ -56,6 +59,7 @@ public record Observation(
         true,
         Optional.empty(),
         Optional.empty(),
+        List.of(),
         TaskReason.NONE,
         Instant.EPOCH);
   }

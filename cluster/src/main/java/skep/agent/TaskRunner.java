@@ -26,6 +26,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
+import skep.model.TaskProbe;
 import skep.overlay.Overlay;
 import skep.store.TaskReason;
 
@@ -51,6 +52,7 @@ final class TaskRunner {
   private final Engine engine;
   private final VolumeTracker volumes;
   private final MountPreparer files;
+  private final ProbeRunner probes;
   private final RandomGenerator random;
   private final Outcome outcome;
   private final TreeMap<String, AssignedTask> tasks = new TreeMap<>();
@@ -95,6 +97,7 @@ final class TaskRunner {
     this.calls = new EngineCalls(engine, overlay, files);
     this.files = files;
     this.volumes = volumes;
+    this.probes = new ProbeRunner(loop, engine, this::probed);
     this.random = random;
     this.outcome = outcome;
   }
@@ -317,6 +320,7 @@ final class TaskRunner {
       } else {
         step.operation().ifPresent(operation -> begin(task, operation));
         planHealthCheck(task);
+        probes.check(task);
         forget(task);
         return;
       }
@@ -352,6 +356,15 @@ final class TaskRunner {
     }
     task.see(task.seen().withStatus(status).withReportedAt(loop.now()));
     outcome.observed(task.id(), status);
+  }
+
+  private void probed(AssignedTask task, TaskProbe probe) {
+    task.see(task.seen().withListening(probe.ports()));
+    task.assigned()
+        .filter(_ -> !isStopped)
+        .flatMap(assigned -> ProbeRunner.unanswered(assigned, task.seen()))
+        .ifPresent(id -> report(task, task.seen().status().withProbe(probe.forSuccessor(id))));
+    advance(task);
   }
 
   private void forget(AssignedTask task) {

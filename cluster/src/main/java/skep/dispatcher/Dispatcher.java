@@ -63,6 +63,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// By node id.
   private final TreeMap<String, NodeSession> sessions = new TreeMap<>();
 
+  private final HandoverFeed handovers = new HandoverFeed();
+
   private Liveness liveness;
   private boolean hasSeenLeader;
 
@@ -219,6 +221,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
             || batch.isAbout(Standby.KIND)
             || batch.isAbout(RetiredCopy.KIND);
     planFlush();
+    for (var task : handovers.affected(before, after, batch)) {
+      task.nodeId().ifPresent(node -> touch(node, task.id()));
+    }
     for (var action : batch.actions()) {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> task.nodeId().ifPresent(node -> touch(node, task.id()));
@@ -331,9 +336,12 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         .service(task.serviceId())
         .map(
             service ->
-                RegistryLogins.forNode(
-                        state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
-                    .withServiceLabels(state.socketAccess().labelsFor(service.spec())))
+                handovers.shown(
+                    state,
+                    service,
+                    RegistryLogins.forNode(
+                            state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
+                        .withServiceLabels(state.socketAccess().labelsFor(service.spec()))))
         .orElseGet(() -> tables.shown(task));
   }
 

@@ -11,6 +11,7 @@ import skep.model.NodeDescription;
 import skep.model.NodeDescription.AttachedContainer;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
+import skep.model.TaskProbe;
 import skep.overlay.plan.BridgeNetwork;
 
 /// The container engine of one node. It handles only containers created by {@link #create}, which
@@ -113,6 +114,12 @@ public interface Engine {
   /// The current state; fails with {@link EngineException.Kind#NOT_FOUND} when there is no such
   /// container.
   CompletableFuture<TaskContainer> inspect(String containerId);
+
+  /// The ports on which a running container listens, and its memory. Nothing for an engine whose
+  /// containers have no sockets.
+  default CompletableFuture<TaskProbe> probe(TaskContainer container) {
+    return CompletableFuture.completedFuture(TaskProbe.NONE);
+  }
 
   /// Calls `listener` with the task id of each changed container (started, died, became healthy or
   /// unhealthy, was removed), and {@link EngineListener#reachable} when the engine comes or goes.

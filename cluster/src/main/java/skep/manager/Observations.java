@@ -62,10 +62,16 @@ final class Observations {
   /// A task's observed state only moves forward, only from ASSIGNED on, and only by reports from
   /// its own node.
   void task(String nodeId, Observed observed) {
-    var status = bounded(observed.status());
-    draft
-        .state()
-        .task(observed.taskId())
+    var known = draft.state().task(observed.taskId());
+    var reported = bounded(observed.status());
+    // The successor of a task that has stopped still needs its probe.
+    var status =
+        reported
+            .probe()
+            .or(() -> known.flatMap(Task::probe))
+            .map(reported::withProbe)
+            .orElse(reported);
+    known
         .filter(task -> task.nodeId().filter(nodeId::equals).isPresent())
         .filter(task -> isNews(task, status))
         .ifPresent(
@@ -111,8 +117,14 @@ final class Observations {
             .filter(cause -> ModelJson.bytes(cause).length <= Limits.TASK_TEXT_MAX));
   }
 
-  /// Without the image until all managers know that field.
-  private ContainerStatus known(ContainerStatus reported) {
+  /// Without the image and the probe until all managers know these fields.
+  private ContainerStatus known(ContainerStatus given) {
+    var reported =
+        given.withProbe(
+            given
+                .probe()
+                .filter(probe -> ModelJson.bytes(probe).length <= Limits.TASK_TEXT_MAX)
+                .filter(_ -> draft.state().managersWithout(Feature.TASK_PROBES).isEmpty()));
     return reported.image().isEmpty()
             || draft.state().managersWithout(Feature.TASK_IMAGES).isEmpty()
         ? reported

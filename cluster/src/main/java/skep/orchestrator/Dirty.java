@@ -96,7 +96,7 @@ public record Dirty(
         case Service service -> services.add(service.id());
         case Task task -> {
           addTask(before.task(task.id()), after.task(task.id()), services, nodes);
-          if (isAwaitedStep(before, after, task)) {
+          if (isAwaitedStep(before, after, task) || isAwaitedByHandover(after, task)) {
             services.add(task.serviceId());
           }
         }
@@ -169,6 +169,14 @@ public record Dirty(
                     old.state() == task.state()
                         && old.status().cause().equals(task.status().cause()))
             .isEmpty();
+  }
+
+  /// Whether a {@link Handover} may wait for this report: of a successor's preparation, or of a
+  /// probe.
+  private static boolean isAwaitedByHandover(ClusterState state, Task task) {
+    boolean isPrepared = task.state() == TaskState.READY || !task.status().err().isEmpty();
+    return ((task.desiredState() == TaskState.READY && isPrepared) || task.probe().isPresent())
+        && state.service(task.serviceId()).filter(Handover::appliesTo).isPresent();
   }
 
   /// Whether no reconciler reacts to this change.

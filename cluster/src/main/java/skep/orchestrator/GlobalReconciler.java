@@ -33,8 +33,12 @@ public final class GlobalReconciler implements Reconciler {
 
   private void reconcile(Inputs inputs, Service before, PlanBuilder plan) {
     var slots = Slot.byNode(inputs.state().tasksOfService(before.id()).values());
+    slots.replaceAll((_, slot) -> slot.in(inputs.state(), before));
     var held = slots.values().stream().filter(GlobalReconciler::isHeld).toList();
     var service = new UpdateProgress(inputs, plan).advance(before, held);
+    if (!service.equals(before)) {
+      slots.replaceAll((_, slot) -> slot.in(inputs.state(), service));
+    }
     var keeper = new SlotKeeper(inputs, service, plan);
     var wanted = new ArrayList<Slot>();
     for (var slot : slots.values()) {
@@ -45,7 +49,7 @@ public final class GlobalReconciler implements Reconciler {
         if (mayStay(service, node.get())) {
           wanted.add(slot);
         } else if (!keeper.isPassFull()) {
-          slot.newest().ifPresent(task -> keeper.stop(task, ConstraintEnforcer.REASON));
+          slot.tasks().forEach(task -> keeper.stop(task, ConstraintEnforcer.REASON));
         }
       }
     }

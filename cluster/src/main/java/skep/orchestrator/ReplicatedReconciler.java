@@ -41,10 +41,13 @@ public final class ReplicatedReconciler implements Reconciler {
     var occupied = new ArrayList<Slot>();
     for (var slot : slots.values()) {
       if (slot.newest().isPresent()) {
-        occupied.add(slot);
+        occupied.add(slot.in(inputs.state(), before));
       }
     }
     var service = new UpdateProgress(inputs, plan).advance(before, occupied);
+    if (!service.equals(before)) {
+      occupied.replaceAll(slot -> slot.in(inputs.state(), service));
+    }
     var keeper = new SlotKeeper(inputs, service, plan);
     int replicas =
         Capacity.slots(inputs.state(), service.spec().mode().replicas(), occupied.size());

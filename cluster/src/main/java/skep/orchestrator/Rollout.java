@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -67,12 +68,14 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   }
 
   /// In a start-first update, stops the old task if it is all that keeps `waiting` from a node: by
-  /// its host port, its reservations or the limit of replicas per node.
+  /// its host port, its reservations or the limit of replicas per node. The successor in a {@link
+  /// Handover} gets that room while the old task runs.
   ///
   /// @return whether it did
   private boolean makeRoom(SlotKeeper keeper, Slot slot, Task waiting) {
     var old =
         slot.tasks().stream()
+            .filter(_ -> !Handover.appliesTo(service))
             .filter(task -> isRunning(task) && !isHeldByVolume(waiting))
             .filter(task -> room.fitsInPlaceOf(inputs.state(), waiting, task))
             .findFirst();
@@ -122,7 +125,7 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   /// Whether the update must wait for `task`, which is up to date. It does not wait for failed
   /// tasks: too many of them pause the update.
   private boolean isInFlight(Slot slot, Task task) {
-    if (UpdateProgress.failure(service, slot).isPresent()) {
+    if (UpdateProgress.failure(inputs.state(), service, slot).isPresent()) {
       return false;
     }
     if (!task.isLive()) {
@@ -133,6 +136,18 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
     }
     var delay = service.updateRules().delay().orElse(Duration.ZERO);
     var settledAt = task.status().timestamp().plus(delay);
+    var handover = Handover.of(inputs.state(), service, slot);
+    if (handover.isPresent()) {
+      // A long monitor time keeps the old task, but must not add up over the slots.
+      var monitor = service.updateRules().monitorOrDefault();
+      var limit = UpdateConfig.DEFAULT_MONITOR;
+      var lasted =
+          handover.get().lastedAt(monitor.compareTo(limit) < 0 ? monitor : limit, inputs.now());
+      if (lasted.isEmpty()) {
+        return true;
+      }
+      settledAt = lasted.get().isAfter(settledAt) ? lasted.get() : settledAt;
+    }
     if (settledAt.isAfter(inputs.now())) {
       plan.wakeAt(service.id(), settledAt);
       return true;

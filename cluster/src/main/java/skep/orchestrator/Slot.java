@@ -8,8 +8,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.store.ClusterState;
 
 /// A slot of a service, with all tasks that were ever in it. The newest task that is not being
 /// removed represents the slot: either it should run, or it has ended for good and keeps the slot
@@ -17,7 +20,7 @@ import skep.model.Task.TaskState;
 ///
 /// @param number from 1; 0 for a global service
 /// @param nodeId the slot's node; only for a global service
-/// @param tasks newest first, including those being removed
+/// @param tasks newest first, including those being removed; see {@link #in} for the exception
 record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
   private static final Comparator<Task> NEWEST_FIRST =
       Comparator.comparing(Task::createdAt).thenComparing(Task::id).reversed();
@@ -50,6 +53,48 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
     }
     groups.values().forEach(group -> group.sort(NEWEST_FIRST));
     return groups;
+  }
+
+  /// The slot with an older task in front, if that has outlasted the tasks that were to replace it:
+  /// after a rollback, or when they were given up.
+  Slot in(ClusterState state, Service service) {
+    if (tasks.size() < 2) {
+      return this;
+    }
+    var sorted = new ArrayList<>(tasks);
+    sorted.sort(NEWEST_FIRST);
+    var byAge = new Slot(number, nodeId, sorted);
+    var survivor = byAge.newest().flatMap(newest -> byAge.survivor(state, service, newest));
+    if (survivor.isEmpty()) {
+      return byAge;
+    }
+    sorted.remove(survivor.get());
+    sorted.addFirst(survivor.get());
+    return new Slot(number, nodeId, sorted);
+  }
+
+  private Optional<Task> survivor(ClusterState state, Service service, Task newest) {
+    boolean isGivenUp =
+        isUpdateGivenUp(service)
+            || (newest.desiredState().compareTo(TaskState.RUNNING) > 0
+                && !(Restarts.endedByItself(newest)
+                    && newest.specVersion().equals(service.specVersion())));
+    return tasks.reversed().stream()
+        .filter(task -> task.desiredState() == TaskState.RUNNING && !task.id().equals(newest.id()))
+        .filter(
+            task ->
+                isGivenUp
+                    || (NodeFitness.isRunning(state, task)
+                        && !service.isOutdated(task, state::node)
+                        && service.isOutdated(newest, state::node)))
+        .findFirst();
+  }
+
+  /// Whether slots that still have their old task stay at its version. A paused update of a `skep
+  /// up` service is not tried again: each attempt could take requests, or the old task's place.
+  static boolean isUpdateGivenUp(Service service) {
+    return Handover.appliesTo(service)
+        && service.updateStatus().filter(UpdateStatus::isPaused).isPresent();
   }
 
   /// The task that represents the slot; empty when the slot is free.

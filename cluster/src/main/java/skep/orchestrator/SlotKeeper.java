@@ -19,7 +19,8 @@ import skep.orchestrator.Reconciler.Inputs;
 /// Keeps the slots of one service filled: replaces tasks that ended, moves tasks that lost their
 /// node, and starts tasks whose delay is over. A replacement stays at desired state READY until its
 /// predecessor has stopped (stop-first), so a slot never runs twice on nodes that answer. In a
-/// start-first update, the predecessor runs until its replacement does.
+/// start-first update, the predecessor runs until its replacement does. Services of `skep up`
+/// replace a running task by a {@link Handover}.
 final class SlotKeeper {
   /// How long a replacement waits for its predecessor beyond the stop grace period.
   static final Duration STOP_MARGIN = Duration.ofMinutes(1);
@@ -65,7 +66,7 @@ final class SlotKeeper {
     if (isPassFull()) {
       return slot.newest().orElseThrow();
     }
-    slot.newest().filter(task -> !mayOutlast(task)).ifPresent(task -> stop(task, cause));
+    slot.newest().filter(task -> !mayOutlast(slot, task)).ifPresent(task -> stop(task, cause));
     return create(slot, new Start(Optional.empty(), 0), cause);
   }
 
@@ -100,15 +101,36 @@ final class SlotKeeper {
   /// Shuts down the tasks that `newest` replaces.
   void stopOlder(Slot slot, Task newest) {
     for (var task : slot.tasks()) {
-      boolean isNeeded = newest.state() != TaskState.RUNNING && mayOutlast(task);
-      if (!task.id().equals(newest.id()) && !isNeeded) {
-        stop(task, "the slot has a newer task");
+      if (!task.id().equals(newest.id())
+          && task.desiredState().compareTo(TaskState.SHUTDOWN) < 0
+          && !(mayOutlast(slot, task) && isNeededBeside(slot, newest))) {
+        stop(
+            task,
+            task.createdAt().isAfter(newest.createdAt())
+                ? "the slot keeps its old task"
+                : "the slot has a newer task");
       }
     }
   }
 
-  /// Whether `task` may run until its replacement does (start-first).
-  private boolean mayOutlast(Task task) {
+  /// Whether the slot still needs its old task.
+  private boolean isNeededBeside(Slot slot, Task newest) {
+    var handover = Handover.of(inputs.state(), service, slot);
+    if (handover.isEmpty()) {
+      return newest.state() != TaskState.RUNNING;
+    }
+    var end = handover.get().endsAt(inputs.now());
+    end.filter(inputs.now()::isBefore).ifPresent(at -> plan.wakeAt(service.id(), at));
+    return end.map(inputs.now()::isBefore).orElse(true);
+  }
+
+  /// Whether `task` may run beside its replacement: in a start-first update, or in a handover.
+  private boolean mayOutlast(Slot slot, Task task) {
+    if (Handover.appliesTo(service)) {
+      return Handover.serving(inputs.state(), service, slot)
+          .filter(old -> old.id().equals(task.id()))
+          .isPresent();
+    }
     return service.updateRules().isStartFirst()
         && task.isLive()
         && task.state() == TaskState.RUNNING
@@ -193,9 +215,18 @@ final class SlotKeeper {
     if (task.desiredState() != TaskState.READY) {
       return task;
     }
+    var handover = Handover.of(inputs.state(), service, slot);
+    if (handover.isPresent() && !handover.get().isPrepared()) {
+      return task;
+    }
     var next = startTime(slot, task);
     if (next.isAfter(inputs.now())) {
       plan.wakeAt(service.id(), next);
+      return task;
+    }
+    var stopFirst = handover.map(Handover::order).filter(order -> !order.isStartFirst());
+    if (stopFirst.isPresent()) {
+      stop(handover.orElseThrow().old(), stopFirst.get().text());
       return task;
     }
     var started = task.withDesiredState(TaskState.RUNNING);
@@ -234,10 +265,16 @@ final class SlotKeeper {
             TaskState.READY,
             start.notBefore().filter(now::isBefore),
             start.failures());
+    var kept = slot.newest().filter(_ -> Slot.isUpdateGivenUp(service));
+    if (kept.filter(old -> service.isOutdated(old, inputs.state()::node)).isPresent()) {
+      var old = kept.get();
+      task =
+          task.withSpec(old.spec()).withEndpoint(old.endpoint()).withSpecVersion(old.specVersion());
+    }
     var next = startTime(slot, task);
     if (next.isAfter(now)) {
       plan.wakeAt(service.id(), next);
-    } else {
+    } else if (Handover.serving(inputs.state(), service, slot).isEmpty()) {
       task = task.withDesiredState(TaskState.RUNNING);
     }
     plan.put(task.name() + " -> new task   " + cause, task);
@@ -247,10 +284,12 @@ final class SlotKeeper {
   /// Later than all other tasks of the slot, even if a leader with a slower clock took over,
   /// because the newest task counts.
   private Instant createdAt(Slot slot) {
-    if (slot.tasks().isEmpty() || slot.tasks().getFirst().createdAt().isBefore(inputs.now())) {
-      return inputs.now();
-    }
-    return slot.tasks().getFirst().createdAt().plusNanos(1);
+    return slot.tasks().stream()
+        .map(Task::createdAt)
+        .max(Instant::compareTo)
+        .filter(latest -> !latest.isBefore(inputs.now()))
+        .map(latest -> latest.plusNanos(1))
+        .orElse(inputs.now());
   }
 
   /// Latest time at which `task` gets desired state RUNNING; in the past means now.
@@ -260,13 +299,17 @@ final class SlotKeeper {
       return time;
     }
     for (var other : slot.tasks()) {
-      boolean isWaitedFor = NodeFitness.mayBeRunning(inputs.state(), other) && !mayOutlast(other);
+      boolean isWaitedFor =
+          NodeFitness.mayBeRunning(inputs.state(), other) && !mayOutlast(slot, other);
       if (!other.id().equals(task.id()) && isWaitedFor) {
         var timeout = STOP_MARGIN.plus(other.spec().containerSpec().stopGrace());
         // Tasks created with a clock that was days ahead move the creation times of later ones into
         // the future.
         boolean isMadeLater = task.createdAt().isAfter(inputs.now());
-        var deadline = (isMadeLater ? task.updatedAt() : task.createdAt()).plus(timeout);
+        var since = isMadeLater ? task.updatedAt() : task.createdAt();
+        // In a handover the old task is stopped only after the pull, which may take long.
+        boolean isStoppedLater = Handover.appliesTo(service) && other.updatedAt().isAfter(since);
+        var deadline = (isStoppedLater ? other.updatedAt() : since).plus(timeout);
         time = deadline.isAfter(time) ? deadline : time;
       }
     }

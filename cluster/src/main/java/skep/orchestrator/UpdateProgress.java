@@ -15,6 +15,7 @@ import skep.model.TaskSpec.RestartCondition;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.spec.StartTimeout;
+import skep.store.ClusterState;
 
 /// Tracks the update of a service's template, and handles failing tasks: pause, rollback or
 /// continue. Everything is computed from the tasks and the service's update status, so a new leader
@@ -60,7 +61,7 @@ final class UpdateProgress {
     if (active.slots() == 0 && outdated > 0) {
       return service.withUpdateStatus(Optional.of(active.withSlots(placed(service, slots))));
     }
-    var failed = slots.stream().flatMap(slot -> failure(service, slot).stream()).toList();
+    var failed = slots.stream().flatMap(slot -> whyFailed(service, slot).stream()).toList();
     // A one-shot that was rolled back by itself would pass for the version that others await.
     if (!failed.isEmpty()
         && !ComposeOrder.of(service.spec()).isOneShot()
@@ -68,7 +69,43 @@ final class UpdateProgress {
       return failed(service, active, failed.getFirst(), slots);
     }
     boolean isDone = outdated == 0 && areSettled(service, active, slots);
-    return isDone ? service.withUpdateStatus(Optional.of(active.completed(inputs.now()))) : service;
+    return service.withUpdateStatus(
+        Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
+  }
+
+  /// The end of the message about a slot whose update has failed; empty if it has not.
+  private Optional<String> whyFailed(Service service, Slot slot) {
+    var failure = failure(inputs.state(), service, slot);
+    if (failure.isPresent()) {
+      return Optional.of(" due to failure or early termination of task " + failure.get().id());
+    }
+    var handover = Handover.of(inputs.state(), service, slot);
+    var limit = handover.flatMap(each -> each.givesUpAt(inputs.now()));
+    if (limit.filter(inputs.now()::isBefore).isPresent()) {
+      plan.wakeAt(service.id(), limit.get());
+      return Optional.empty();
+    }
+    return handover
+        .filter(_ -> limit.isPresent())
+        .map(Handover::successor)
+        .map(task -> ": %s cannot be prepared: %s".formatted(task.name(), task.status().err()));
+  }
+
+  /// Says when a task stops first against the plan. An automatic rollback keeps its cause.
+  private UpdateStatus withOrder(Service service, UpdateStatus status, List<Slot> slots) {
+    return slots.stream()
+        .filter(_ -> !StatusTexts.isAutomaticRollback(status.message()))
+        .flatMap(slot -> Handover.of(inputs.state(), service, slot).stream())
+        .filter(Handover::isPrepared)
+        .flatMap(
+            each ->
+                each
+                    .lackOfRoom(each.successor())
+                    .map(why -> StatusTexts.stopsFirst(each.old().name(), why))
+                    .stream())
+        .findFirst()
+        .map(status::withMessage)
+        .orElse(status);
   }
 
   /// The number of outdated slots that have a node, and at least one: so many must have one after
@@ -91,8 +128,7 @@ final class UpdateProgress {
         && (double) failed / Math.max(1, status.slots()) > rules.maxFailureRatio();
   }
 
-  private Service failed(Service service, UpdateStatus status, Task task, List<Slot> slots) {
-    var why = " due to failure or early termination of task " + task.id();
+  private Service failed(Service service, UpdateStatus status, String why, List<Slot> slots) {
     boolean isTakenBack =
         service.updateRules().failureAction().equals("rollback")
             && !status.isRollback()
@@ -117,16 +153,19 @@ final class UpdateProgress {
   }
 
   /// A failed task of the new template; empty if the slot has none.
-  static Optional<Task> failure(Service service, Slot slot) {
+  static Optional<Task> failure(ClusterState state, Service service, Slot slot) {
     for (var task : slot.tasks()) {
       if (task.specVersion().equals(service.specVersion()) && hasFailed(task)) {
         return Optional.of(task);
       }
     }
-    return Optional.empty();
+    return Handover.of(state, service, slot)
+        .filter(Handover::hasServerExited)
+        .map(Handover::successor)
+        .filter(task -> task.specVersion().equals(service.specVersion()));
   }
 
-  private static boolean hasFailed(Task task) {
+  static boolean hasFailed(Task task) {
     boolean isMeantToLast = task.spec().restartPolicy().condition() == RestartCondition.ANY;
     return Restarts.endedByItself(task) && (task.state() != TaskState.COMPLETE || isMeantToLast);
   }
@@ -147,15 +186,24 @@ final class UpdateProgress {
             .count();
     boolean hasLostNone = replaced >= Math.max(1, status.slots());
     var monitor = service.updateRules().monitorOrDefault();
-    var latest = Instant.EPOCH;
+    // A rollback that keeps all tasks would end before a waiting client has seen its cause.
+    var latest =
+        status
+            .startedAt()
+            .filter(
+                start ->
+                    StatusTexts.isAutomaticRollback(status.message())
+                        && !start.isAfter(inputs.now()))
+            .map(start -> start.plus(monitor))
+            .orElse(Instant.EPOCH);
     for (var slot : slots) {
       var task = slot.newest().orElseThrow();
       if (task.desiredState().compareTo(TaskState.RUNNING) > 0
-          || failure(service, slot).isPresent()
+          || failure(inputs.state(), service, slot).isPresent()
           || (hasLostNone && slot.isUnplaced())) {
         continue;
       }
-      if (!slot.isRunning()) {
+      if (!slot.isRunning() || Handover.of(inputs.state(), service, slot).isPresent()) {
         return false;
       }
       var settledAt = task.status().timestamp().plus(monitor);

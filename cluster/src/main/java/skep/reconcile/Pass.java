@@ -32,6 +32,7 @@ import skep.orchestrator.StandbyReconciler;
 import skep.orchestrator.TaskReaper;
 import skep.orchestrator.VolumeReconciler;
 import skep.scheduler.Scheduler;
+import skep.scheduler.SuccessorPlacement;
 import skep.spec.DataMounts;
 import skep.store.Draft;
 import skep.store.StoreAction;
@@ -58,6 +59,7 @@ public final class Pass {
           new LostContact(),
           new Dependencies(),
           new Allocator(),
+          new SuccessorPlacement(),
           new Scheduler(),
           new StandbyReconciler(),
           new NetworkUpgrade(),

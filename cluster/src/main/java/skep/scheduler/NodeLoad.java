@@ -86,7 +86,7 @@ final class NodeLoad {
   }
 
   boolean isPortUsed(String hostPort) {
-    return stored.hostPorts().contains(hostPort) || placedPorts.contains(hostPort);
+    return stored.hostPorts().containsKey(hostPort) || placedPorts.contains(hostPort);
   }
 
   /// Places `task` on this node.

@@ -2,9 +2,7 @@ package skep.store;
 
 import java.util.List;
 import org.pcollections.PSortedMap;
-import org.pcollections.PSortedSet;
 import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 import skep.model.GenericResource;
 import skep.model.PortConfig;
 import skep.model.Task;
@@ -18,7 +16,8 @@ import skep.model.Task;
 /// @param reservedNanoCpus sum of reservations
 /// @param reservedMemoryBytes sum of reservations
 /// @param generic other resources, by the id of the task that has them
-/// @param hostPorts published host-mode ports in use, as `port/protocol`
+/// @param hostPorts number of tasks with each host-mode port, as `port/protocol`; a successor that
+///   is being prepared has the port of the task that it replaces
 public record NodeReservations(
     int tasks,
     long taskBytes,
@@ -26,10 +25,10 @@ public record NodeReservations(
     long reservedNanoCpus,
     long reservedMemoryBytes,
     PSortedMap<String, List<GenericResource>> generic,
-    PSortedSet<String> hostPorts) {
+    PSortedMap<String, Integer> hostPorts) {
 
   public static final NodeReservations NONE =
-      new NodeReservations(0, 0, TreePMap.empty(), 0, 0, TreePMap.empty(), TreePSet.empty());
+      new NodeReservations(0, 0, TreePMap.empty(), 0, 0, TreePMap.empty(), TreePMap.empty());
 
   public int tasksOf(String serviceId) {
     return byService.getOrDefault(serviceId, 0);
@@ -51,7 +50,8 @@ public record NodeReservations(
     var ports = hostPorts;
     for (var port : task.endpoint().ports()) {
       if (port.isHostMode() && port.publishedPort() != 0) {
-        ports = sign > 0 ? ports.plus(hostPort(port)) : ports.minus(hostPort(port));
+        int users = ports.getOrDefault(hostPort(port), 0) + sign;
+        ports = users == 0 ? ports.minus(hostPort(port)) : ports.plus(hostPort(port), users);
       }
     }
     var resources = generic;

@@ -187,7 +187,7 @@ final class RolloutTest {
   }
 
   @Test
-  void a_slot_that_waits_for_its_rollback_runs_one_task() {
+  void a_rollback_returns_to_the_old_tasks_that_still_run() {
     var all = new UpdateConfig(0, Optional.empty(), "rollback", Optional.empty(), 0, "start-first");
     var plain = World.spec("web", ServiceMode.replicated(3));
     world.service(plain.withUpdateConfig(Optional.of(all)));
@@ -200,7 +200,7 @@ final class RolloutTest {
     world.settle();
 
     assertThat(status().state()).isEqualTo(UpdateStatus.ROLLING_BACK);
-    assertThat(running()).isEqualTo("web.2 web:2, web.3 web:2");
+    assertThat(running()).isEqualTo("web.1 web:1, web.2 web:1, web.3 web:1");
   }
 
   @Test

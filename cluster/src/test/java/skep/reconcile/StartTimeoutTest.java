@@ -39,7 +39,8 @@ class StartTimeoutTest {
                 .formatted(ComposeLabels.MARK, replicas)));
     world.run();
     world.image("db", "db:2");
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 5; i++) {
+      world.probe();
       world.settle();
       for (var task : world.state().tasks().values()) {
         if (!task.isLive() && !task.state().isTerminal()) {

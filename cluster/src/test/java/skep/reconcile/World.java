@@ -39,9 +39,11 @@ import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskProbe;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.NetworkTarget;
 import skep.orchestrator.Dirty;
+import skep.orchestrator.Handover;
 import skep.orchestrator.TaskTransitions;
 import skep.store.Batch;
 import skep.store.ClusterState;
@@ -56,6 +58,7 @@ public final class World {
   private Dirty dirty = Dirty.nothing();
   private final SortedMap<String, Instant> wakeAt = new TreeMap<>();
   private final TreeSet<String> brokenNodes = new TreeSet<>();
+  private TaskProbe measured = TaskProbe.NONE;
   private int tasksMade;
   private int largestBatch;
   private CommitListener listener = (_, _, _) -> {};
@@ -325,7 +328,9 @@ public final class World {
 
   /// The agent reports of one task.
   public void report(String task, TaskState observed, String err) {
-    put(state.task(task).orElseThrow().withStatus(TaskStatus.of(now, observed, "").withErr(err)));
+    var known = state.task(task).orElseThrow();
+    var status = TaskStatus.of(now, observed, "").withErr(err);
+    put(known.withStatus(known.probe().map(status::withProbe).orElse(status)).withUpdatedAt(now));
   }
 
   /// Makes the agents of these nodes reject every task, as on a full disk; those of all others
@@ -339,6 +344,25 @@ public final class World {
   public void agentsAct() {
     for (var task : state.tasks().values()) {
       act(task);
+    }
+    probe();
+  }
+
+  /// What nodes measure of tasks from now on.
+  public void measured(TaskProbe probe) {
+    measured = probe;
+  }
+
+  /// The agents report the probes that they are asked for.
+  public void probe() {
+    for (var service : state.services().values()) {
+      for (var handover : Handover.of(state, service)) {
+        var old = handover.old();
+        var status = old.status().withProbe(measured.forSuccessor(handover.successor().id()));
+        if (handover.needsProbe() && !status.equals(old.status())) {
+          put(old.withStatus(status));
+        }
+      }
     }
   }
 

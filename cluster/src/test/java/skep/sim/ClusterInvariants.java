@@ -4,11 +4,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.model.ComposeLabels;
 import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.TaskTransitions;
+import skep.orchestrator.UpdateOrder;
 import skep.reconcile.CauseChecks;
+import skep.routing.IngressRouter;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
@@ -28,12 +35,50 @@ final class ClusterInvariants {
           CauseChecks.checkProduced(task.status());
         }
         before.task(task.id()).ifPresent(old -> none(TaskTransitions.violations(old, task)));
+        before.task(task.id()).ifPresent(old -> noOutageFromDeploy(after, old, task));
       }
     }
     services.forEach(service -> oneWantedTaskPerSlot(after, service));
     if (batch.isAbout(Task.KIND)) {
       oneTaskPerAddress(after);
     }
+  }
+
+  /// A deploy of `skep up` stops a serving task only when another serves in its slot, or in
+  /// stop-first order when its successor has a container.
+  private static void noOutageFromDeploy(ClusterState state, Task old, Task task) {
+    var service = state.service(task.serviceId()).filter(ClusterInvariants::isOfUp);
+    boolean isStopped =
+        old.isLive()
+            && task.state() == TaskState.RUNNING
+            && task.desiredState() == TaskState.SHUTDOWN;
+    if (service.isEmpty()
+        || !isStopped
+        || task.nodeId().flatMap(state::node).filter(ClusterInvariants::keepsTasks).isEmpty()) {
+      return;
+    }
+    boolean isStartFirst = UpdateOrder.planned(state, service.get(), task).isStartFirst();
+    var tasks = state.tasksOfService(task.serviceId()).values();
+    boolean isCovered =
+        tasks.stream()
+            .filter(other -> other.name().equals(task.name()))
+            .anyMatch(
+                other ->
+                    IngressRouter.isServing(state, other)
+                        || (!isStartFirst && other.isLive() && other.state() == TaskState.READY));
+    if (!isCovered) {
+      throw new AssertionError(
+          "a deploy leaves %s empty%s".formatted(task.name(), ClusterRun.lines(tasks)));
+    }
+  }
+
+  private static boolean isOfUp(Service service) {
+    return ComposeLabels.isMarked(service.labels());
+  }
+
+  private static boolean keepsTasks(Node node) {
+    return node.status().state() != NodeState.DOWN
+        && node.spec().availability() != Availability.DRAIN;
   }
 
   /// Whatever a node does that nobody hears of: its containers keep their addresses.
@@ -72,14 +117,18 @@ final class ClusterInvariants {
 
   /// Two tasks of a slot are never both meant to run, but for updates that are start-first.
   private static void oneWantedTaskPerSlot(ClusterState state, String serviceId) {
-    if (state.service(serviceId).filter(s -> s.updateRules().isStartFirst()).isPresent()) {
+    var service = state.service(serviceId);
+    if (service.filter(s -> !isOfUp(s) && s.updateRules().isStartFirst()).isPresent()) {
       return;
     }
     var live = new TreeMap<Integer, Task>();
     for (var task : state.tasksOfService(serviceId).values()) {
       if (task.slot() > 0 && task.isLive() && task.desiredState() == TaskState.RUNNING) {
         var other = live.put(task.slot(), task);
-        if (other != null) {
+        if (other != null
+            && service
+                .filter(s -> isOfUp(s) && UpdateOrder.planned(state, s, other).isStartFirst())
+                .isEmpty()) {
           throw new AssertionError(
               "slot " + task.name() + " has two live tasks: " + other.id() + " and " + task.id());
         }

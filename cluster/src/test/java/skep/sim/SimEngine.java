@@ -27,11 +27,13 @@ import skep.model.NodeDescription.Resources;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PortConfig;
 import skep.model.Task;
+import skep.model.TaskProbe;
 import skep.overlay.plan.BridgeNetwork;
 
 /// One simulated host's containers. They outlive the daemon, not the host. Images named `missing`
 /// cannot be pulled, those named `crash` exit with 1 after a second, `done` with 0 after some
-/// seconds, all others run until stopped.
+/// seconds, all others run until stopped. Those named `server` listen after a while, those named
+/// `flash` at once but crash too.
 final class SimEngine implements Engine {
   /// The volumes on the host's disk. A direct change causes no event.
   final TreeMap<String, VolumeCopy> disk = new TreeMap<>();
@@ -44,6 +46,7 @@ final class SimEngine implements Engine {
   private final String host;
   private final Map<String, TaskContainer> containers = new TreeMap<>();
   private final TreeSet<String> images = new TreeSet<>();
+  private final TreeSet<String> listening = new TreeSet<>();
   private final List<EngineListener> watchers = new ArrayList<>();
   private Consumer<String> onStart = _ -> {};
   private int made;
@@ -225,7 +228,13 @@ final class SimEngine implements Engine {
             containers.put(containerId, running(container));
             onStart.accept(container.taskId());
             changed(container);
-            if (containerId.endsWith("crash")) {
+            if (containerId.endsWith("server")) {
+              world.schedule(
+                  Duration.ofMillis(random.nextInt(8_000)), () -> listening.add(containerId));
+            } else if (containerId.endsWith("flash")) {
+              listening.add(containerId);
+            }
+            if (containerId.endsWith("crash") || containerId.endsWith("flash")) {
               world.schedule(Duration.ofSeconds(1), () -> end(containerId, 1));
             } else if (containerId.endsWith("done")) {
               world.schedule(Duration.ofSeconds(random.nextInt(15)), () -> end(containerId, 0));
@@ -262,6 +271,22 @@ final class SimEngine implements Engine {
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
     return answer(10, () -> get(containerId));
+  }
+
+  @Override
+  public CompletableFuture<TaskProbe> probe(TaskContainer container) {
+    return answer(
+        10,
+        () -> new TaskProbe("", listens(container.taskId()) ? List.of("80/tcp") : List.of(), 0, 0));
+  }
+
+  boolean listens(String taskId) {
+    return containers.values().stream()
+        .anyMatch(
+            c ->
+                c.taskId().equals(taskId)
+                    && c.phase() == Phase.RUNNING
+                    && listening.contains(c.containerId()));
   }
 
   @Override

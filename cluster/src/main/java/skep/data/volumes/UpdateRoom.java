@@ -38,7 +38,8 @@ public final class UpdateRoom {
             || facts.mounts(service, 1).stream().anyMatch(facts::needsHome));
   }
 
-  private static boolean isFull(VolumeFacts facts, Service service, Task old, Node node) {
+  /// Whether the replacement of `old` does not fit on `node` while `old` runs there.
+  public static boolean isFull(VolumeFacts facts, Service service, Task old, Node node) {
     // Without the replacement, which may be there already.
     var tasks =
         facts.state().tasksOfNode(node.id()).values().stream()

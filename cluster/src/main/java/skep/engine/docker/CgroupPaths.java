@@ -18,6 +18,12 @@ final class CgroupPaths {
         .or(() -> find(containerId, "", cgroups, mounts));
   }
 
+  /// The same for the memory controller.
+  static Optional<Path> memory(String containerId, List<String> cgroups, List<String> mounts) {
+    return find(containerId, "memory", cgroups, mounts)
+        .or(() -> find(containerId, "", cgroups, mounts));
+  }
+
   private static Optional<Path> find(
       String containerId, String controller, List<String> cgroups, List<String> mounts) {
     return cgroups.stream()

@@ -42,6 +42,7 @@ import skep.model.NodeDescription;
 import skep.model.PushedImage;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
+import skep.model.TaskProbe;
 import skep.model.TaskSpec.LogDriver;
 import skep.overlay.plan.BridgeNetwork;
 import skep.template.TaskTemplate;
@@ -372,6 +373,12 @@ public final class DockerEngine implements Engine, AutoCloseable {
   public CompletableFuture<TaskContainer> inspect(String containerId) {
     return async(
         () -> exits.explained(health.container(client.inspectContainerCmd(containerId).exec())));
+  }
+
+  @Override
+  public CompletableFuture<TaskProbe> probe(TaskContainer container) {
+    return async(
+        () -> new ProcProbe(Path.of("/proc")).read(container.containerId(), container.pid()));
   }
 
   @Override

@@ -415,6 +415,12 @@ public final class ControlHandler {
     new ImageRules(draft, now).deployed(given);
   }
 
+  /// Begins a paused update again. With a new version, its failed tasks count no more.
+  void retryUpdate(String serviceId) {
+    var service = begun(Lookup.service(draft.state(), serviceId), false);
+    draft.put(service.withSpecVersion(draft.nextVersion()).withUpdatedAt(now));
+  }
+
   /// The service's spec. When `given` pins its tag, the tag may have moved, so a rollback needs the
   /// digest that the tasks run.
   private ServiceSpec rollbackTarget(Service service, ServiceSpec given) {

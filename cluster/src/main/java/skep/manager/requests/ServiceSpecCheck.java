@@ -17,6 +17,7 @@ import skep.model.ContainerSpec.HealthConfig;
 import skep.model.GenericResource;
 import skep.model.Limits;
 import skep.model.ModelJson;
+import skep.model.RolloutLabels;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.SocketAccess;
@@ -86,6 +87,7 @@ final class ServiceSpecCheck {
     SocketAccess.problem(spec.labels())
         .or(() -> StartTimeout.problem(spec.labels()))
         .or(() -> ComposeOrder.problem(spec))
+        .or(() -> RolloutLabels.fault(spec.labels()))
         .ifPresent(
             problem -> {
               throw invalid(problem);

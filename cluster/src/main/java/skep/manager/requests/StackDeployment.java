@@ -86,6 +86,7 @@ final class StackDeployment {
     prune(Config.KIND, wanted.configs().stream().map(FileSpec::name).toList());
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(draft.state(), spec)));
+    changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
     var result = new StackChanges(changes, unchanged, warnings);
     requireOneEntry(draft, result);
     return result;
@@ -291,7 +292,17 @@ final class StackDeployment {
       // The update is refused for the same reason.
       details = List.of("");
     }
-    if (details.isEmpty()) {
+    boolean isRetry =
+        ComposeLabels.isMarked(spec.labels()) && UpdatePlan.isUnfinished(draft.state(), old);
+    if (details.isEmpty() && isRetry) {
+      changes.add(
+          new StackChange(
+              StackChange.UPDATE,
+              Service.KIND.word(),
+              old.id(),
+              spec.name(),
+              List.of("its failed update is tried again")));
+    } else if (details.isEmpty()) {
       unchanged++;
     } else {
       change(
@@ -300,6 +311,9 @@ final class StackDeployment {
           spec.name(),
           details,
           new ControlRequest.UpdateService(old.id(), old.version().index(), next));
+    }
+    if (isRetry) {
+      handler.retryUpdate(old.id());
     }
   }
 

@@ -58,6 +58,7 @@ public final class ConvergenceWait {
   private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(1);
 
   private static final int LOG_LINES = 20;
+  private static final Duration HANDOVER_MARGIN = Duration.ofSeconds(10);
 
   private final CommandContext context;
   private final String id;
@@ -76,6 +77,9 @@ public final class ConvergenceWait {
 
   /// The latest failed task of a one-shot.
   private Optional<TaskHealth> failedRun = Optional.empty();
+
+  /// The last reason that was shown why a task stops first.
+  private String orderShown = "";
 
   private boolean sawDrop;
   private boolean sawUpdate;
@@ -230,6 +234,10 @@ public final class ConvergenceWait {
     var path = ApiPath.of("tasks").filter("service", id);
     if (!isOneShot && service.hold().isEmpty()) {
       path = path.filter("_up-to-date", "true");
+    }
+    if (StatusTexts.isStopsFirst(message) && !message.equals(orderShown)) {
+      context.warn("warning: " + SafeText.line(message));
+      orderShown = message;
     }
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
     var health =
@@ -387,8 +395,23 @@ public final class ConvergenceWait {
           "verify: Waiting " + seconds + " seconds to verify that tasks are stable...");
       return false;
     }
+    if (isHandingOver(health.service(), Duration.between(since, now))) {
+      screen.show(health, overall, "verify: Waiting for the update to complete...");
+      return false;
+    }
     screen.show(health, overall, "verify: Service " + id + " converged");
     return finish(health);
+  }
+
+  /// Whether the update of a `skep up` service can still fail, or has old tasks that serve. One of
+  /// a global service never completes while a node is paused, so this has a limit.
+  ///
+  /// @param elapsed since all new tasks run
+  private static boolean isHandingOver(Service service, Duration elapsed) {
+    var limit = service.updateRules().monitorOrDefault().plus(HANDOVER_MARGIN);
+    return ComposeLabels.isMarked(service.labels())
+        && service.updateStatus().filter(UpdateStatus::isActive).isPresent()
+        && elapsed.compareTo(limit) < 0;
   }
 
   /// Whether the update has ended, and the tasks that do not run had no node before it either.

@@ -1,0 +1,43 @@
+package skep.compose;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import skep.compose.ComposeNode.Mapping;
+import skep.model.RolloutLabels;
+
+/// Puts what a service's spec cannot say about its updates into {@link RolloutLabels}.
+final class RolloutRules {
+  /// Of a range, the first port counts.
+  private static final Pattern EXPOSED = Pattern.compile("(\\d{1,5})(?:-\\d+)?(?:/(tcp|udp))?");
+
+  private RolloutRules() {}
+
+  /// @param service has `deploy.labels`
+  static Mapping withLabels(Mapping service) {
+    var deploy = service.mapping("deploy").orElseThrow();
+    var labels = new LinkedHashMap<>(deploy.fields("labels"));
+    var auto = ComposeNode.text(RolloutLabels.AUTO, service.place());
+    markOpenOrder(deploy, "update_config", RolloutLabels.UPDATE_ORDER, auto, labels);
+    markOpenOrder(deploy, "rollback_config", RolloutLabels.ROLLBACK_ORDER, auto, labels);
+    var exposed =
+        service.texts("expose").stream()
+            .map(EXPOSED::matcher)
+            .filter(port -> port.matches())
+            .map(port -> port.group(1) + ("udp".equals(port.group(2)) ? "/udp" : "/tcp"))
+            .distinct()
+            .collect(Collectors.joining(","));
+    if (!exposed.isEmpty()) {
+      labels.put(RolloutLabels.EXPOSE, ComposeNode.text(exposed, service.place()));
+    }
+    return service.with("deploy", deploy.with("labels", new Mapping(labels, service.place())));
+  }
+
+  private static void markOpenOrder(
+      Mapping deploy, String key, String label, ComposeNode auto, Map<String, ComposeNode> labels) {
+    if (deploy.get(key).filter(config -> config.text("order").isEmpty()).isPresent()) {
+      labels.put(label, auto);
+    }
+  }
+}

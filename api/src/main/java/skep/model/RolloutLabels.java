@@ -1,0 +1,62 @@
+package skep.model;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The labels that say how the tasks of a service of `skep up` are replaced.
+///
+/// @param isUpdateOrderOpen whether its `update_config` names no order; the spec cannot tell that
+///   from stop-first
+/// @param isRollbackOrderOpen the same for `rollback_config`
+/// @param exposed ports under `expose`, as `8000/tcp`
+/// @param awaitsPorts whether a new task without a health check is ready only when it listens
+public record RolloutLabels(
+    boolean isUpdateOrderOpen,
+    boolean isRollbackOrderOpen,
+    List<String> exposed,
+    boolean awaitsPorts) {
+
+  public static final String UPDATE_ORDER = "skep.compose.update-order";
+  public static final String ROLLBACK_ORDER = "skep.compose.rollback-order";
+  public static final String EXPOSE = "skep.compose.expose";
+  public static final String READY = "skep.compose.ready";
+
+  /// The value of the two labels about the order.
+  public static final String AUTO = "auto";
+
+  private static final String STARTED = "started";
+  private static final Pattern PORT = Pattern.compile("\\d{1,5}/(?:tcp|udp)");
+
+  public RolloutLabels {
+    exposed = List.copyOf(exposed);
+  }
+
+  public static RolloutLabels of(Map<String, String> labels) {
+    return new RolloutLabels(
+        labels.containsKey(UPDATE_ORDER),
+        labels.containsKey(ROLLBACK_ORDER),
+        ports(labels).filter(PORT.asMatchPredicate()).toList(),
+        !STARTED.equals(labels.get(READY)));
+  }
+
+  /// What is wrong with the labels; empty if nothing is.
+  public static Optional<String> fault(Map<String, String> labels) {
+    if (!List.of("listening", STARTED).contains(labels.getOrDefault(READY, STARTED))) {
+      return Optional.of("label %s must be listening or started".formatted(READY));
+    }
+    if (!ports(labels).allMatch(PORT.asMatchPredicate())) {
+      return Optional.of("label %s must list ports like 8000/tcp,53/udp".formatted(EXPOSE));
+    }
+    return Stream.of(UPDATE_ORDER, ROLLBACK_ORDER)
+        .filter(label -> !labels.getOrDefault(label, AUTO).equals(AUTO))
+        .findFirst()
+        .map("label %s must be auto; set the order under deploy.update_config"::formatted);
+  }
+
+  private static Stream<String> ports(Map<String, String> labels) {
+    return Stream.of(labels.getOrDefault(EXPOSE, "").split(",")).filter(port -> !port.isEmpty());
+  }
+}

@@ -1,0 +1,47 @@
+package skep.manager.requests;
+
+import java.util.ArrayList;
+import java.util.Optional;
+import skep.client.StackDocument.StackChange;
+import skep.model.ComposeLabels;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.orchestrator.UpdateOrder;
+import skep.store.ClusterState;
+
+/// What a deployment by `skep up` means for the tasks that run.
+final class UpdatePlan {
+  private UpdatePlan() {}
+
+  /// The change with the order of its update, if it replaces running tasks.
+  ///
+  /// @param state has the change
+  static StackChange withOrder(ClusterState state, StackChange change) {
+    var details = new ArrayList<>(change.details());
+    state
+        .service(change.id())
+        .flatMap(
+            service ->
+                replaced(state, service).map(old -> UpdateOrder.planned(state, service, old)))
+        .ifPresent(order -> details.add("order " + order.text()));
+    return new StackChange(change.action(), change.kind(), change.id(), change.name(), details);
+  }
+
+  /// Whether the service's update has failed and has left tasks of the old version running.
+  static boolean isUnfinished(ClusterState state, Service service) {
+    return service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
+        && replaced(state, service).isPresent();
+  }
+
+  private static Optional<Task> replaced(ClusterState state, Service service) {
+    if (!ComposeLabels.isMarked(service.labels()) || service.spec().mode().isJob()) {
+      return Optional.empty();
+    }
+    return state.tasksOfService(service.id()).values().stream()
+        .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+        .filter(task -> service.isOutdated(task, state::node))
+        .findFirst();
+  }
+}

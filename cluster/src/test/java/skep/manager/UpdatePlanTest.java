@@ -1,0 +1,69 @@
+package skep.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.model.ComposeLabels;
+import skep.model.RolloutLabels;
+import skep.model.ServiceSpec;
+
+/// What a deployment by `skep up` says about the order of updates, and does with a failed one.
+final class UpdatePlanTest {
+  private final DataWorld data = new DataWorld();
+  private final ServiceSpec web = labelled(DataWorld.spec("web", 2), ComposeLabels.MARK, "true");
+  private final ServiceSpec db =
+      labelled(DataWorld.spec("db", 1, "data"), ComposeLabels.MARK, "true");
+
+  @BeforeEach
+  void start() {
+    data.world.nodes("n1");
+    assertThat(data.deploy(web, db)).doesNotContain("order ");
+  }
+
+  private static ServiceSpec labelled(ServiceSpec spec, String key, String value) {
+    var labels = new TreeMap<>(spec.labels());
+    labels.put(key, value);
+    return spec.withLabels(labels);
+  }
+
+  private static ServiceSpec changed(ServiceSpec spec) {
+    return spec.withTaskTemplate(spec.taskTemplate().withImage("new"));
+  }
+
+  private List<String> images() {
+    for (int i = 0; i < 4; i++) {
+      data.world.pass(Duration.ofSeconds(5));
+      data.run();
+    }
+    return data.live("web").stream().map(task -> task.spec().containerSpec().image()).toList();
+  }
+
+  @Test
+  void the_plan_has_the_order_of_the_services_whose_tasks_are_replaced() {
+    assertThat(data.deploy(labelled(web, "a", "b"), db)).doesNotContain("order ");
+
+    assertThat(data.deploy(changed(web), changed(db)))
+        .contains("order start-first: it has several replicas")
+        .contains("order stop-first: it has a writable volume");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void the_next_deployment_tries_a_failed_update_again(boolean hasNewLabel) {
+    data.world.broken(List.of("n1"));
+    data.deploy(changed(web), db);
+    data.world.broken(List.of());
+    assertThat(images()).hasSize(2).doesNotContain("new");
+
+    var again = hasNewLabel ? labelled(web, RolloutLabels.EXPOSE, "90/tcp") : web;
+    assertThat(data.deploy(changed(again), db)).contains("order start-first");
+
+    assertThat(images()).containsExactly("new", "new");
+  }
+}
