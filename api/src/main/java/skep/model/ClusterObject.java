@@ -190,6 +190,7 @@ final class KnownKinds {
           Volume.KIND,
           NodeVolumes.KIND,
           SlotNodes.KIND,
+          SlotHostnames.KIND,
           VolumeMove.KIND,
           Standby.KIND,
           RetiredCopy.KIND,

@@ -28,6 +28,7 @@ import skep.model.NodeDescription.TlsInfo;
 import skep.model.RetiredCopy;
 import skep.model.RootKey;
 import skep.model.Service;
+import skep.model.SlotHostnames;
 import skep.model.Standby;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -40,6 +41,7 @@ import skep.session.SessionLink;
 import skep.session.SessionLink.SessionHandler;
 import skep.store.Batch;
 import skep.store.ClusterState;
+import skep.store.TaskHostnames;
 import skep.view.GroupView;
 
 /// The leader's end of all agent sessions: tells agents their tasks, and reports nodes' states to
@@ -229,6 +231,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         case Task task -> task.nodeId().ifPresent(node -> touch(node, task.id()));
         case Service service when !hasSameLabels(before, service) ->
             touchTasks(after, service.id());
+        case SlotHostnames names -> touchTasks(after, names.serviceId());
         case Node node when after.node(node.id()).isEmpty() -> removed(node.id());
         case Node node -> {
           if (!before.node(node.id()).flatMap(Node::managerStatus).equals(node.managerStatus())) {
@@ -330,8 +333,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   }
 
   /// A task as its node should see it now.
-  private Task shown(Task task) {
+  private Task shown(Task stored) {
     var state = store.state();
+    var task = TaskHostnames.applied(state, stored);
     return state
         .service(task.serviceId())
         .map(

@@ -48,11 +48,13 @@ final class NodeSession {
   /// What can change in a task that its node has, and matters to the node.
   ///
   /// @param composeLabels the labels of its service if `skep up` made that, else none
-  private record Sent(TaskState desiredState, SortedMap<String, String> composeLabels) {
+  private record Sent(
+      TaskState desiredState, String hostname, SortedMap<String, String> composeLabels) {
     static Sent of(Task task) {
       var labels = task.serviceLabels();
       return new Sent(
           task.desiredState(),
+          task.spec().containerSpec().hostname(),
           ComposeLabels.isMarked(labels) ? labels : Collections.emptySortedMap());
     }
   }

@@ -16,6 +16,7 @@ import skep.orchestrator.DeployHolds;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.FileVersionReaper;
 import skep.orchestrator.GlobalReconciler;
+import skep.orchestrator.HostnameReconciler;
 import skep.orchestrator.JobReconciler;
 import skep.orchestrator.LostContact;
 import skep.orchestrator.MoveReconciler;
@@ -50,6 +51,7 @@ public final class Pass {
           new MoveReconciler(Scheduler::refusal),
           new SlotNodesReconciler(),
           new DeployHolds(),
+          new HostnameReconciler(),
           new ReplicatedReconciler(Scheduler::fitsInPlaceOf),
           new GlobalReconciler(Scheduler::fitsInPlaceOf),
           new JobReconciler(),

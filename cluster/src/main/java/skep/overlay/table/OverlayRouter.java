@@ -29,6 +29,7 @@ import skep.overlay.table.OverlayTable.OverlaySubnet;
 import skep.overlay.table.OverlayTable.OverlayTask;
 import skep.routing.IngressRouter;
 import skep.store.ClusterState;
+import skep.store.TaskHostnames;
 import skep.template.TaskTemplate;
 import skep.template.Template.TemplateException;
 
@@ -120,7 +121,10 @@ public final class OverlayRouter {
           task.nodeId()
               .flatMap(state::node)
               .filter(node -> node.status().state() != NodeState.DOWN)
-              .map(node -> new NamedTask(task, hostname(task, service, node)))
+              .map(
+                  node ->
+                      new NamedTask(
+                          task, hostname(TaskHostnames.applied(state, task), service, node)))
               .ifPresent(tasks.listOf(state, task)::add);
         }
       }
