@@ -1072,7 +1072,7 @@ complete -c skep -n '__skep_typed up' -l pull -x -d 'Ask registries for newer im
 complete -c skep -n '__skep_typed up' -s q -l quiet -d 'Suppress progress output'
 complete -c skep -n '__skep_typed up' -l remove-orphans -d 'Remove services that are no longer in the files'
 complete -c skep -n '__skep_typed up' -l send -x -d 'Also send the files at this path that git does not track'
-complete -c skep -n '__skep_typed up' -l timeout -x -d 'Longest wait; then exit code 5, the work goes on (default 5m0s)'
+complete -c skep -n '__skep_typed up' -l timeout -x -d 'Longest wait; then exit code 5, the work goes on (default 5m0s, longer while a task is within its start timeout)'
 complete -c skep -n '__skep_typed up' -l wait -d 'Wait until the services run (the default)'
 complete -c skep -n '__skep_typed up' -l with-registry-auth -d 'Send registry authentication details to swarm agents'
 complete -c skep -n '__skep_typed up' -s y -l yes -d 'Send more than 100MiB of project files without asking'

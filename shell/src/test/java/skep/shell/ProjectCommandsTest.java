@@ -64,6 +64,53 @@ final class ProjectCommandsTest {
   }
 
   @Test
+  void a_task_that_is_not_healthy_in_time_fails_up_and_is_kept_if_it_has_data() throws IOException {
+    var text =
+        """
+        name: slow
+        services:
+          db:
+            image: registry.test/db
+            volumes: [/data]
+            healthcheck: {test: [CMD, "false"]}
+            labels: {skep.compose.start-timeout: %s}
+          web:
+            image: registry.test/web
+            healthcheck: {test: [CMD, "false"]}
+            deploy: {labels: {skep.compose.start-timeout: 2s}}
+        """;
+    var check = ": health check exited with 1";
+    assertThat(project("up", text.formatted("soon")).exits(1).err())
+        .contains("compose.yaml:7", "invalid value \"soon\"");
+
+    assertThat(project("up", text.formatted("2s")).exits(1).out())
+        .contains("slow_db.1: not healthy within 2s" + check + "; left running because it has data")
+        .contains("slow_web.1: not healthy within 2s" + check);
+    var task = skep("service ps -q slow_db").out();
+    assertThat(task).hasLineCount(1);
+    assertThat(skep("why slow_db").out()).contains("problem: slow_db fails: not healthy within 2s");
+
+    assertThat(project("up db --timeout 3s", text.formatted("1h")).exits(5).out())
+        .contains("not healthy yet" + check);
+    assertThat(skep("ps --no-trunc slow_db").out()).contains("not healthy yet" + check);
+    assertThat(skep("service ps -q slow_db").out()).isEqualTo(task);
+    project("down", text.formatted("1h")).exits(0);
+  }
+
+  @Test
+  void a_host_name_outlasts_a_restart_and_down() throws IOException {
+    var text = "name: named\nservices: {mq: {image: registry.test/mq}}";
+    project("up", text).exits(0);
+    var name = skep("exec named_mq hostname").exits(0).out();
+
+    skep("restart named_mq").exits(0);
+    assertThat(skep("exec named_mq hostname").out()).isEqualTo(name);
+    project("down", text).exits(0);
+    project("up", text).exits(0);
+    assertThat(skep("exec named_mq hostname").out()).isEqualTo(name);
+  }
+
+  @Test
   void orphans_stay_until_asked_for_and_other_profiles_are_not_orphans() throws IOException {
     var start = "name: orphans\nservices:\n  a: {image: registry.test/a}\n";
     var tool = "  tool: {image: registry.test/a, profiles: [tools]}\n";

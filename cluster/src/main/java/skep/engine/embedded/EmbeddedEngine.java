@@ -36,6 +36,7 @@ import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.QueueFeed;
 import skep.engine.TaskContainer;
+import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskMounts;
 import skep.engine.TaskNetworks;
@@ -62,8 +63,8 @@ import skep.overlay.plan.BridgeNetwork;
 
 /// An engine without Docker: each task is a small HTTP server on a free port of 127.0.0.1 that
 /// answers with its name. An image whose name contains `missing` or `nosuch` cannot be pulled; one
-/// with `crash` exits with code 1 after a second, and `hello-world` with code 0. All containers end
-/// with the process.
+/// with `crash` exits with code 1 after a second, and `hello-world` with code 0. A health check
+/// whose last word is `false` fails; others are ignored. All containers end with the process.
 public final class EmbeddedEngine implements Engine, AutoCloseable {
   private static final Duration END_AFTER = Duration.ofSeconds(1);
   private static final int ID_BYTES = 32;
@@ -510,8 +511,15 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
         }
       }
       int pid = phase == Phase.RUNNING ? Math.toIntExact(ProcessHandle.current().pid()) : 0;
+      boolean isFailing =
+          phase == Phase.RUNNING
+              && task.spec().containerSpec().healthcheck().stream()
+                  .anyMatch(
+                      check -> !check.test().isEmpty() && check.test().getLast().equals("false"));
       return TaskContainer.created(id, task.id())
           .withPhase(phase)
+          .withHealth(isFailing ? Health.UNHEALTHY : Health.NONE)
+          .withFailedCheck(isFailing ? "health check exited with 1" : "")
           .withPid(pid)
           .withExitCode(exitCode)
           .withChangedAt(changedAt)

@@ -12,7 +12,16 @@ import skep.client.UnreachableException;
 ///
 /// @param limit longest wait
 /// @param pause between two checks
-public record Wait(Pacer pacer, Duration limit, Duration pause) {
+/// @param isExtended whether the wait goes on although the limit has passed
+public record Wait(Pacer pacer, Duration limit, Duration pause, BooleanSupplier isExtended) {
+  public Wait(Pacer pacer, Duration limit, Duration pause) {
+    this(pacer, limit, pause, () -> false);
+  }
+
+  public Wait extendedWhile(BooleanSupplier condition) {
+    return new Wait(pacer, limit, pause, condition);
+  }
+
   /// Waits until `check` is true.
   ///
   /// @param farewell message for a user who interrupts; empty: none
@@ -36,7 +45,7 @@ public record Wait(Pacer pacer, Duration limit, Duration pause) {
       if (found.isPresent()) {
         return found.get();
       }
-      if (!pacer.now().isBefore(deadline)) {
+      if (!pacer.now().isBefore(deadline) && !isExtended.getAsBoolean()) {
         return late.get();
       }
       pacer.pause(pause);

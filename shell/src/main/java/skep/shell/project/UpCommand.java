@@ -45,10 +45,12 @@ public final class UpCommand {
   private final boolean isDry;
   private final boolean prunes;
   private final Duration answerLimit;
+  private final boolean hasTimeout;
 
   private UpCommand(CommandContext context, Arguments arguments) {
     this.context = context;
     this.arguments = withDefaultTimeout(arguments);
+    this.hasTimeout = arguments.values().containsKey("--timeout");
     this.isDry = arguments.isOn("--dry-run");
     this.prunes = arguments.isOn("--remove-orphans");
     this.answerLimit = arguments.duration("--timeout").orElse(ANSWER_LIMIT);
@@ -88,7 +90,7 @@ public final class UpCommand {
             Option.value(
                 "--timeout",
                 "duration",
-                "Longest wait; then exit code 5, the work goes on (default 5m0s)"),
+                "Longest wait; then exit code 5, the work goes on (default 5m0s, longer while a task is within its start timeout)"),
             flag("--wait", "", "Wait until the services run (the default)"),
             StackDeploy.REGISTRY_AUTH,
             flag("--yes", "-y", "Send more than 100MiB of project files without asking"))
@@ -139,7 +141,7 @@ public final class UpCommand {
     if (arguments.isOn("--no-wait")) {
       return Exit.OK;
     }
-    var exit = StackDeploy.await(context, arguments, specs, changes, restarted);
+    var exit = StackDeploy.await(context, arguments, specs, changes, restarted, !hasTimeout);
     if (exit != Exit.OK) {
       return exit;
     }

@@ -65,6 +65,7 @@ public final class ConvergenceWait {
   private final ProgressDisplay screen;
   private Optional<ServiceHealth> last = Optional.empty();
   private Optional<Instant> convergedAt = Optional.empty();
+  private final OverdueStarts overdue = new OverdueStarts();
   private boolean isRollbackShown;
 
   /// Why the update that is waited for was taken back.
@@ -158,6 +159,11 @@ public final class ConvergenceWait {
         .isPresent();
   }
 
+  /// The service as the last poll found it.
+  public Optional<ServiceHealth> health() {
+    return last;
+  }
+
   /// Prints what shows only once the service's tasks run: which image a tag without a digest means,
   /// and risks to its data.
   public void warnOfData() {
@@ -209,6 +215,7 @@ public final class ConvergenceWait {
     var why = "`skep service why %s` tells more".formatted(health.name());
     return health.service().previousSpec().isPresent()
             && !health.isHeld()
+            && !health.isInitializing()
             && health.service().schedule().isEmpty()
         ? why + ", `skep service rollback %s` undoes the last change".formatted(health.name())
         : why;
@@ -259,6 +266,7 @@ public final class ConvergenceWait {
               .map(row -> row.name() + " failed: " + row.error().replaceFirst("^task: ", ""));
       throw new UserError(Exit.FAILED, what + cause.orElse(message), waysOn(health));
     }
+    overdue.check(health);
     return verify(health, isRollback);
   }
 

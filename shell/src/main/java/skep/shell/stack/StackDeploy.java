@@ -84,18 +84,20 @@ public final class StackDeploy {
     FirewallWarnings.print(context, specs.services().keySet());
     return arguments.isOn("--detach")
         ? Exit.OK
-        : await(context, arguments, specs, changes, new TreeMap<>());
+        : await(context, arguments, specs, changes, new TreeMap<>(), false);
   }
 
   /// Waits for the changed services of the files, and for those that are not settled.
   ///
   /// @param more ids by name of further services to wait for
+  /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
   public static Exit await(
       CommandContext context,
       Arguments arguments,
       StackSpecs specs,
       StackChanges changes,
-      SortedMap<String, String> more) {
+      SortedMap<String, String> more,
+      boolean awaitsStarts) {
     var names = specs.services().keySet();
     var awaited = changedServices(changes);
     awaited.putAll(more);
@@ -108,7 +110,8 @@ public final class StackDeploy {
         .forEach(service -> awaited.put(service.name(), service.id()));
     return awaited.isEmpty()
         ? Exit.OK
-        : StackWait.run(context, arguments, specs.stack(), awaited, optional(services));
+        : StackWait.run(
+            context, arguments, specs.stack(), awaited, optional(services), awaitsStarts);
   }
 
   /// The one-shots that are awaited only with `required: false`.

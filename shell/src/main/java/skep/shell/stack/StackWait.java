@@ -75,29 +75,34 @@ final class StackWait {
   private final CommandContext context;
   private final boolean isQuiet;
   private final ProgressScreen screen;
+  private final StartDeadline starts;
   private final SortedMap<String, Row> rows = new TreeMap<>();
 
-  private StackWait(CommandContext context, boolean isQuiet) {
+  private StackWait(CommandContext context, Arguments arguments) {
     this.context = context;
-    this.isQuiet = isQuiet;
+    this.isQuiet = arguments.isOn("--quiet");
+    this.starts = new StartDeadline(context.pacer().now(), ConvergenceWait.timeout(arguments));
     this.screen = new ProgressScreen(context.console(), isQuiet);
   }
 
   /// @param services ids by name
   /// @param optional names of those that may fail
+  /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
   /// @throws UserError when one of them fails or the time is up
   static Exit run(
       CommandContext context,
       Arguments arguments,
       String stack,
       SortedMap<String, String> services,
-      Set<String> optional) {
-    var wait = new StackWait(context, arguments.isOn("--quiet"));
+      Set<String> optional,
+      boolean awaitsStarts) {
+    var wait = new StackWait(context, arguments);
     services.forEach((name, id) -> wait.rows.put(name, new Row(context, id)));
     wait.rows.forEach((name, row) -> row.isOptional = optional.contains(name));
     var psCommand = "`skep stack ps " + stack + "`";
     var exit =
         ConvergenceWait.asLongAs(context, arguments)
+            .extendedWhile(() -> awaitsStarts && wait.starts.isAhead(context.pacer().now()))
             .until(
                 context,
                 "Operation continuing in background.\nUse " + psCommand + " to check progress.",
@@ -143,7 +148,7 @@ final class StackWait {
   }
 
   private boolean poll() {
-    rows.values().stream().filter(row -> !row.isDone).forEach(Row::poll);
+    rows.values().stream().filter(row -> !row.isDone).forEach(this::poll);
     if (!isQuiet) {
       draw();
     }
@@ -151,6 +156,16 @@ final class StackWait {
     boolean isLost = rows.values().stream().anyMatch(row -> row.hasFailed);
     return rows.values().stream()
         .allMatch(row -> row.isDone || (isLost && row.wait.awaitsDependency()));
+  }
+
+  private void poll(Row row) {
+    row.poll();
+    var health = row.wait.health();
+    if (row.hasFailed) {
+      health.ifPresent(failed -> starts.forget(failed.service().id()));
+    } else {
+      health.ifPresent(seen -> starts.observe(seen, context.pacer().now()));
+    }
   }
 
   private void draw() {

@@ -1,0 +1,67 @@
+package skep.shell.stack;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import skep.model.Task.TaskState;
+import skep.spec.StartTimeout;
+import skep.view.ServiceHealth;
+import skep.view.TaskHealth;
+
+/// When `up` without `--timeout` stops waiting: not while a task is within its [StartTimeout]. When
+/// that task runs, the usual time begins again, for the services that waited for it. A crash loop
+/// gains nothing: each slot renews the time once, and tasks that start too late do not count.
+final class StartDeadline {
+  /// Time for a node to report that the timeout has passed. Earlier versions never do.
+  private static final Duration REPORT_MARGIN = Duration.ofMinutes(1);
+
+  private final Duration usual;
+  private Instant deadline;
+
+  /// When each task was first seen starting, by its id.
+  private final Map<String, Instant> starts = new HashMap<>();
+
+  /// Until when the starting tasks of each service may take, by its id.
+  private final Map<String, Instant> awaited = new HashMap<>();
+
+  private final Set<String> renewedSlots = new HashSet<>();
+
+  StartDeadline(Instant now, Duration usual) {
+    this.usual = usual;
+    this.deadline = now.plus(usual);
+  }
+
+  void observe(ServiceHealth health, Instant now) {
+    awaited.remove(health.service().id());
+    StartTimeout.of(health.service().labels())
+        .ifPresent(timeout -> health.tasks().forEach(row -> observe(row, timeout, now)));
+  }
+
+  private void observe(TaskHealth row, Duration timeout, Instant now) {
+    var task = row.task();
+    if (row.isRunning() && starts.containsKey(task.id()) && renewedSlots.add(row.name())) {
+      deadline = now.plus(usual);
+    } else if (task.state() == TaskState.STARTING && task.isLive() && !row.isLost()) {
+      if (now.isBefore(deadline)) {
+        starts.putIfAbsent(task.id(), now);
+      }
+      var start = starts.get(task.id());
+      if (start != null) {
+        var end = start.plus(timeout).plus(REPORT_MARGIN);
+        awaited.merge(task.serviceId(), end, (one, other) -> one.isAfter(other) ? one : other);
+      }
+    }
+  }
+
+  /// Stops waiting for a service that has failed.
+  void forget(String serviceId) {
+    awaited.remove(serviceId);
+  }
+
+  boolean isAhead(Instant now) {
+    return now.isBefore(deadline) || awaited.values().stream().anyMatch(now::isBefore);
+  }
+}
