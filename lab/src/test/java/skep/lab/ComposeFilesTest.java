@@ -80,6 +80,8 @@ final class ComposeFilesTest {
         .isEqualTo("hunter2\nran");
     for (int host = 1; host <= 3; host++) {
       assertThat(skep.shell(host, "grep -rl hunter2 /var/lib/skep /var/log").stdout()).isEmpty();
+      var large = skep.shell(host, "find /var/lib/skep/files -size +1400k").stdout();
+      assertThat(large.lines()).as("encrypted, and only on the manager").hasSize(host == 1 ? 1 : 0);
     }
   }
 

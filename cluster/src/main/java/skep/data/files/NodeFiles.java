@@ -60,6 +60,10 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   private final Settings settings;
   private final Optional<EngineMounts> engine;
   private final TreeStore store;
+
+  /// On a tmpfs, so that a worker's disk never has a secret, not even encrypted.
+  private final TreeStore secrets;
+
   private final TreeKeeper keeper;
   private final List<BackgroundJob> jobs;
   private final NamedLocks locks = new NamedLocks();
@@ -87,8 +91,8 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     this.engine = engine;
     var memory =
         engine.map(EngineMounts::memoryDirectory).orElse(settings.directory().resolve("secrets"));
-    this.store =
-        new TreeStore(settings.directory(), memory, settings.dataKey(), InstantSource.system());
+    this.secrets = new TreeStore(memory, settings.dataKey(), InstantSource.system());
+    this.store = new TreeStore(settings.directory(), settings.dataKey(), InstantSource.system());
     this.keeper = new TreeKeeper(store, transfers, settings.nodeId(), settings.state());
     this.jobs =
         List.of(
@@ -126,6 +130,9 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       return;
     }
     try {
+      if (!secrets.isEmpty()) {
+        secrets.sweep(Set.of(), mountedTrees());
+      }
       if (!store.isEmpty()) {
         store.sweep(state.<Set<String>>map(UsedTrees::of).orElse(Set.of()), mountedTrees());
       }
@@ -231,13 +238,22 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       locks.holding(
           id.get(),
           () -> {
-            boolean isSecret = ProjectMount.isSecret(mount);
-            if (!store.isUnpacked(id.get(), isSecret)) {
-              store.unpack(keeper.obtain(id.get()), isSecret, mounts.firstUserId());
+            var target = storeOf(mount);
+            if (!target.isUnpacked(id.get())) {
+              if (ProjectMount.isSecret(mount)) {
+                secrets.requireMemory();
+              }
+              // A manager keeps every tree for the swarm.
+              var source = settings.state().get().isPresent() ? store : target;
+              target.unpack(keeper.obtain(id.get(), source), source, mounts.firstUserId());
             }
             return true;
           });
     }
+  }
+
+  private TreeStore storeOf(Mount mount) {
+    return ProjectMount.isSecret(mount) ? secrets : store;
   }
 
   private void provide(EngineMounts mounts, Path directory, ProjectMount mount, boolean isStarting)
@@ -283,7 +299,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     for (var mount : container.mounts()) {
       if (ProjectMount.shippedTree(mount).isPresent()) {
         var path = ProjectMount.shippedPath(mount).orElseThrow();
-        var parent = store.unpacked(ProjectMount.isSecret(mount)).toAbsolutePath();
+        var parent = storeOf(mount).unpacked().toAbsolutePath();
         mounts.add(Mount.ofFile(parent + "/" + path, mount.target()));
         labels.put(SelinuxRelabel.label(mount.target()), "z");
       } else {
@@ -316,6 +332,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   /// Deletes all trees, for a node that has left its swarm. Volumes stay.
   public void clear() {
     try {
+      secrets.clear();
       store.clear();
     } catch (IOException e) {
       LOG.log(Level.WARNING, "project files are left in " + settings.directory(), e);

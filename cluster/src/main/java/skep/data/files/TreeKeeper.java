@@ -50,22 +50,26 @@ final class TreeKeeper {
 
   /// The tree, with all of its blobs in the store.
   FileTree obtain(String id) throws IOException {
+    return obtain(id, store);
+  }
+
+  FileTree obtain(String id, TreeStore into) throws IOException {
     return fetches.holding(
         id,
         () -> {
-          var tree = store.find(id);
-          return tree.isPresent() ? tree.get() : fetch(id);
+          var tree = into.find(id);
+          return tree.isPresent() ? tree.get() : fetch(id, into);
         });
   }
 
-  private FileTree fetch(String id) throws IOException {
+  private FileTree fetch(String id, TreeStore into) throws IOException {
     var managers = state.get().map(this::otherManagers);
     var failure = missing();
     for (var source : managers.orElse(List.of(TransferRequest.LEADER))) {
       var params = Map.of(TreeExchange.TREE, id, OWN_ONLY, String.valueOf(managers.isPresent()));
       try (var stream = transfers.open(new TransferRequest(source, TreeExchange.GET, params))) {
-        exchange(stream).receive(store, true);
-        return store.find(id).orElseThrow(TreeKeeper::missing);
+        exchange(stream).receive(into, true);
+        return into.find(id).orElseThrow(TreeKeeper::missing);
       } catch (IOException e) {
         failure = e;
       }

@@ -46,12 +46,10 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   private static final int CHUNK_BYTES = 64 << 10;
   private static final String SEALED = "sealed-";
-  private static final Set<String> MEMORY = Set.of("tmpfs", "ramfs");
 
   private final Path root;
   private final Path directory;
   private final Path unpacked;
-  private final Path memory;
   private final SealKey key;
   private final InstantSource clock;
 
@@ -68,22 +66,30 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
   /// @param root is created with the first tree
-  /// @param memory where secrets are unpacked; must be on a tmpfs by then
-  TreeStore(Path root, Path memory, SealKey dataKey, InstantSource clock) {
+  TreeStore(Path root, SealKey dataKey, InstantSource clock) {
     var salt = new byte[] {1};
     this.root = root;
     this.key = dataKey.derived(salt, "project files");
     this.directory =
         root.resolve(SEALED + HexFormat.of().formatHex(key.derivedBytes(salt, "name", 8)));
     this.unpacked = root.resolve("trees");
-    this.memory = memory;
     this.clock = clock;
     this.strayBlobsSince = Optional.of(clock.instant());
   }
 
   /// Where {@link #unpack} puts trees.
-  Path unpacked(boolean isSecret) {
-    return isSecret ? memory : unpacked;
+  Path unpacked() {
+    return unpacked;
+  }
+
+  /// For the store of secrets, before anything is written to it.
+  void requireMemory() throws IOException {
+    var type = Files.getFileStore(Directories.createPrivate(root)).type();
+    if (!List.of("tmpfs", "ramfs").contains(type)) {
+      throw new IOException(
+          "secrets are kept in memory only, but %s is on a disk (%s): mount a tmpfs at /run"
+              .formatted(root, type));
+    }
   }
 
   boolean isEmpty() {
@@ -234,31 +240,30 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   }
 
   /// Counts as a use.
-  boolean isUnpacked(String id, boolean isSecret) {
+  boolean isUnpacked(String id) {
     lock.readLock().lock();
     try {
       lastUse.put(id, clock.instant());
-      return Files.exists(unpacked(isSecret).resolve(id));
+      return Files.exists(unpacked.resolve(id));
     } finally {
       lock.readLock().unlock();
     }
   }
 
   /// Writes the tree in plain for containers. The caller unpacks each tree once at a time.
-  void unpack(FileTree tree, boolean isSecret, int firstUserId) throws IOException {
+  void unpack(FileTree tree, int firstUserId) throws IOException {
+    unpack(tree, this, firstUserId);
+  }
+
+  /// The same for a tree whose blobs are in another store.
+  void unpack(FileTree tree, TreeExchange.BlobSource blobs, int firstUserId) throws IOException {
     lock.readLock().lock();
     try {
-      var parent = unpacked(isSecret);
-      Directories.createPrivate(parent);
-      if (isSecret && !MEMORY.contains(Files.getFileStore(parent).type())) {
-        throw new IOException(
-            "secrets are kept in memory only, but %s is on a disk: mount a tmpfs at /run"
-                .formatted(parent));
-      }
-      var draft = parent.resolve("draft-" + tree.id());
+      Directories.createPrivate(unpacked);
+      var draft = unpacked.resolve("draft-" + tree.id());
       Directories.deleteTree(draft);
-      new TreeWriter(this, firstUserId).unpack(tree, draft);
-      AtomicFile.rename(draft, parent.resolve(tree.id()));
+      new TreeWriter(blobs, firstUserId).unpack(tree, draft);
+      AtomicFile.rename(draft, unpacked.resolve(tree.id()));
     } finally {
       lock.readLock().unlock();
     }
@@ -275,12 +280,10 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
     try {
       var now = clock.instant();
       mounted.forEach(id -> lastUse.put(id, now));
-      var trees = new ArrayList<>(Directories.list(unpacked));
-      trees.addAll(Directories.list(memory));
-      for (var tree : trees) {
+      for (var tree : Directories.list(unpacked)) {
         if (isExpired(name(tree), now)) {
           // A tree is whole or absent, also after a crash.
-          var doomed = tree.resolveSibling("removed");
+          var doomed = unpacked.resolve("removed");
           Directories.deleteTree(doomed);
           if (Files.exists(tree)) {
             Directories.deleteTree(AtomicFile.renameUnsynced(tree, doomed));
@@ -334,7 +337,6 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   /// For a node that has left its swarm.
   void clear() throws IOException {
-    Directories.deleteTree(memory);
     Directories.deleteTree(root);
   }
 

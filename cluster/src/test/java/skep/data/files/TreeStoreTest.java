@@ -28,9 +28,7 @@ final class TreeStoreTest {
 
   @BeforeEach
   void open() {
-    store =
-        new TreeStore(
-            directory.resolve("files"), directory.resolve("memory"), SealKey.random(), () -> now);
+    store = new TreeStore(directory.resolve("files"), SealKey.random(), () -> now);
   }
 
   private FileTree put(FileTree tree) throws IOException {
@@ -59,11 +57,11 @@ final class TreeStoreTest {
     for (int size : new int[] {0, 65_535, 65_536, 65_537, 131_072}) {
       var tree = put(trees.of(Map.of("hunter2", "hunter2", "b", "x".repeat(size))));
       assertThat(store.find(tree.id())).contains(tree);
-      store.unpack(tree, false, 0);
-      assertThat(store.unpacked(false).resolve(tree.id() + "/b")).hasContent("x".repeat(size));
+      store.unpack(tree, 0);
+      assertThat(store.unpacked().resolve(tree.id() + "/b")).hasContent("x".repeat(size));
     }
     assertThat(files())
-        .filteredOn(file -> !file.startsWith(store.unpacked(false)))
+        .filteredOn(file -> !file.startsWith(store.unpacked()))
         .allSatisfy(file -> assertThat(file).content(ISO_8859_1).doesNotContain("hunter2"));
   }
 
@@ -92,8 +90,8 @@ final class TreeStoreTest {
     var blob = files().stream().filter(f -> f.endsWith(tree.at("a").content())).findAny();
     Files.write(blob.orElseThrow(), new byte[(int) Files.size(blob.get())]);
 
-    assertThatThrownBy(() -> store.unpack(tree, false, 0)).hasMessageContaining("damaged");
-    assertThat(store.isUnpacked(tree.id(), false)).isFalse();
+    assertThatThrownBy(() -> store.unpack(tree, 0)).hasMessageContaining("damaged");
+    assertThat(store.isUnpacked(tree.id())).isFalse();
     assertThat(store.has(tree.id())).isFalse();
   }
 
@@ -103,14 +101,14 @@ final class TreeStoreTest {
     var mounted = put(trees.of("a=shared b=mounted"));
     var unused = put(trees.of("a=shared b=unused"));
     for (var tree : List.of(kept, mounted, unused)) {
-      store.unpack(tree, false, 0);
+      store.unpack(tree, 0);
     }
     store.sweep(Set.of(), Set.of());
     assertThat(store.hasManifest(unused.id())).isTrue();
 
     sweepLater(Set.of(kept.id()), Set.of(mounted.id()));
 
-    assertThat(store.unpacked(false).toFile().list()).containsExactly(mounted.id());
+    assertThat(store.unpacked().toFile().list()).containsExactly(mounted.id());
     assertThat(store.has(kept.id()) && store.has(mounted.id())).isTrue();
     assertThat(store.missing(unused)).hasSize(1);
 
@@ -119,16 +117,12 @@ final class TreeStoreTest {
   }
 
   @Test
-  void a_secret_is_never_unpacked_onto_a_disk() throws IOException {
+  void a_store_of_secrets_refuses_a_disk() throws IOException {
     // The temporary directory may be a tmpfs; the build's is not.
     var disk = Files.createTempDirectory(Path.of("target"), "secrets");
-    store = new TreeStore(directory.resolve("files"), disk, SealKey.random(), () -> now);
-    var tree = put(trees.of("key=hunter2"));
+    var secrets = new TreeStore(disk, SealKey.random(), () -> now);
 
-    assertThatThrownBy(() -> store.unpack(tree, true, 0)).hasMessageContaining("in memory only");
-    assertThat(disk).isEmptyDirectory();
+    assertThatThrownBy(secrets::requireMemory).hasMessageContaining("in memory only");
     Files.delete(disk);
-    assertThat(files())
-        .allSatisfy(file -> assertThat(file).content(ISO_8859_1).doesNotContain("hunter2"));
   }
 }

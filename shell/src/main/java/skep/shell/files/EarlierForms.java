@@ -7,7 +7,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.compose.StackSpecs;
+import skep.model.ComposeLabels;
 import skep.model.ModelJson;
+import skep.model.Service;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -16,7 +18,23 @@ import skep.text.Value;
 final class EarlierForms {
   private static final Set<Integer> REFUSALS = Set.of(400, 404, 409, 412);
 
+  /// On a service that has kept its earlier form.
+  private static final String LABEL = ComposeLabels.MARK + ".earlier-files";
+
   private EarlierForms() {}
+
+  static Value kept(ServiceMounts service) {
+    var spec = service.earlierSpec();
+    var labels = new TreeMap<>(spec.get("Labels").fields());
+    labels.put(LABEL, Value.of("true"));
+    return spec.with("Labels", new Value.Fields(labels));
+  }
+
+  /// In a service that this version has made, each difference comes from the project.
+  private static boolean mayBeEarlier(Service service) {
+    var labels = service.spec().labels();
+    return !ComposeLabels.isMarked(labels) || labels.containsKey(LABEL);
+  }
 
   /// Asks the leader, which alone knows whether a secret has new data.
   ///
@@ -29,7 +47,7 @@ final class EarlierForms {
       SwarmFacts facts) {
     var specs = new TreeMap<String, Value>();
     for (var service : services) {
-      var deployed = facts.service(service.name());
+      var deployed = facts.service(service.name()).filter(EarlierForms::mayBeEarlier);
       if (deployed.isPresent() && !service.earlierSpec().equals(service.spec())) {
         // Only the template may differ: labels, replicas and the like replace no task.
         var spec = JsonText.read(ModelJson.write(deployed.get().spec()));

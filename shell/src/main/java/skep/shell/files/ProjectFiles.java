@@ -395,7 +395,7 @@ public final class ProjectFiles {
         service ->
             specs.put(
                 service.name(),
-                earlier.contains(service.name()) ? service.earlierSpec() : service.spec()));
+                earlier.contains(service.name()) ? EarlierForms.kept(service) : service.spec()));
     return given.withServices(specs);
   }
 

@@ -25,8 +25,8 @@ import skep.tree.Utf8Paths;
 /// Gives secrets and configs the owners and modes of their files, which Compose mounts, and sends
 /// those as trees that a swarm's secret or config cannot be. Used for one run.
 final class SecretFiles {
-  /// A secret takes this much of a node's memory.
-  private static final long SECRET_BYTES_MAX = 32L << 20;
+  /// A secret takes up to twice its size of a node's `/run`.
+  private static final long SECRET_BYTES_MAX = 16L << 20;
 
   /// The highest id that a reference to a secret can have.
   private static final int ID_MAX = 999_999_999;
@@ -199,8 +199,13 @@ final class SecretFiles {
     var path =
         (isInMemory ? ProjectMount.SECRET_TREES : ProjectMount.TREES) + each.copy().pathIn(tree);
     plan.add(tree);
-    service.correct(ServiceMounts.mount("bind", path, target(use), false));
-    service.correctFile(use.isSecret(), target(use), Optional.empty());
+    var mount = ServiceMounts.mount("bind", path, target(use), false);
+    if (use.isStored()) {
+      service.correct(mount);
+      service.correctFile(use.isSecret(), target(use), Optional.empty());
+    } else {
+      service.put(mount);
+    }
     if (!facts.isMounted(service.name(), path) && deployed(service, use).isEmpty()) {
       plan.row(
           local.display(each.copy().source()),

@@ -144,7 +144,7 @@ final class UpFilesTest {
     var compose = "{services: {web: {image: web, %s: [a]}}, %1$s: {a: {file: big/dump}}}";
     upFile("huge", compose.formatted("configs"), "").exits(9);
     assertThat(upFile("huge", compose.formatted("secrets"), "--yes").exits(1).err())
-        .contains("at most 32MiB");
+        .contains("at most 16MiB");
   }
 
   @Test
@@ -238,10 +238,12 @@ final class UpFilesTest {
     var key = Files.setAttribute(write("conf/key", "mac"), "unix:mode", 0600);
     var compose = "services: {web: {image: web, user: '4321', volumes: ['./conf:/c:ro']}}";
     upFile("mac", compose, "").exits(0);
+    skep("service update --detach --label-rm skep.compose mac_web").exits(0);
     var kept = mounts("mac");
     var mac = Map.of("SKEP_FILE_OWNERS", "container");
     var line = "up --no-wait --pull never -p mac -f " + key.resolveSibling("../compose.yaml");
 
+    Run.live(mac, ApiClient.unix(demo.socket()), line).exits(0);
     Run.live(mac, ApiClient.unix(demo.socket()), line).exits(0);
     assertThat(mounts("mac")).isEqualTo(kept);
 
@@ -261,5 +263,17 @@ final class UpFilesTest {
     assertThat(up("send", mounts, "--send conf/a").exits(2).err()).contains("mounts it writable");
     assertThat(up("send", mounts, "--dry-run --send .").exits(0).err())
         .contains("a copy of ./consume", "send_web watches only the node");
+  }
+
+  @Test
+  void an_empty_secret_that_is_added_is_a_change() throws IOException {
+    write("empty", "");
+    var compose = "{services: {web: {image: web, secrets: [%s]}}, secrets: {a: {file: empty}}}";
+    upFile("added", compose.formatted(""), "").exits(0);
+    skep("service update --detach --label-rm skep.compose added_web").exits(0);
+
+    upFile("added", compose.formatted("a"), "").exits(0);
+
+    assertThat(mounts("added")).contains("/run/secrets/a");
   }
 }
