@@ -10,6 +10,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause;
 import skep.model.TaskCause.CauseKind;
+import skep.spec.StartTimeout;
 import skep.store.ClusterState;
 
 /// How far a service is from meeting a condition of `depends_on`, with Compose's meanings.
@@ -90,7 +91,7 @@ enum Readiness {
 
   private static boolean hasGivenUp(Service service, Slot slot, Instant now) {
     var task = newest(slot);
-    return (task.isLive() && task.status().cause().kind() == CauseKind.START_TIMEOUT)
+    return (task.isLive() && StartTimeout.isExceeded(service, task))
         || (task.desiredState() == TaskState.SHUTDOWN
             && !Restarts.allows(service, task, slot.tasks(), now));
   }

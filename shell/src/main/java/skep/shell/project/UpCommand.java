@@ -204,8 +204,9 @@ public final class UpCommand {
 
   /// @return whether all managers know Compose's rules
   private boolean checkManagers() {
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
     var older =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
+        nodes.stream()
             .filter(Node::isManagerOrToBe)
             .filter(node -> node.description().level() < Feature.ORDERED_DEPLOYS.level())
             .map(Node::name)
@@ -215,6 +216,8 @@ public final class UpCommand {
       context.warn(
           "warning: skep on %s is too old for Compose's rules, so updates do not wait for depends_on and services run by Swarm's rules; `skep bootstrap apply` upgrades it"
               .formatted(String.join(", ", older)));
+    } else {
+      OlderAgents.warning(nodes).ifPresent(context::warn);
     }
     return older.isEmpty();
   }
