@@ -6,12 +6,18 @@ import java.util.List;
 ///
 /// @param attachments in the order in which they are attached; empty: the engine's default network
 /// @param dns the node's resolver, at most one address; empty: only the engine resolves names
-public record TaskNetworks(List<NetworkAddress> attachments, List<String> dns) {
+/// @param ownAddress the IPv4 address that the task gets for its service's name; a server that
+///   binds it is reached from the other networks too. Empty: none
+public record TaskNetworks(List<NetworkAddress> attachments, List<String> dns, String ownAddress) {
   public static final TaskNetworks NONE = new TaskNetworks(List.of(), List.of());
 
   public TaskNetworks {
     attachments = List.copyOf(attachments);
     dns = List.copyOf(dns);
+  }
+
+  public TaskNetworks(List<NetworkAddress> attachments, List<String> dns) {
+    this(attachments, dns, "");
   }
 
   /// A container's place in a network.

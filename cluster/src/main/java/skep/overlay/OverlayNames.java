@@ -94,30 +94,41 @@ public final class OverlayNames {
         .or(() -> Optional.ofNullable(names.get(new Name(stack, withoutSuffix(name)))));
   }
 
-  /// What a name of its own service means to a task that is not healthy yet: first the task itself,
-  /// which its health check must reach, and then the others, which it may have to join.
+  /// A task that looks up a name.
   ///
+  /// @param slot see {@link OverlayTask#slot}; empty: unknown
   /// @param ips of the task in this network; it may not be in the table yet
-  /// @return empty for other names, and when the task has started
-  public Optional<Addresses> findWhileStarting(
-      String name, String serviceId, String taskId, List<String> ips) {
-    var service = index().services().get(serviceId);
+  public record Asker(String serviceId, String taskId, String slot, List<String> ips) {}
+
+  /// What a name of its own service means to a task: first the task itself, which its health check
+  /// must reach and its server may bind, and then the others, which it may have to join. For a
+  /// Compose service this holds at any time, for others until the task is healthy.
+  ///
+  /// @return empty if the name has its usual meaning
+  public Optional<Addresses> findOwn(String name, Asker asker) {
+    var service = index().services().get(asker.serviceId());
     if (service == null) {
       return Optional.empty();
     }
     var plain = withoutSuffix(name);
-    boolean isOwn =
-        namesOf(service).stream()
-            .anyMatch(own -> own.equals(name) || own.equals(plain) || plain.equals(TASKS + own));
-    if (!isOwn
-        || Stream.concat(service.tasks().stream(), service.stopping().stream())
-            .anyMatch(task -> task.id().equals(taskId))) {
+    var names = namesOf(service);
+    boolean isName = names.contains(name) || names.contains(plain);
+    if (!isName && names.stream().noneMatch(own -> plain.equals(TASKS + own))) {
+      return Optional.empty();
+    }
+    boolean isForBinding = isName && service.isCompose();
+    if (!isForBinding
+        && Stream.concat(service.tasks().stream(), service.stopping().stream())
+            .anyMatch(task -> task.id().equals(asker.taskId()))) {
       return Optional.empty();
     }
     var found = new Addresses(new ArrayList<>(), new ArrayList<>(), new AtomicInteger());
-    found.add(ips);
+    found.add(asker.ips());
     Stream.concat(service.tasks().stream(), service.starting().stream())
-        .filter(task -> !task.id().equals(taskId))
+        .filter(task -> !task.id().equals(asker.taskId()))
+        // Some servers bind every address of a name, so a single replica gets only its own, also
+        // beside its predecessor.
+        .filter(task -> !isForBinding || !task.slot().equals(asker.slot()))
         .forEach(task -> found.add(task.ips()));
     return Optional.of(found);
   }
@@ -197,12 +208,13 @@ public final class OverlayNames {
     private void add(OverlayService service) {
       services.put(service.id(), service);
       var stack = service.stack();
-      var tasks = service.tasks().stream().flatMap(task -> task.ips().stream()).toList();
+      var tasks = service.backends().stream().flatMap(task -> task.ips().stream()).toList();
       var front = isBalanced && !service.virtualIps().isEmpty() ? service.virtualIps() : tasks;
       var own = hostnames(service);
       for (var name : namesOf(service)) {
         // With `hostname: db` in the service db, the virtual address takes over once it works.
-        if (!tasks.isEmpty() || !own.containsKey(name)) {
+        // A Compose service has it from the start, because its clients may resolve only once.
+        if (!(service.isCompose() ? front : tasks).isEmpty() || !own.containsKey(name)) {
           own.put(name, front);
         }
         add(stack, TASKS + name, tasks);

@@ -8,11 +8,13 @@ import com.github.dockerjava.api.model.Ports;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
 
-/// Makes published ports reach a server that binds only one of its container's addresses.
+/// Makes published ports and its service's name reach a server that binds only one of its
+/// container's addresses.
 ///
 /// Docker forwards a port to the address in one network, and a server that binds its hostname gets
 /// the address in any. So nftables rules in the container's own network namespace redirect a new
@@ -32,11 +34,15 @@ final class BoundAddresses {
             .sorted()
             .toList();
     var ports = ports(settings.getPorts());
-    if (addresses.size() < 2 || ports.isEmpty()) {
+    var own =
+        Optional.ofNullable(running.getConfig().getLabels())
+            .map(labels -> labels.get(Labels.OWN_ADDRESS))
+            .filter(addresses::contains);
+    if (addresses.size() < 2 || (ports.isEmpty() && own.isEmpty())) {
       return;
     }
     var namespace = "--net=" + settings.getSandboxKey();
-    var rules = rules(addresses, ports);
+    var rules = rules(addresses, ports, own);
     var result = Subprocess.system("nsenter", namespace, "nft", "-f", "-").input(rules).run();
     if (!result.isOk() && System.getenv("INVOCATION_ID") != null) {
       result = loadOutsideUnit(rules, running.getState().getPidLong());
@@ -44,7 +50,7 @@ final class BoundAddresses {
     if (!result.isOk()) {
       LOG.log(
           Level.WARNING,
-          "published ports of %s work only if it listens on 0.0.0.0: %s"
+          "some ports of %s work only if it listens on 0.0.0.0: %s"
               .formatted(running.getName(), result.why()));
     }
   }
@@ -79,29 +85,44 @@ final class BoundAddresses {
 
   /// `socket` looks up the packet's destination, so each other address is tried by writing it into
   /// the packet. A NAT chain sees only the first packet of a connection.
-  private static String rules(List<String> addresses, List<String> ports) {
+  ///
+  /// @param ports published ones, which may be bound to any of the addresses
+  /// @param own the address that is tried for all other ports
+  private static String rules(List<String> addresses, List<String> ports, Optional<String> own) {
     var text = new StringBuilder("table ip skep_ports\ndelete table ip skep_ports\n");
     text.append("table ip skep_ports {\n");
+    var dispatch = new StringBuilder();
+    if (!ports.isEmpty()) {
+      dispatch.append(
+          "    meta l4proto . th dport { %s } ip daddr vmap { %s }\n"
+              .formatted(String.join(", ", ports), chains(text, "to", addresses, addresses)));
+    }
+    own.ifPresent(
+        address ->
+            dispatch.append(
+                "    meta l4proto { tcp, udp } ip daddr vmap { %s }\n"
+                    .formatted(chains(text, "named", addresses, List.of(address)))));
+    return text.append("  chain published {\n")
+        .append("    type nat hook prerouting priority dstnat; policy accept;\n")
+        .append(dispatch)
+        .append("  }\n}\n")
+        .toString();
+  }
+
+  /// Appends a chain for each address, and returns the elements of a map that leads to them.
+  private static String chains(
+      StringBuilder text, String prefix, List<String> addresses, List<String> candidates) {
     for (var address : addresses) {
-      text.append("  chain to_%s {\n    socket transparent 0 accept\n".formatted(address));
-      for (var other : addresses) {
+      text.append("  chain %s_%s {\n    socket transparent 0 accept\n".formatted(prefix, address));
+      for (var other : candidates) {
         if (!other.equals(address)) {
           text.append("    ip daddr set %1$s socket transparent 0 dnat to %1$s\n".formatted(other));
         }
       }
       text.append("    ip daddr set %s\n  }\n".formatted(address));
     }
-    return text.append(
-            """
-              chain published {
-                type nat hook prerouting priority dstnat; policy accept;
-                meta l4proto . th dport { %s } ip daddr vmap { %s }
-              }
-            }
-            """
-                .formatted(
-                    String.join(", ", ports),
-                    addresses.stream().map(ip -> ip + " : goto to_" + ip).collect(joining(", "))))
-        .toString();
+    return addresses.stream()
+        .map(ip -> "%1$s : goto %2$s_%1$s".formatted(ip, prefix))
+        .collect(joining(", "));
   }
 }

@@ -168,6 +168,10 @@ final class DockerNetworks {
     host.withNetworkMode(first.network());
     var labels = new TreeMap<>(Objects.requireNonNullElse(command.getLabels(), Map.of()));
     labels.put(Labels.FIRST_NETWORK, first.network());
+    labels.remove(Labels.OWN_ADDRESS);
+    if (!networks.ownAddress().isEmpty()) {
+      labels.put(Labels.OWN_ADDRESS, networks.ownAddress());
+    }
     command.withLabels(labels);
     networks.dns().forEach(resolver -> TaskResolver.fill(command, spec, resolver));
     ip(first, false).ifPresent(command::withIpv4Address);

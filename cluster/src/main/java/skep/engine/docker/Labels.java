@@ -29,6 +29,9 @@ final class Labels {
   /// Name of the network that Docker publishes the container's ports by.
   static final String FIRST_NETWORK = "skep.network.first";
 
+  /// See {@link skep.engine.TaskNetworks#ownAddress}.
+  static final String OWN_ADDRESS = "skep.network.own-address";
+
   /// Address of the node's resolver, if the container is to ask it directly.
   static final String RESOLVER = "skep.resolver";
 

@@ -35,6 +35,7 @@ import skep.model.ModelJson;
 import skep.model.NodeDescription;
 import skep.model.Task;
 import skep.overlay.Overlay;
+import skep.overlay.OwnAddress;
 import skep.overlay.plan.BridgeNetwork;
 import skep.overlay.plan.NodeNetworks;
 import skep.overlay.plan.OverlayPlan;
@@ -410,7 +411,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
             && task.endpoint().ports().isEmpty();
     try {
       services.joined(task, isInternal);
-      result.complete(new TaskNetworks(attachments, servers.stream().limit(1).toList()));
+      result.complete(
+          new TaskNetworks(attachments, servers.stream().limit(1).toList(), OwnAddress.of(task)));
     } catch (EngineException refused) {
       result.completeExceptionally(refused);
     }

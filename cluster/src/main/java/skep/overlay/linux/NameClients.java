@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.Fields;
+import skep.overlay.OverlayNames.Asker;
 import skep.overlay.table.OverlayTable;
 
 /// The tasks of this node as clients of its resolver. An address belongs to the last task that got
@@ -25,6 +26,7 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
   /// @param servers to forward other names to; empty: those of the host. Only tasks that an earlier
   ///   version started have any
   /// @param taskId empty if it is not a task or an earlier version started it; likewise `serviceId`
+  ///   and `slot`
   /// @param links names of services by the alias that only this client uses, in lower case
   /// @param hasNextResolver whether it asks another resolver when this one refuses
   /// @param isInternal whether it has no way out, so that no query may leave for it
@@ -34,23 +36,29 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
       @Json.Property("Servers") List<String> servers,
       @Json.Property("Task") String taskId,
       @Json.Property("Service") String serviceId,
+      @Json.Property("Slot") String slot,
       @Json.Property("Links") SortedMap<String, String> links,
       @Json.Property("NextResolver") boolean hasNextResolver,
       @Json.Property("Internal") boolean isInternal) {
     static final NameClient UNKNOWN =
-        new NameClient(new TreeMap<>(), List.of(), "", "", new TreeMap<>(), false, false);
+        new NameClient(new TreeMap<>(), List.of(), "", "", "", new TreeMap<>(), false, false);
 
     NameClient {
       ips = Fields.map(ips);
       servers = Fields.list(servers);
       taskId = Fields.text(taskId);
       serviceId = Fields.text(serviceId);
+      slot = Fields.text(slot);
       links = Fields.map(links);
+    }
+
+    Asker askerIn(String networkId) {
+      return new Asker(serviceId, taskId, slot, ips.getOrDefault(networkId, List.of()));
     }
 
     /// A container that was started by hand: it has Docker's resolver too.
     static NameClient plain(SortedMap<String, List<String>> ips) {
-      return new NameClient(ips, List.of(), "", "", new TreeMap<>(), true, false);
+      return new NameClient(ips, List.of(), "", "", "", new TreeMap<>(), true, false);
     }
   }
 

@@ -123,7 +123,7 @@ final class NameServer {
         : NameClient.UNKNOWN;
   }
 
-  /// A link comes first, then the client's own service while the client starts, then its stack.
+  /// A link comes first, then the client's own service, then its stack.
   private static Optional<OverlayNames.Addresses> find(
       String asked, NameClient client, List<OverlayNames> visible) {
     var name = client.links().getOrDefault(asked, asked);
@@ -131,14 +131,7 @@ final class NameServer {
         first(
             visible,
             each -> Optional.of(each.stackOf(client.serviceId())).filter(it -> !it.isEmpty()));
-    return first(
-            visible,
-            each ->
-                each.findWhileStarting(
-                    name,
-                    client.serviceId(),
-                    client.taskId(),
-                    client.ips().getOrDefault(each.network().id(), List.of())))
+    return first(visible, each -> each.findOwn(name, client.askerIn(each.network().id())))
         .or(() -> stack.flatMap(own -> first(visible, each -> each.find(name, own))))
         .or(() -> first(visible, each -> each.find(name)));
   }

@@ -16,6 +16,7 @@ import skep.model.IpRange;
 import skep.model.ModelJson;
 import skep.model.Task;
 import skep.overlay.linux.NameClients.NameClient;
+import skep.overlay.table.OverlayRouter;
 import skep.overlay.table.OverlayTable;
 import skep.spec.ServiceLinks;
 
@@ -109,7 +110,14 @@ final class NetworkServices implements AutoCloseable {
     var links = ServiceLinks.of(task.spec().containerSpec().labels());
     var client =
         new NameClient(
-            ips, List.of(), task.id(), task.serviceId(), links, !servers.isEmpty(), isInternal);
+            ips,
+            List.of(),
+            task.id(),
+            task.serviceId(),
+            OverlayRouter.slot(task),
+            links,
+            !servers.isEmpty(),
+            isInternal);
     clients = clients.within(table).with(client);
     resolver.serve(table, clients, obstacle.isEmpty());
     keep();

@@ -66,7 +66,7 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
       }
       legs.addAll(ipv4(own.get().legs()));
       for (var service : network.services()) {
-        var tasks = service.tasks().stream().flatMap(task -> ipv4(task.ips()).stream()).toList();
+        var tasks = service.backends().stream().flatMap(task -> ipv4(task.ips()).stream()).toList();
         for (var ip : ipv4(service.virtualIps())) {
           backends.put(new VirtualIp(network.settings().legDevice(), ip), tasks);
         }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.Cluster;
+import skep.model.ComposeLabels;
 import skep.model.HostRouting;
 import skep.model.IpRange;
 import skep.model.Network;
@@ -214,7 +215,13 @@ public final class OverlayRouter {
         tasks(tasks.serving(), network),
         service.stack(),
         tasks(tasks.starting(), network),
-        tasks(tasks.stopping(), network));
+        tasks(tasks.stopping(), network),
+        ComposeLabels.isMarked(service.labels()));
+  }
+
+  /// See {@link OverlayTask#slot}.
+  public static String slot(Task task) {
+    return task.slot() > 0 ? String.valueOf(task.slot()) : task.nodeId().orElse("");
   }
 
   private static List<OverlayTask> tasks(List<NamedTask> tasks, String network) {
@@ -231,7 +238,7 @@ public final class OverlayRouter {
             attachment ->
                 new OverlayTask(
                     task.id(),
-                    task.slot() > 0 ? String.valueOf(task.slot()) : task.nodeId().orElse(""),
+                    slot(task),
                     container.substring(0, Math.min(SHORT_ID, container.length())),
                     attachment.addresses().stream().map(IpRange::withoutLength).toList(),
                     hostname))

@@ -213,9 +213,9 @@ public record OverlayTable(
   /// @param virtualIps empty: its name leads to the tasks themselves (`dnsrr`)
   /// @param tasks that run, are healthy and are to stay, on nodes that are not Down
   /// @param stack empty: none
-  /// @param starting tasks that are not healthy yet, and those of jobs; they get no traffic through
-  ///   the virtual addresses
-  /// @param stopping tasks that were told to stop and still run; likewise
+  /// @param starting tasks that are not healthy yet, and those of jobs; see {@link #backends}
+  /// @param stopping tasks that were told to stop and still run; they get no traffic
+  /// @param isCompose whether `skep up` made it, so that its names work as under Docker Compose
   @Json
   public record OverlayService(
       @Json.Property("ID") String id,
@@ -225,7 +225,8 @@ public record OverlayTable(
       @Json.Property("Tasks") List<OverlayTask> tasks,
       @Json.Property("Stack") String stack,
       @Json.Property("Starting") List<OverlayTask> starting,
-      @Json.Property("Stopping") List<OverlayTask> stopping) {
+      @Json.Property("Stopping") List<OverlayTask> stopping,
+      @Json.Property("Compose") boolean isCompose) {
 
     /// In no stack, and with healthy tasks only.
     public OverlayService(
@@ -234,7 +235,7 @@ public record OverlayTable(
         List<String> aliases,
         List<String> virtualIps,
         List<OverlayTask> tasks) {
-      this(id, name, aliases, virtualIps, tasks, "", List.of(), List.of());
+      this(id, name, aliases, virtualIps, tasks, "", List.of(), List.of(), false);
     }
 
     @Json.Creator
@@ -247,6 +248,12 @@ public record OverlayTable(
       stack = Fields.text(stack);
       starting = sorted(starting, OverlayTask::id);
       stopping = sorted(stopping, OverlayTask::id);
+    }
+
+    /// The tasks that get its traffic. A Compose service may need a client to become healthy, so
+    /// its starting tasks count while none is.
+    public List<OverlayTask> backends() {
+      return isCompose && tasks.isEmpty() ? starting : tasks;
     }
   }
 

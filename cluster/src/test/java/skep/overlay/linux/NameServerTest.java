@@ -9,19 +9,25 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.model.IpRange;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
+import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskSpec.NetworkTarget;
+import skep.overlay.OwnAddress;
 import skep.overlay.linux.NameClients.NameClient;
 import skep.overlay.linux.NameServer.Decision;
 import skep.overlay.table.OverlayRouter;
+import skep.overlay.table.OverlayTable.OverlayTask;
 import skep.reconcile.World;
 
 /// From the swarm's state to what a task's lookup returns. Addresses are shown as their owners.
@@ -45,6 +51,7 @@ class NameServerTest {
             List.of("192.0.2.53"),
             "dead",
             "gone",
+            "1",
             new TreeMap<>(),
             false,
             false);
@@ -138,25 +145,127 @@ class NameServerTest {
             ask(
                 web,
                 "sql",
-                own -> new NameClient(own.ips(), List.of(), "", "", links, false, false)))
+                own -> new NameClient(own.ips(), List.of(), "", "", "", links, false, false)))
         .isEqualTo("vip(store_db)");
     assertThat(
             ask(
                 web,
                 "example.com",
-                own -> new NameClient(own.ips(), List.of(), "", "", links, false, true)))
+                own -> new NameClient(own.ips(), List.of(), "", "", "", links, false, true)))
         .as("internal")
         .isEqualTo("Code[code=3, isOurs=true]");
     assertThat(
             ask(
                 web,
                 "example.com",
-                own -> new NameClient(own.ips(), List.of(), "", "", links, true, false)))
+                own -> new NameClient(own.ips(), List.of(), "", "", "", links, true, false)))
         .as("with its own DNS servers")
         .isEqualTo("Code[code=5, isOurs=false]");
   }
 
   /// @param name `STACK_ALIAS`
+  @Test
+  void a_compose_service_is_reached_before_any_task_is_healthy() throws IOException {
+    service("store_setup", 1, "", "store");
+    world.run();
+    service("store_db", 2, "db", "store");
+    var setup = task("store_setup", 1);
+    world.report(task("store_db", 1).id(), TaskState.STARTING, "");
+    world.report(task("store_db", 2).id(), TaskState.STARTING, "");
+    assertThat(balanced("store_db")).isEmpty();
+
+    mark("store_db");
+    assertThat(ask(setup, "db")).isEqualTo("vip(store_db)");
+    assertThat(balanced("store_db")).containsExactly("store_db.1", "store_db.2");
+    assertThat(ask(setup, "tasks.db").split(" ")).containsOnly("store_db.1", "store_db.2");
+
+    world.report(task("store_db", 2).id(), TaskState.RUNNING, "");
+    assertThat(balanced("store_db")).containsExactly("store_db.2");
+    assertThat(ask(setup, "tasks.db")).isEqualTo("store_db.2");
+  }
+
+  @Test
+  void each_replica_of_a_compose_service_gets_itself_first_at_any_time() throws IOException {
+    service("store_cache", 2, "", "balancer", "store");
+    var first = task("store_cache", 1);
+    world.run();
+    assertThat(ask(first, "cache")).isEqualTo("vip(store_cache)");
+
+    mark("store_cache");
+    for (var name : List.of("cache", "store_cache", "cache.store")) {
+      assertThat(ask(first, name)).isEqualTo("store_cache.1 store_cache.2");
+      assertThat(ask(task("store_cache", 2), name)).isEqualTo("store_cache.2 store_cache.1");
+    }
+  }
+
+  @Test
+  void a_successor_neither_gets_traffic_nor_sees_its_predecessor() throws IOException {
+    service("store_cache", 1, "", "store");
+    mark("store_cache");
+    var startFirst = ModelJson.read(UpdateConfig.class, "{\"Order\":\"start-first\"}");
+    world.update("store_cache", spec -> spec.withUpdateConfig(Optional.of(startFirst)));
+    world.run();
+    var old = task("store_cache", 1);
+    world.image("store_cache", "y");
+    world.settle();
+    var next =
+        world.state().tasksOfService("store_cache").values().stream()
+            .filter(task -> !task.id().equals(old.id()))
+            .findFirst()
+            .orElseThrow();
+    assertThat(ask(next, "cache")).isEqualTo("store_cache.1");
+
+    world.report(next.id(), TaskState.STARTING, "");
+    assertThat(ask(next, "cache")).isEqualTo("store_cache.1");
+    assertThat(ask(old, "cache")).isEqualTo("store_cache.1");
+    assertThat(OverlayRouter.places(world.state(), "store_cache").get("store").backends())
+        .extracting(OverlayTask::id)
+        .containsExactly(old.id());
+  }
+
+  @Test
+  void other_networks_reach_the_own_address_unless_an_alias_sets_it_apart() {
+    service("store_cache", 1, "", "balancer", "store");
+    var plain = task("store_cache", 1);
+    var marked = plain.withServiceLabels(new TreeMap<>(Map.of(ComposeLabels.MARK, "true")));
+    var targets = marked.spec().networks();
+    var admin =
+        ModelJson.read(
+            NetworkTarget.class, "{\"Target\":\"balancer\",\"Aliases\":[\"cache\",\"admin\"]}");
+
+    assertThat(OwnAddress.of(plain)).isEmpty();
+    assertThat(OwnAddress.of(marked)).isEqualTo(ip(marked));
+    assertThat(
+            OwnAddress.of(
+                marked.withSpec(marked.spec().withNetworks(List.of(admin, targets.getLast())))))
+        .isEmpty();
+  }
+
+  private void mark(String service) {
+    world.update(
+        service,
+        spec -> {
+          var labels = new TreeMap<>(spec.labels());
+          labels.put(ComposeLabels.MARK, "true");
+          return spec.withLabels(labels);
+        });
+  }
+
+  /// The tasks behind a service's virtual address, in the rules of a client's node.
+  private List<String> balanced(String service) {
+    var vip = OverlayRouter.places(world.state(), service).get("store").virtualIps().getFirst();
+    var node = task(service, 1).nodeId().orElseThrow();
+    return VirtualIpRules.of(OverlayRouter.table(world.state()), node)
+        .backends()
+        .entrySet()
+        .stream()
+        .filter(each -> each.getKey().ip().equals(vip))
+        .flatMap(each -> each.getValue().stream())
+        .map(ip -> owner(InetAddress.ofLiteral(ip).getAddress()))
+        .sorted()
+        .toList();
+  }
+
   private void service(String name, int replicas, String hostname, String... networks) {
     var parts = name.split("_", 2);
     var targets =
@@ -196,7 +305,15 @@ class NameServerTest {
                     each.network().id(),
                     each.addresses().stream().map(IpRange::withoutLength).toList()));
     var client =
-        new NameClient(ips, List.of(), task.id(), task.serviceId(), new TreeMap<>(), false, false);
+        new NameClient(
+            ips,
+            List.of(),
+            task.id(),
+            task.serviceId(),
+            OverlayRouter.slot(task),
+            new TreeMap<>(),
+            false,
+            false);
     clients = clients.with(change.apply(client));
     var query = DnsQuery.parse(ByteBuffer.wrap(OverlayResolverTest.query(name, DnsQuery.A)));
     var decision =
