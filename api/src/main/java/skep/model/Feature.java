@@ -53,9 +53,10 @@ public record Feature(String name, int level) {
   public static final Feature ORDERED_DEPLOYS = new Feature("an ordered deployment", 23);
   public static final Feature TASK_PROBES = new Feature("the ports and memory of a task", 24);
   public static final Feature SLOT_HOSTNAMES = new Feature("the host name of a slot", 25);
+  public static final Feature CLIENT_ADDRESSES = new Feature("the address of clients", 26);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 25;
+  public static final int LEVEL = 26;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -79,6 +79,12 @@ public record PortConfig(
     return publishMode.equals("host");
   }
 
+  /// Whether only programs of a node itself can connect.
+  public boolean isLoopback() {
+    return !hostIps.isEmpty()
+        && hostIps.stream().allMatch(ip -> ip.startsWith("127.") || ip.equals("::1"));
+  }
+
   /// Address of a running task for the ingress of all nodes (skep's own).
   ///
   /// @param address of the container, reachable on its own node only; empty if it has none

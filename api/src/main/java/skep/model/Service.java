@@ -28,6 +28,9 @@ import skep.model.TaskSpec.RestartPolicy;
 /// @param jobStatus only in responses of the API, see {@link JobStatus}
 /// @param scheduleStatus the runs of a job that has a schedule (skep's field)
 /// @param hold present while its template waits for its dependencies (skep's field)
+/// @param addressesSince tasks of an earlier `specVersion` keep {@link ClientAddress#GATEWAY} as
+///   their default; absent: all do (skep's field). Earlier versions drop it and show the gateway
+///   anyway, so it does not raise the log's level
 @Json
 @RecordBuilder
 public record Service(
@@ -44,7 +47,8 @@ public record Service(
     @Json.Property("SkepReleased") boolean isReleased,
     @Json.Property("JobStatus") Optional<JobStatus> jobStatus,
     @Json.Property("SkepSchedule") Optional<ScheduleStatus> scheduleStatus,
-    @Json.Property("SkepHold") Optional<DeployHold> hold)
+    @Json.Property("SkepHold") Optional<DeployHold> hold,
+    @Json.Property("SkepAddressesSince") Optional<Version> addressesSince)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -72,9 +76,10 @@ public record Service(
     jobStatus = Fields.option(jobStatus);
     scheduleStatus = Fields.option(scheduleStatus);
     hold = Fields.option(hold);
+    addressesSince = Fields.option(addressesSince);
   }
 
-  /// A service that is not held.
+  /// A service that is not held, and whose tasks see clients as the gateway.
   public Service(
       String id,
       Version version,
@@ -103,6 +108,7 @@ public record Service(
         isReleased,
         jobStatus,
         scheduleStatus,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
 import skep.agent.AgentSession.SessionState;
 import skep.engine.Engine;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.ingress.table.TaskSocket;
 import skep.loop.EventLoop;
 import skep.model.CopyJob;
 import skep.model.Epoch;
@@ -432,6 +433,11 @@ public final class Agent {
     @Override
     public void taskPorts(SortedSet<PublishedPort> ports) {
       ingress.taskPorts(ports);
+    }
+
+    @Override
+    public void maskedSockets(List<TaskSocket> sockets) {
+      ingress.maskedSockets(sockets);
     }
 
     @Override

@@ -16,6 +16,7 @@ import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.ingress.table.TaskSocket;
 import skep.model.Certificate;
 import skep.seal.SealKey;
 
@@ -65,6 +66,10 @@ public interface Ingress {
   /// Allows only nodes of the swarm to reach the host ports of tasks. Takes effect soon after the
   /// call; failures are logged.
   default void guard(Guard guard) {}
+
+  /// Keeps this host from connecting to these sockets from the gateway of their subnet. Takes
+  /// effect before the next table; failures are logged.
+  default void maskGateway(List<TaskSocket> sockets) {}
 
   /// Names the ports on which this node listens whenever it is a manager, for the host's firewall.
   default void managerPorts(int swarmPort, int raftPort, BooleanSupplier isManager) {}

@@ -14,6 +14,7 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.ingress.table.TaskSocket;
 import skep.loop.EventLoop;
 import skep.model.Certificate;
 import skep.model.RouteSpec.Match;
@@ -48,6 +49,7 @@ final class IngressSubscriber {
   private Optional<SortedSet<String>> nodes = Optional.empty();
 
   private Optional<SortedSet<PublishedPort>> taskPorts = Optional.empty();
+  private Optional<List<TaskSocket>> masked = Optional.empty();
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private boolean isServing;
   private boolean isRefreshing;
@@ -130,6 +132,14 @@ final class IngressSubscriber {
     if (!Optional.of(ports).equals(taskPorts)) {
       taskPorts = Optional.of(ports);
       guard();
+    }
+  }
+
+  /// Until the first call, the rules of the last daemon stay.
+  void maskedSockets(List<TaskSocket> sockets) {
+    if (!Optional.of(sockets).equals(masked)) {
+      masked = Optional.of(sockets);
+      ingress.maskGateway(sockets);
     }
   }
 

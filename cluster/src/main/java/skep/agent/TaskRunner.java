@@ -20,6 +20,7 @@ import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskContainer;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.ingress.table.TaskSocket;
 import skep.loop.EventLoop;
 import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
@@ -77,6 +78,9 @@ final class TaskRunner {
     /// Host ports that lead to this node's tasks, except ports published in host mode. Called after
     /// containers were inspected, whether or not the ports changed.
     void taskPorts(SortedSet<PublishedPort> ports);
+
+    /// See {@link MaskedSockets}. Called whether or not they changed.
+    void maskedSockets(List<TaskSocket> sockets);
 
     void engineReturned();
 
@@ -169,6 +173,7 @@ final class TaskRunner {
         changed.add(entry);
       }
     }
+    tellPorts();
     changed.forEach(this::advance);
     advanceWaitingWriters();
   }
@@ -242,6 +247,9 @@ final class TaskRunner {
           .forEach(port -> ports.add(new PublishedPort(port.publishedPort(), port.protocol())));
     }
     outcome.taskPorts(ports);
+    if (isAssigned) {
+      outcome.maskedSockets(MaskedSockets.of(tasks.values()));
+    }
   }
 
   /// A listing may be older than the last inspection, so it never replaces one.

@@ -34,6 +34,7 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.VolumeMove;
+import skep.routing.SourceAddresses;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.FromAgent;
 import skep.session.AgentMessage.Trust;
@@ -229,7 +230,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     for (var action : batch.actions()) {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> task.nodeId().ifPresent(node -> touch(node, task.id()));
-        case Service service when !hasSameLabels(before, service) ->
+        case Service service
+            when !hasSameLabels(before, service)
+                || SourceAddresses.differ(before.service(service.id()).orElse(service), service) ->
             touchTasks(after, service.id());
         case SlotHostnames names -> touchTasks(after, names.serviceId());
         case Node node when after.node(node.id()).isEmpty() -> removed(node.id());
@@ -336,17 +339,14 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private Task shown(Task stored) {
     var state = store.state();
     var task = TaskHostnames.applied(state, stored);
-    return state
-        .service(task.serviceId())
-        .map(
-            service ->
-                handovers.shown(
-                    state,
-                    service,
-                    RegistryLogins.forNode(
-                            state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
-                        .withServiceLabels(state.socketAccess().labelsFor(service.spec()))))
-        .orElseGet(() -> tables.shown(task));
+    var service = state.service(task.serviceId());
+    if (service.isEmpty()) {
+      return tables.shown(task);
+    }
+    var complete =
+        RegistryLogins.forNode(state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
+            .withServiceLabels(state.socketAccess().labelsFor(service.get().spec()));
+    return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), complete));
   }
 
   private AgentMessage.Welcome welcome() {

@@ -15,12 +15,14 @@ import skep.model.CopyJob;
 import skep.model.Feature;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.PortConfig;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.VolumeClaim;
+import skep.routing.SourceAddresses;
 import skep.session.AgentMessage;
 import skep.session.SessionLink;
 
@@ -48,14 +50,19 @@ final class NodeSession {
   /// What can change in a task that its node has, and matters to the node.
   ///
   /// @param composeLabels the labels of its service if `skep up` made that, else none
+  /// @param maskedPorts see {@link SourceAddresses#maskedPorts}
   private record Sent(
-      TaskState desiredState, String hostname, SortedMap<String, String> composeLabels) {
+      TaskState desiredState,
+      String hostname,
+      SortedMap<String, String> composeLabels,
+      List<PortConfig> maskedPorts) {
     static Sent of(Task task) {
       var labels = task.serviceLabels();
       return new Sent(
           task.desiredState(),
           task.spec().containerSpec().hostname(),
-          ComposeLabels.isMarked(labels) ? labels : Collections.emptySortedMap());
+          ComposeLabels.isMarked(labels) ? labels : Collections.emptySortedMap(),
+          SourceAddresses.maskedPorts(task));
     }
   }
 

@@ -16,6 +16,7 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.model.ClientAddress;
 import skep.model.ClusterSpec.IngressConfig;
 import skep.model.IpRange;
 import skep.model.Middleware;
@@ -180,7 +181,8 @@ public final class IngressRouter {
   private static List<Backend> backends(ClusterState state, Service service, PortConfig port) {
     return state.tasksOfService(service.id()).values().stream()
         .filter(task -> isServing(state, task))
-        .flatMap(task -> backend(state, task, port).stream())
+        .flatMap(
+            task -> backend(state, task, port, SourceAddresses.ofRoute(service, task)).stream())
         .toList();
   }
 
@@ -216,7 +218,12 @@ public final class IngressRouter {
         service.spec().name(),
         port.targetPort(),
         options(port),
-        tasks.stream().flatMap(task -> backend(state, task, port).stream()).toList());
+        tasks.stream()
+            .flatMap(
+                task ->
+                    backend(state, task, port, SourceAddresses.ofPort(service, task, port))
+                        .stream())
+            .toList());
   }
 
   private static RouteOptions options(PortConfig port) {
@@ -249,7 +256,8 @@ public final class IngressRouter {
   }
 
   /// Empty while the task's node has not assigned the port, or nobody reaches the node.
-  private static Optional<Backend> backend(ClusterState state, Task task, PortConfig port) {
+  private static Optional<Backend> backend(
+      ClusterState state, Task task, PortConfig port, ClientAddress source) {
     var found = task.status().portStatus().flatMap(PortStatus::ingress);
     var node = task.nodeId().flatMap(state::node);
     var dialled = node.map(on -> dialled(state, on)).orElse("");
@@ -268,6 +276,7 @@ public final class IngressRouter {
                     dialled,
                     given.publishedPort(),
                     at.address(),
-                    port.targetPort()));
+                    port.targetPort(),
+                    source));
   }
 }

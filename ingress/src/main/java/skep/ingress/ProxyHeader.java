@@ -23,6 +23,15 @@ public final class ProxyHeader {
       this.port = port;
     }
 
+    /// 4 or 16 bytes; do not modify.
+    public byte[] ip() {
+      return ip;
+    }
+
+    public int port() {
+      return port;
+    }
+
     private static byte[] withoutMapping(byte[] ip) {
       if (ip.length != 16 || ip[10] != -1 || ip[11] != -1) {
         return ip.clone();

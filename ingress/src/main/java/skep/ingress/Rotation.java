@@ -6,11 +6,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import skep.model.ClientAddress;
 
 /// Round-robin over the tasks of a port, without those that recently did not answer. A task that
 /// fails is skipped for a while; then the node probes it with a connection of its own instead of a
 /// client's, and uses it again if it accepts. If all tasks have failed, all are tried, because a
-/// wrong guess must not close a port.
+/// wrong guess must not close a port. Tasks that see their clients' addresses go before all others.
 ///
 /// Taking a turn is one atomic increment, so the order holds across threads. Any thread may call
 /// it.
@@ -123,10 +124,14 @@ public final class Rotation {
   private void select() {
     var healthy = all.stream().filter(target -> !target.isEjected()).toList();
     isAnyEjected = healthy.size() < all.size();
-    ready = (healthy.isEmpty() ? all : healthy).toArray(Target[]::new);
+    var preferred = healthy.stream().filter(each -> each.source() == ClientAddress.KEEP).toList();
+    var usable = healthy.isEmpty() ? all : healthy;
+    ready = (preferred.isEmpty() ? usable : preferred).toArray(Target[]::new);
   }
 
   private static Target known(List<Target> before, Target target) {
-    return before.stream().filter(target::isSameAs).findFirst().orElse(target);
+    var known = before.stream().filter(target::isSameAs).findFirst().orElse(target);
+    known.follow(target);
+    return known;
   }
 }

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
 import skep.ingress.DataPath.PortTraffic.BackendTraffic;
 import skep.ingress.table.IngressTable.Backend;
+import skep.model.ClientAddress;
 
 /// A task behind a port, with the address that this node dials, and its counters. Any thread may
 /// use it; only {@link Rotation} ejects it.
@@ -13,6 +14,8 @@ public final class Target {
   private final InetSocketAddress address;
   private final boolean isLocal;
   private final byte[] ip;
+  private final String nodeAddress;
+  private volatile ClientAddress source;
 
   private final AtomicLong accepted = new AtomicLong();
   private final AtomicLong closed = new AtomicLong();
@@ -32,6 +35,23 @@ public final class Target {
             InetAddress.ofLiteral(backend.addressFrom(node)), backend.portFrom(node));
     this.isLocal = backend.isOn(node) && !backend.localAddress().isEmpty();
     this.ip = address.getAddress().getAddress();
+    this.nodeAddress = backend.address();
+    this.source = isLocal ? backend.source() : ClientAddress.GATEWAY;
+  }
+
+  /// Takes what may change while the task stays at its address.
+  void follow(Target newer) {
+    source = newer.source;
+  }
+
+  /// The source address that it must see; GATEWAY: any that the kernel chooses.
+  public ClientAddress source() {
+    return source;
+  }
+
+  /// The address at which other nodes reach its node.
+  public String nodeAddress() {
+    return nodeAddress;
   }
 
   /// Whether both are the same task at the same address.

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import skep.ingress.table.IngressTable.Backend;
+import skep.model.ClientAddress;
 
 class RotationTest {
   private static final long EJECTION = 1000;
@@ -93,6 +95,23 @@ class RotationTest {
 
     replace("abcdefghijklmnop".split(""));
     assertThat(rotation.attempts()).isEqualTo(8);
+  }
+
+  @Test
+  void a_task_that_sees_its_clients_gets_them_all_until_it_fails() {
+    var remote = new Backend("b", "there", "10.0.0.12", 1, "10.0.1.6", 80, ClientAddress.KEEP);
+    var local = new Backend("a", "here", "10.0.0.11", 1, "10.0.1.5", 80, ClientAddress.KEEP);
+    rotation.replace(List.of(new Target(local, "here"), new Target(remote, "here")));
+    assertThat(turns(3)).isEqualTo("aaa");
+
+    rotation.failed(target("a"), 0);
+    assertThat(turns(3)).isEqualTo("bbb");
+    rotation.answered(target("a"));
+    assertThat(turns(3)).isEqualTo("aaa");
+
+    rotation.replace(
+        List.of(new Target(local.withoutClients(), "here"), new Target(remote, "here")));
+    assertThat(turns(4)).isIn("abab", "baba");
   }
 
   private void replace(String... names) {

@@ -34,7 +34,7 @@ done <<RULES
 $rules
 RULES
 
-while ip rule del fwmark 0x5cea lookup 23786 2>/dev/null; do :; done
+while ip rule del fwmark 0x5cea 2>/dev/null; do :; done
 ip route flush table 23786 2>/dev/null
 ip route del unreachable 198.18.0.0/16 metric 4096 2>/dev/null
 

@@ -14,13 +14,12 @@ import skep.ingress.DataPath.PortProblem;
 import skep.ingress.DataPath.PortTraffic;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
-import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.loop.EventLoop;
 
 /// A data path that adds firewall rules to another one, so that the kernel can serve ports
-/// (`accelerate=nft`) and tasks can see their clients' addresses (`client-address=keep`). The other
-/// data path does everything that the rules cannot do, or temporarily cannot do.
+/// (`accelerate=nft`) and tasks can see their clients' addresses. The other data path does
+/// everything that the rules cannot do, or temporarily cannot do.
 ///
 /// {@link #traffic} does not include what the kernel forwards. The rules are checked every few
 /// seconds. They stay when the daemon stops, as the proxy process does. Needs Linux and root.
@@ -34,7 +33,12 @@ public final class AcceleratedDataPath implements DataPath {
   private final Predicate<PublishedPort> isOpenToAll;
   private final Firewall firewall = new Firewall();
   private final KernelPath kernel = new KernelPath(firewall);
+  private IngressTable wantedTable = IngressTable.EMPTY;
   private boolean isKeepingSources;
+
+  /// Whether the proxy's table relies on the rules for clients' addresses.
+  private boolean isShowingClients;
+
   private boolean isRepairScheduled;
   private boolean isClosed;
   private Optional<String> trouble = Optional.empty();
@@ -56,6 +60,8 @@ public final class AcceleratedDataPath implements DataPath {
     var firewall = new Firewall();
     firewall.deleteTable(Rules.TABLE);
     firewall.letThroughNoMore();
+    firewall.deleteTable(Rules.SOURCE_TABLE);
+    firewall.routeSourcesNoMore();
   }
 
   @Override
@@ -63,6 +69,7 @@ public final class AcceleratedDataPath implements DataPath {
     if (isClosed) {
       return proxy.apply(table);
     }
+    wantedTable = table;
     var problems = new ArrayList<PortProblem>();
     var possible = withSources(table, problems);
     var applied = proxy.apply(possible);
@@ -103,30 +110,29 @@ public final class AcceleratedDataPath implements DataPath {
     return served;
   }
 
-  /// Removes routes that need the client's address when it is not available: their replies would be
-  /// lost, and a task that relies on the address must not get a wrong one.
+  /// The table that the proxy can serve with the rules for clients' addresses, or without them.
   private IngressTable withSources(IngressTable table, List<PortProblem> problems) {
-    var keeping =
-        table.routes().stream().filter(route -> route.options().isClientAddressKept()).toList();
-    if (keeping.isEmpty()) {
-      removeSources();
+    isShowingClients = false;
+    if (!ClientSources.areNeeded(table, nodeId)) {
+      // The connections of a task that has left the table still need the rules.
+      if (isKeepingSources && (table.routes().isEmpty() || isIdle())) {
+        removeSources();
+      }
       return table;
     }
     var failure = keepSources();
     if (failure.isEmpty()) {
+      isShowingClients = true;
       scheduleRepair();
       return table;
     }
-    for (var route : keeping) {
-      problems.add(
-          new PortProblem(
-              route.published(),
-              PortProblem.Kind.UNSUPPORTED,
-              "client-address=keep cannot be had on this node: " + failure.get()));
-    }
-    var others = new ArrayList<PortRoute>(table.routes());
-    others.removeAll(keeping);
-    return table.withRoutes(others);
+    var possible = ClientSources.lacking(table, nodeId, failure.get());
+    problems.addAll(possible.problems());
+    return possible.table();
+  }
+
+  private boolean isIdle() {
+    return proxy.traffic().stream().allMatch(port -> port.active() == 0);
   }
 
   private void accelerate(IngressTable table, List<PortProblem> problems) {
@@ -161,11 +167,9 @@ public final class AcceleratedDataPath implements DataPath {
   }
 
   private void removeSources() {
-    if (isKeepingSources) {
-      isKeepingSources = false;
-      firewall.deleteTable(Rules.SOURCE_TABLE);
-      firewall.routeSourcesNoMore();
-    }
+    isKeepingSources = false;
+    firewall.deleteTable(Rules.SOURCE_TABLE);
+    firewall.routeSourcesNoMore();
   }
 
   private void scheduleRepair() {
@@ -181,8 +185,10 @@ public final class AcceleratedDataPath implements DataPath {
       return;
     }
     tell(kernel.repair());
-    if (isKeepingSources) {
-      keepSources().ifPresent(why -> LOG.log(Level.WARNING, "client-address=keep: " + why));
+    var failure = isKeepingSources ? keepSources() : Optional.<String>empty();
+    if (failure.isPresent() && isShowingClients) {
+      LOG.log(Level.WARNING, "tasks no longer see their clients' addresses: " + failure.get());
+      var _ = apply(wantedTable);
     }
     if (isKeepingSources || kernel.isBusy()) {
       scheduleRepair();

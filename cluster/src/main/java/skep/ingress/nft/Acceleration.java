@@ -67,9 +67,11 @@ record Acceleration(List<Port> ports, List<PortProblem> problems) {
   }
 
   private static Port port(PortRoute route, String node) {
+    var preferred = route.backends().stream().filter(each -> each.seesClientsOf(node)).toList();
     return new Port(
         route.published(),
-        route.backends().stream().map(backend -> destination(backend, node)).toList());
+        (preferred.isEmpty() ? route.backends() : preferred)
+            .stream().map(backend -> destination(backend, node)).toList());
   }
 
   private static Optional<String> obstacle(PortRoute route, String node) {

@@ -3,6 +3,7 @@ package skep.ingress.nft;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -85,25 +86,34 @@ final class Firewall {
   }
 
   /// Routes packets marked by {@link Rules#source} to this node; returns the reason if that failed.
+  ///
+  /// With `src_valid_mark`, which VPNs set, the kernel checks a packet's source by a lookup with
+  /// its mark and from `lo`. The second rule, which goes first, keeps that out of the local route.
   Optional<String> routeSources() {
-    var rules = Subprocess.system("ip", "rule", "list", "fwmark", SOURCE_MARK).run();
-    if (rules.isOk() && rules.stdout().contains(SOURCE_ROUTES)) {
+    var rules = Subprocess.system("ip", "rule", "list", "fwmark", SOURCE_MARK).run().stdout();
+    if (rules.contains(SOURCE_ROUTES) && rules.contains("iif lo")) {
       return Optional.empty();
     }
-    var routed =
-        Subprocess.system(
-                "ip", "route", "replace", "local", "0.0.0.0/0", "dev", "lo", "table", SOURCE_ROUTES)
-            .run();
-    return routed.isOk()
-        ? failure(
-            Subprocess.system("ip", "rule", "add", "fwmark", SOURCE_MARK, "lookup", SOURCE_ROUTES)
-                .run())
-        : failure(routed);
+    deleteSourceRules();
+    var batch =
+        """
+        route replace local 0.0.0.0/0 dev lo table %2$s
+        rule add fwmark %1$s lookup %2$s
+        rule add fwmark %1$s iif lo lookup main
+        """
+            .formatted(SOURCE_MARK, SOURCE_ROUTES);
+    return failure(Subprocess.system("ip", "-batch", "-").input(batch).run());
   }
 
   void routeSourcesNoMore() {
-    Subprocess.system("ip", "rule", "del", "fwmark", SOURCE_MARK, "lookup", SOURCE_ROUTES).run();
+    deleteSourceRules();
     Subprocess.system("ip", "route", "flush", "table", SOURCE_ROUTES).run();
+  }
+
+  private static void deleteSourceRules() {
+    for (var table : List.of(SOURCE_ROUTES, "main")) {
+      Subprocess.system("ip", "rule", "del", "fwmark", SOURCE_MARK, "lookup", table).run();
+    }
   }
 
   /// The network interfaces of this node's containers.

@@ -59,14 +59,22 @@ final class Rules {
 
   /// Marks packets to sockets that use a client's address, so that they are routed to this node
   /// although they are addressed to the client.
+  ///
+  /// After NAT, which may have changed the socket's port. A connection that Docker redirected may
+  /// have the same addresses as one of the proxy.
   static String source() {
     var text = new StringBuilder();
     begin(text, SOURCE_TABLE);
-    return text.append("  chain pre {\n")
-        .append("    type filter hook prerouting priority mangle; policy accept;\n")
-        .append(
-            "    meta l4proto tcp socket transparent 1 meta mark set 0x%x\n".formatted(SOURCE_MARK))
-        .append("  }\n}\n")
+    return text.append(
+            """
+              chain pre {
+                type filter hook prerouting priority dstnat + 10; policy accept;
+                ct status dnat accept
+                meta l4proto { tcp, udp, icmp } socket transparent 1 meta mark set 0x%x
+              }
+            }
+            """
+                .formatted(SOURCE_MARK))
         .toString();
   }
 

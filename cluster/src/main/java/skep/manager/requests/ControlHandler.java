@@ -44,6 +44,7 @@ import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.orchestrator.Capacity;
 import skep.routing.IngressRouter;
+import skep.routing.SourceAddresses;
 import skep.store.Draft;
 import skep.text.ImageName;
 import skep.view.GroupView;
@@ -365,7 +366,7 @@ public final class ControlHandler {
     allManagersKnow(service.feature());
     fits(service);
     checkData(service);
-    draft.put(service);
+    draft.put(SourceAddresses.created(draft.state(), service));
     new ImageRules(draft, now).deployed(given);
     return id;
   }
@@ -411,7 +412,8 @@ public final class ControlHandler {
             .withSpec(given)
             .withHold(service.hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
-    draft.put(isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed);
+    var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
+    draft.put(SourceAddresses.changed(draft.state(), service, next));
     new ImageRules(draft, now).deployed(given);
   }
 

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import skep.model.ClientAddress;
 import skep.model.ComposeOrder;
 import skep.model.Constraint;
 import skep.model.ContainerOption;
@@ -85,6 +86,7 @@ final class ServiceSpecCheck {
       throw invalid("ContainerSpec: " + e.getMessage());
     }
     SocketAccess.problem(spec.labels())
+        .or(() -> ClientAddress.problem(spec))
         .or(() -> StartTimeout.problem(spec.labels()))
         .or(() -> ComposeOrder.problem(spec))
         .or(() -> RolloutLabels.fault(spec.labels()))

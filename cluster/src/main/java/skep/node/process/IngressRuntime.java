@@ -23,6 +23,7 @@ import skep.ingress.RequestSource;
 import skep.ingress.control.ProxyRequest.WebCertificates;
 import skep.ingress.jdktls.JdkTls;
 import skep.ingress.nft.AcceleratedDataPath;
+import skep.ingress.nft.GatewayMask;
 import skep.ingress.nft.TaskPortGuard;
 import skep.ingress.portable.PortableDataPath;
 import skep.ingress.table.IngressFacts.BlockedSource;
@@ -31,6 +32,7 @@ import skep.ingress.table.IngressFacts.PortCounters.BackendCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
+import skep.ingress.table.TaskSocket;
 import skep.ingress.tls.HostCertificates;
 import skep.loop.EventLoop;
 import skep.loop.ThreadLoop;
@@ -77,6 +79,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   // On the loop only.
   private final TaskPortGuard guard = new TaskPortGuard();
+  private final GatewayMask mask = new GatewayMask(loop);
   private Guard guarded = new Guard(new TreeSet<>(), new TreeSet<>());
   private Optional<String> guardProblem = Optional.empty();
   private Optional<EventLoop.Timer> guardTimer = Optional.empty();
@@ -194,6 +197,13 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
           }
           repairGuard();
         });
+  }
+
+  @Override
+  public void maskGateway(List<TaskSocket> sockets) {
+    if (proxy.isPresent()) {
+      loop.execute(() -> mask.apply(sockets));
+    }
   }
 
   @Override

@@ -11,6 +11,7 @@ import skep.base.ProcessResult;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
 import skep.ingress.DataPath.PortProblem;
+import skep.ingress.HostAddresses;
 import skep.ingress.nft.Acceleration.Destination;
 import skep.ingress.nft.Acceleration.Port;
 import skep.ingress.table.IngressTable;
@@ -18,8 +19,16 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.ingress.table.TaskSocket;
+import skep.model.ClientAddress;
 
 class RulesTest {
+  private static final Backend KEEPING =
+      new Backend("b", "here", "10.0.0.11", 9, "172.17.0.2", 80, ClientAddress.KEEP);
+  private static final String MASK =
+      GatewayMask.rules(
+          List.of(new TaskSocket("10.0.1.5", "tcp", 25), new TaskSocket("fd00::5", "udp", 53)),
+          new HostAddresses(List.of()));
   private static final RouteOptions ACCELERATED = new RouteOptions(false, false, true);
   private static final PublishedPort WEB = PublishedPort.tcp(8000);
   private static final List<Port> PORTS =
@@ -95,7 +104,7 @@ class RulesTest {
 
     var rules = Rules.ingress(PORTS, Set.of("docker0", "br-1"), 1);
     var empty = Rules.ingress(List.of(), Set.of(), 2);
-    for (var file : List.of(rules + rules, empty, Rules.source())) {
+    for (var file : List.of(rules + rules, empty, Rules.source(), MASK + MASK)) {
       assertThat(Subprocess.system("unshare", "-n", "nft", "-f", "-").input(file).run())
           .isEqualTo(new ProcessResult(Ending.EXITED, 0, "", ""));
     }
@@ -140,6 +149,42 @@ class RulesTest {
           .singleElement()
           .satisfies(problem -> assertThat(problem.kind()).isEqualTo(PortProblem.Kind.DEGRADED));
     }
+  }
+
+  @Test
+  void the_kernel_prefers_a_task_that_sees_its_clients() {
+    var table = table(route(ACCELERATED, remote("a"), KEEPING));
+
+    assertThat(Acceleration.of(table, "here", Set.of(WEB)).ports())
+        .containsExactly(new Port(WEB, List.of(new Destination("172.17.0.2", 80, true))));
+  }
+
+  @Test
+  void without_rules_for_clients_a_task_sees_its_node_and_the_port_says_so() {
+    var table = table(route(RouteOptions.NONE, KEEPING));
+    assertThat(ClientSources.areNeeded(table, "here")).isTrue();
+    assertThat(ClientSources.areNeeded(table, "there")).isFalse();
+
+    var lacking = ClientSources.lacking(table, "here", "no nft");
+
+    assertThat(lacking.table().routes().getFirst().backends())
+        .extracting(Backend::source)
+        .containsExactly(ClientAddress.NODE);
+    assertThat(lacking.problems())
+        .extracting(PortProblem::kind)
+        .containsExactly(PortProblem.Kind.DEGRADED);
+    var strict = table(route(new RouteOptions(false, true, false), KEEPING));
+    assertThat(ClientSources.lacking(strict, "here", "no nft").table().routes()).isEmpty();
+  }
+
+  @Test
+  void a_host_without_an_address_masks_the_gateway_with_a_stand_in() {
+    assertThat(MASK)
+        .contains(
+            "snat to 192.0.0.8",
+            "{ 10.0.1.5 . tcp . 25 }",
+            "snat to 100::8",
+            "{ fd00::5 . udp . 53 }");
   }
 
   @Test

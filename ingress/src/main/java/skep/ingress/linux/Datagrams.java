@@ -7,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import skep.ingress.ProxyHeader.End;
 
 /// Receives and sends datagrams together with the local address that they were sent to, in one
 /// `struct msghdr` per loop. A node has many addresses, and most clients ignore a response from
@@ -31,7 +32,12 @@ final class Datagrams {
   /// @param address the bytes of a `struct sockaddr`
   /// @param control the bytes of a control message that sends the response from the same local
   ///   address
-  record Client(ByteBuffer address, ByteBuffer control) {}
+  record Client(ByteBuffer address, ByteBuffer control) {
+    End end() {
+      var parsed = new SocketAddress(MemorySegment.ofBuffer(address));
+      return new End(parsed.ip(), parsed.port());
+    }
+  }
 
   Datagrams(Syscalls sys, MemorySegment buffer) {
     this.sys = sys;

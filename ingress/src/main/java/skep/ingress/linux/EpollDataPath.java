@@ -127,14 +127,12 @@ final class EpollDataPath implements DataPath {
       var options = route.options();
       var published = route.published();
       boolean isTcp = published.protocol().equals("tcp");
-      if (!isTcp && (options.isProxyProtocol() || options.isClientAddressKept())) {
+      if (!isTcp && options.isProxyProtocol()) {
         return Optional.of(
             new PortProblem(
-                published,
-                PortProblem.Kind.UNSUPPORTED,
-                "proxy-protocol and client-address=keep are for tcp ports only"));
+                published, PortProblem.Kind.UNSUPPORTED, "proxy-protocol is for tcp ports only"));
       }
-      if (options.isClientAddressKept() && TransparentSource.check(sys) < 0) {
+      if (options.isClientAddressKept() && TaskSockets.checkTransparency(sys) < 0) {
         return Optional.of(
             new PortProblem(
                 published,

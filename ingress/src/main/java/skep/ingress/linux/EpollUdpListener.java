@@ -107,10 +107,13 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
     if (!loop.budget().take(1)) {
       return null;
     }
-    int family = target.ip().length == 4 ? Libc.AF_INET : Libc.AF_INET6;
-    int upstream = loop.sys().socket(family, Libc.SOCK_DGRAM);
+    var shown =
+        Optional.of(client)
+            .filter(_ -> TaskSockets.showsClients(target, port))
+            .map(Datagrams.Client::end);
+    int upstream = loop.dialer().sockets().connect(target, Libc.SOCK_DGRAM, shown);
     var session = new Session(client, target, upstream);
-    if (upstream >= 0 && session.connect()) {
+    if (upstream >= 0 && session.begin()) {
       return session;
     }
     if (upstream >= 0) {
@@ -154,12 +157,7 @@ final class EpollUdpListener implements EpollListener, ReadyHandler {
       this.upstream = upstream;
     }
 
-    boolean connect() {
-      var address = loop.dialer().scratchAddress();
-      address.set(target.ip(), target.port());
-      if (loop.sys().connect(upstream, address) < 0) {
-        return false;
-      }
+    boolean begin() {
       sessionTicket = loop.watch(upstream, Libc.EPOLLIN, this);
       if (sessionTicket < 0) {
         return false;

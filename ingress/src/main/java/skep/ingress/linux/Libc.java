@@ -23,6 +23,7 @@ final class Libc {
   static final int SO_LINGER = 13;
   static final int IPPROTO_IP = 0;
   static final int IP_TRANSPARENT = 19;
+  static final int IP_BIND_ADDRESS_NO_PORT = 24;
   static final int IPPROTO_TCP = 6;
   static final int TCP_NODELAY = 1;
   static final int TCP_KEEPIDLE = 4;
@@ -32,7 +33,6 @@ final class Libc {
   static final int IPPROTO_IPV6 = 41;
   static final int IPV6_V6ONLY = 26;
   static final int IPV6_RECVPKTINFO = 49;
-  static final int IPV6_TRANSPARENT = 75;
 
   static final int MSG_PEEK = 0x2;
   static final int MSG_DONTWAIT = 0x40;

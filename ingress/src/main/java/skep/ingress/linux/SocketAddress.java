@@ -10,7 +10,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteOrder;
 
-/// A `struct sockaddr_in` or `sockaddr_in6` in native memory, for one thread.
+/// A `struct sockaddr_in` or `sockaddr_in6` for one thread; system calls need it in native memory.
 final class SocketAddress {
   static final int MAX_BYTES = 28;
 
@@ -31,7 +31,7 @@ final class SocketAddress {
   }
 
   int family() {
-    return memory.get(JAVA_SHORT, 0);
+    return memory.get(ValueLayout.JAVA_SHORT_UNALIGNED, 0);
   }
 
   int bytes() {

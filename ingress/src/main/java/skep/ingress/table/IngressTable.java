@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.model.ClientAddress;
 import skep.model.Fields;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
@@ -264,6 +265,7 @@ public record IngressTable(
   /// @param localAddress of the container, reachable from its own node only; empty if it has none:
   ///   then its node dials like the others
   /// @param localPort inside the container
+  /// @param source of connections from its own node
   @Json
   public record Backend(
       @Json.Property("TaskID") String taskId,
@@ -271,7 +273,36 @@ public record IngressTable(
       @Json.Property("Address") String address,
       @Json.Property("Port") int port,
       @Json.Property("LocalAddress") String localAddress,
-      @Json.Property("LocalPort") int localPort) {
+      @Json.Property("LocalPort") int localPort,
+      @Json.Property("Source") ClientAddress source) {
+
+    @Json.Creator
+    public Backend {
+      source = Fields.or(source, ClientAddress.GATEWAY);
+    }
+
+    /// With the source address that the kernel chooses.
+    public Backend(
+        String taskId,
+        String nodeId,
+        String address,
+        int port,
+        String localAddress,
+        int localPort) {
+      this(taskId, nodeId, address, port, localAddress, localPort, ClientAddress.GATEWAY);
+    }
+
+    /// Whether the task sees the addresses of the clients of node `node`.
+    public boolean seesClientsOf(String node) {
+      return source == ClientAddress.KEEP && isDirectFrom(node);
+    }
+
+    /// The same task, which sees its node in place of clients.
+    public Backend withoutClients() {
+      return source == ClientAddress.KEEP
+          ? new Backend(taskId, nodeId, address, port, localAddress, localPort, ClientAddress.NODE)
+          : this;
+    }
 
     /// Whether the task runs on the node with this id.
     public boolean isOn(String node) {

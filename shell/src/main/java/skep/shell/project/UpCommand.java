@@ -17,6 +17,7 @@ import skep.model.Service;
 import skep.shell.files.ProjectFiles;
 import skep.shell.files.ProjectFiles.FileOptions;
 import skep.shell.image.ProjectImages;
+import skep.shell.ingress.ClientAddressWarnings;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -138,6 +139,8 @@ public final class UpCommand {
     StackDeploy.warn(context, changes);
     var restarted = restarts.finish(plan);
     FirewallWarnings.print(context, specs.services().keySet());
+    ClientAddressWarnings.print(
+        context, specs.services().keySet(), StackDeploy.servicesOf(app.name()));
     if (arguments.isOn("--no-wait")) {
       return Exit.OK;
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -37,6 +38,7 @@ import skep.model.Task;
 import skep.shell.context.DirectHosts;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
+import skep.shell.ingress.ClientAddressWarnings;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -220,11 +222,17 @@ final class DoctorCommand {
     var reader = new ProblemReader(context, this::notChecked);
     var nodes = list(Node.class, ApiPath.of("nodes"));
     var objects = new ArrayList<ClusterObject>(nodes);
-    objects.addAll(reader.list("services", Service.class, "services"));
-    objects.addAll(reader.list("services", Task.class, "tasks"));
+    var stored = reader.list("services", Service.class, "services");
+    var tasks = reader.list("services", Task.class, "tasks");
+    objects.addAll(stored);
+    objects.addAll(tasks);
     var services =
         SwarmHealth.of(SwarmObjects.of(1, objects), "", context.pacer().now()).services();
-    return reader.read(services, nodes, managers).stream().map(SwarmFindings::of).toList();
+    return Stream.concat(
+            reader.read(services, nodes, managers).stream().map(SwarmFindings::of),
+            ClientAddressWarnings.ofGateways(stored, tasks, nodes).stream()
+                .map(warning -> Finding.note("clients", warning.text(), warning.fix())))
+        .toList();
   }
 
   private void notChecked(String check, String why) {
