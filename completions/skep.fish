@@ -1064,6 +1064,7 @@ complete -c skep -n '__skep_typed up' -l env-file -r -F -d 'File with variables 
 complete -c skep -n '__skep_typed up' -s f -l file -r -F -d 'Compose file (default: the nearest compose.yaml, and its override)'
 complete -c skep -n '__skep_typed up' -l force-recreate -d 'Replace the tasks of unchanged services too'
 complete -c skep -n '__skep_typed up' -l no-build -d 'Use the images that were built or pulled before'
+complete -c skep -n '__skep_typed up' -l no-deps -d 'Leave out the dependencies of the named services'
 complete -c skep -n '__skep_typed up' -l no-wait -d 'Exit without waiting for the services'
 complete -c skep -n '__skep_typed up' -l profile -x -d 'Services with this profile, too (default $COMPOSE_PROFILES)'
 complete -c skep -n '__skep_typed up' -l project-directory -x -d 'Where relative paths start (default: beside the first file)'

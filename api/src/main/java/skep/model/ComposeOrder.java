@@ -12,7 +12,7 @@ import skep.model.ServiceSpec.DependencyCondition;
 /// up` adds is in labels, so that a project's specs stay as earlier versions made them.
 ///
 /// @param dependencies by the name of the other service
-public record ComposeOrder(SortedMap<String, Dependency> dependencies, Role role) {
+public record ComposeOrder(SortedMap<String, Dependency> dependencies, OrderRole role) {
   /// Services that must have started, beyond those of `SkepDependsOn`. This label and the next two
   /// have names separated by commas.
   public static final String AFTER = "skep.compose.after";
@@ -33,7 +33,7 @@ public record ComposeOrder(SortedMap<String, Dependency> dependencies, Role role
   public record Dependency(DependencyCondition condition, boolean isRequired, boolean restarts) {}
 
   /// Whether others await the service's completion.
-  public enum Role {
+  public enum OrderRole {
     SERVICE,
     /// A one-shot that is not restarted after a failure, whatever its template says.
     ONCE,
@@ -57,9 +57,9 @@ public record ComposeOrder(SortedMap<String, Dependency> dependencies, Role role
                 new Dependency(condition, !optional.contains(name), restarting.contains(name))));
     var role =
         switch (labels.getOrDefault(ONE_SHOT, "")) {
-          case ONCE -> Role.ONCE;
-          case RETRY -> Role.RETRIED;
-          default -> Role.SERVICE;
+          case ONCE -> OrderRole.ONCE;
+          case RETRY -> OrderRole.RETRIED;
+          default -> OrderRole.SERVICE;
         };
     return new ComposeOrder(dependencies, role);
   }
@@ -71,7 +71,7 @@ public record ComposeOrder(SortedMap<String, Dependency> dependencies, Role role
   }
 
   public boolean isOneShot() {
-    return role != Role.SERVICE;
+    return role != OrderRole.SERVICE;
   }
 
   /// What is wrong with the labels of `spec`.

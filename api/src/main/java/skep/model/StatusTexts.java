@@ -25,11 +25,14 @@ public final class StatusTexts {
   /// The text about a node that is not connected to the leader.
   public static final String NO_SESSION = "the node has no session";
 
+  /// Ends the error of a task that is not healthy yet, once Docker calls it unhealthy.
+  public static final String NO_RETRIES_LEFT = " (unhealthy)";
+
   private static final String STOPS_FIRST = " stops before its successor starts: ";
 
   private static final Pattern VOLUMES =
       Pattern.compile("^volume (\\S+)(?: is on [^,;]+ and volume (\\S+) on )?");
-  private static final Pattern DEPENDENCY = Pattern.compile("^waits for (\\S+) ");
+  private static final Pattern DEPENDENCY = Pattern.compile("^waits for ([^\\s,]+),? ");
   private static final Pattern START_TIMEOUT = Pattern.compile("^not healthy within ([^\\s:]+)");
   private static final Pattern EXIT =
       Pattern.compile("^task: non-zero exit \\((-?\\d+)\\)(?:$|(: dockerexec: unhealthy))");
@@ -81,7 +84,9 @@ public final class StatusTexts {
     } else if (err.isEmpty()) {
       return TaskCause.of(CauseKind.NONE);
     } else if (err.startsWith("not healthy yet: ")) {
-      return TaskCause.of(CauseKind.NOT_HEALTHY_YET);
+      return err.endsWith(NO_RETRIES_LEFT)
+          ? TaskCause.of(CauseKind.NOT_HEALTHY_YET, TaskCause.RETRIES_USED)
+          : TaskCause.of(CauseKind.NOT_HEALTHY_YET);
     } else if (START_TIMEOUT.matcher(err).find()) {
       return TaskCause.of(CauseKind.START_TIMEOUT, groups(START_TIMEOUT, err));
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import skep.engine.TaskContainer;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -70,7 +71,8 @@ final class FirstHealth {
     }
     var text = "not healthy yet: " + check;
     return container.health() == TaskContainer.Health.UNHEALTHY
-        ? TaskReason.of(CauseKind.NOT_HEALTHY_YET, text, TaskCause.RETRIES_USED)
+        ? TaskReason.of(
+            CauseKind.NOT_HEALTHY_YET, text + StatusTexts.NO_RETRIES_LEFT, TaskCause.RETRIES_USED)
         : TaskReason.of(CauseKind.NOT_HEALTHY_YET, text);
   }
 

@@ -33,9 +33,15 @@ enum Readiness {
     var mode = service.spec().mode();
     var tasks = state.tasksOfService(service.id()).values();
     var all =
-        mode.isReplicated()
-            ? Slot.byNumber(tasks).values().stream().filter(s -> s.newest().isPresent()).toList()
-            : Slot.byNode(tasks).values().stream().filter(GlobalReconciler::isHeld).toList();
+        (mode.isReplicated() ? Slot.byNumber(tasks).values() : Slot.byNode(tasks).values())
+            .stream()
+                .map(slot -> slot.in(state, service))
+                .filter(
+                    slot ->
+                        mode.isReplicated()
+                            ? slot.newest().isPresent()
+                            : GlobalReconciler.isHeld(slot))
+                .toList();
     long wanted = mode.isReplicated() ? mode.replicas() : Math.max(1, all.size());
     var slots =
         all.stream()

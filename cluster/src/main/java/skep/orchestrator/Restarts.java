@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import skep.base.Backoff;
 import skep.model.ComposeOrder;
-import skep.model.ComposeOrder.Role;
+import skep.model.ComposeOrder.OrderRole;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -32,7 +32,7 @@ final class Restarts {
   ///
   /// @param inSlot all tasks of the slot, including `ended`
   static boolean allows(Service service, Task ended, List<Task> inSlot, Instant now) {
-    if (endedByItself(ended) && ComposeOrder.of(service.spec()).role() == Role.ONCE) {
+    if (endedByItself(ended) && ComposeOrder.of(service.spec()).role() == OrderRole.ONCE) {
       return false;
     }
     var policy = ended.spec().restartPolicy();

@@ -91,10 +91,12 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
   }
 
   /// Whether slots that still have their old task stay at its version. A paused update of a `skep
-  /// up` service is not tried again: each attempt could take requests, or the old task's place.
+  /// up` service is not tried again: each attempt could take requests, or the old task's place. A
+  /// hold ends the update before it in the same way.
   static boolean isUpdateGivenUp(Service service) {
     return Handover.appliesTo(service)
-        && service.updateStatus().filter(UpdateStatus::isPaused).isPresent();
+        && (service.hold().isPresent()
+            || service.updateStatus().filter(UpdateStatus::isPaused).isPresent());
   }
 
   /// The task that represents the slot; empty when the slot is free.

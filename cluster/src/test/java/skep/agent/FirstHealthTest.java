@@ -113,7 +113,7 @@ class FirstHealthTest implements AgentListener {
   @Test
   void it_is_left_alone_and_shows_the_output_until_it_is_healthy() {
     startFailing(task());
-    assertStatus(TaskState.STARTING, "not healthy yet: no response");
+    assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
     world.runFor(ofMinutes(14));
     assertThat(engine.phase(ID)).contains(Phase.RUNNING);
 
@@ -153,7 +153,7 @@ class FirstHealthTest implements AgentListener {
       world.runFor(ofMinutes(7));
       restartAgent();
     }
-    assertStatus(TaskState.STARTING, "not healthy yet: no response");
+    assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
     world.runFor(ofSeconds(65));
 
     assertStatus(TaskState.FAILED, "not healthy within 15m0s: no response");
@@ -181,7 +181,7 @@ class FirstHealthTest implements AgentListener {
 
     managers.assign(withData(task("1h")));
     world.runFor(ofSeconds(5));
-    assertStatus(TaskState.STARTING, "not healthy yet: no response");
+    assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
   }
 
   @Test
@@ -192,7 +192,7 @@ class FirstHealthTest implements AgentListener {
     managers.cut();
     world.runFor(ofSeconds(30));
 
-    assertStatus(TaskState.STARTING, "not healthy yet: no response");
+    assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
     assertThat(status().message()).isEqualTo("starting");
   }
 
@@ -209,7 +209,7 @@ class FirstHealthTest implements AgentListener {
     assertThat(managers.received)
         .filteredOn(AgentMessage.Report.class::isInstance)
         .hasSizeBetween(10, 20);
-    assertThat(status().err()).matches("not healthy yet: row [678]\\d\\d");
+    assertThat(status().err()).matches("not healthy yet: row [678]\\d\\d \\(unhealthy\\)");
     assertThat(status().timestamp()).isEqualTo(since);
   }
 

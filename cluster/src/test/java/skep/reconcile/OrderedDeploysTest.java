@@ -148,7 +148,7 @@ final class OrderedDeploysTest {
   private void end(String name, TaskState state) {
     later();
     world.report(
-        tasks(name).getLast().id(),
+        tasks(name).stream().filter(Task::isLive).toList().getLast().id(),
         state,
         state == TaskState.FAILED ? "task: non-zero exit (1)" : "");
     later();
@@ -257,6 +257,21 @@ final class OrderedDeploysTest {
     assertThat(tasks("web").getLast().endpoint()).isEqualTo(port80);
     end("migrate", TaskState.COMPLETE);
     assertThat(service("web").ports()).isEqualTo(port81.ports());
+  }
+
+  @Test
+  void a_hold_after_a_failed_update_keeps_the_task_that_serves() {
+    firstRelease();
+    var old = tasks("web").getLast().id();
+    up(web(2), migrate(1));
+    world.report(tasks("web").getLast().id(), TaskState.REJECTED, "no such image");
+    later();
+
+    up(web(3), migrate(3));
+    later();
+    assertThat(tasks("web")).filteredOn(Task::isLive).extracting(Task::id).containsExactly(old);
+    end("web", TaskState.FAILED);
+    assertThat(images("web")).containsExactly("web:1");
   }
 
   @Test

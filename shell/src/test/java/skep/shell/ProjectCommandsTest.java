@@ -187,10 +187,10 @@ final class ProjectCommandsTest {
   @Test
   void a_one_shot_that_still_runs_is_not_done() throws IOException {
     var text =
-        "name: slow\nservices:\n  a: {image: registry.test/a}\n  b: {image: registry.test/b, profiles: [x], depends_on: {a: {condition: service_completed_successfully}}}";
+        "name: busy\nservices:\n  a: {image: registry.test/a}\n  b: {image: registry.test/b, profiles: [x], depends_on: {a: {condition: service_completed_successfully}}}";
 
     project("up --timeout 3s", text).exits(5);
-    assertThat(project("up --timeout 1s", text).exits(5).out()).contains("slow is up to date");
+    assertThat(project("up --timeout 1s", text).exits(5).out()).contains("busy is up to date");
   }
 
   @Test

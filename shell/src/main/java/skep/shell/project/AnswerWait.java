@@ -8,7 +8,7 @@ import java.util.function.Function;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Pacer;
 import skep.shell.kit.UserError;
-import skep.shell.project.HttpProbe.Reply;
+import skep.shell.project.HttpProbe.ProbeReply;
 import skep.text.GoDuration;
 
 /// Waits until an application answers a request with a status below 500. All waits of one instance
@@ -38,12 +38,12 @@ final class AnswerWait {
   /// @param url what would be printed
   /// @param port inside the containers
   /// @param probe sends a request, with a timeout
-  record Target(
+  record ProbeTarget(
       String service,
       String url,
       int port,
       Expectation expected,
-      Function<Duration, Reply> probe) {}
+      Function<Duration, ProbeReply> probe) {}
 
   private final Pacer pacer;
   private final Duration limit;
@@ -60,7 +60,7 @@ final class AnswerWait {
   /// @param siblings the service's other ports
   /// @return a good status, or a reply that shows that this is no web server
   /// @throws UserError if it does not answer in time
-  Reply await(Target target, List<Target> siblings) {
+  ProbeReply await(ProbeTarget target, List<ProbeTarget> siblings) {
     var start = pacer.now();
     for (boolean isFirst = true; ; isFirst = false) {
       var reply = target.probe().apply(target.expected() == Expectation.UNKNOWN ? SHORT : LONG);
@@ -69,11 +69,11 @@ final class AnswerWait {
       boolean isRoute = target.expected() == Expectation.ROUTE;
       boolean isFinal =
           switch (reply) {
-            case Reply.Status _ -> reply.isGood();
-            case Reply.NotHttp _ -> !isRoute;
-            case Reply.Closed _ -> !isRoute && (isLate || waited.compareTo(SHORT) >= 0);
-            case Reply.Silent _ -> target.expected().compareTo(Expectation.STANDARD) < 0;
-            case Reply.NoConnection _ ->
+            case ProbeReply.Status _ -> reply.isGood();
+            case ProbeReply.NotHttp _ -> !isRoute;
+            case ProbeReply.Closed _ -> !isRoute && (isLate || waited.compareTo(SHORT) >= 0);
+            case ProbeReply.Silent _ -> target.expected().compareTo(Expectation.STANDARD) < 0;
+            case ProbeReply.NoConnection _ ->
                 (isLate || waited.compareTo(UNUSED_AFTER) >= 0)
                     && siblings.stream().anyMatch(other -> standsIn(other, target));
           };
@@ -91,16 +91,16 @@ final class AnswerWait {
   }
 
   /// An SSH or database port does not excuse a web server's port.
-  private static boolean standsIn(Target other, Target closed) {
+  private static boolean standsIn(ProbeTarget other, ProbeTarget closed) {
     var reply = other.probe().apply(SHORT);
-    return reply instanceof Reply.Status
+    return reply instanceof ProbeReply.Status
         ? reply.isGood()
-        : closed.expected() == Expectation.UNKNOWN && !(reply instanceof Reply.NoConnection);
+        : closed.expected() == Expectation.UNKNOWN && !(reply instanceof ProbeReply.NoConnection);
   }
 
-  private UserError failure(Target target, Reply reply) {
+  private UserError failure(ProbeTarget target, ProbeReply reply) {
     var listen =
-        reply instanceof Reply.NoConnection
+        reply instanceof ProbeReply.NoConnection
             ? "it must listen on port %d of all addresses (0.0.0.0); ".formatted(target.port())
             : "";
     return new UserError(
@@ -110,13 +110,13 @@ final class AnswerWait {
         listen + "see `skep service logs %s`; --timeout waits longer".formatted(target.service()));
   }
 
-  static String text(Reply reply) {
+  static String text(ProbeReply reply) {
     return switch (reply) {
-      case Reply.Status status -> "it answers with status " + status.code();
-      case Reply.NotHttp _ -> "its response is not HTTP";
-      case Reply.Closed _ -> "it closes the connection without a response";
-      case Reply.Silent _ -> "it accepts a connection and does not respond";
-      case Reply.NoConnection(var why) -> why;
+      case ProbeReply.Status status -> "it answers with status " + status.code();
+      case ProbeReply.NotHttp _ -> "its response is not HTTP";
+      case ProbeReply.Closed _ -> "it closes the connection without a response";
+      case ProbeReply.Silent _ -> "it accepts a connection and does not respond";
+      case ProbeReply.NoConnection(var why) -> why;
     };
   }
 

@@ -17,10 +17,10 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.AnswerWait.Expectation;
-import skep.shell.project.AnswerWait.Target;
-import skep.shell.project.HttpProbe.Protocol;
-import skep.shell.project.HttpProbe.Reply;
-import skep.shell.project.HttpProbe.Request;
+import skep.shell.project.AnswerWait.ProbeTarget;
+import skep.shell.project.HttpProbe.ProbeProtocol;
+import skep.shell.project.HttpProbe.ProbeReply;
+import skep.shell.project.HttpProbe.ProbeRequest;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
 
 /// The addresses of a project, with a URL only for what has answered a request. Every route must
@@ -36,9 +36,9 @@ final class CheckedAddresses {
       return ProjectAddresses.of(service.name(), port, host);
     }
 
-    ProjectAddress after(Reply reply) {
+    ProjectAddress after(ProbeReply reply) {
       var scheme =
-          reply instanceof Reply.Status status && reply.isGood()
+          reply instanceof ProbeReply.Status status && reply.isGood()
               ? (status.isTls() ? "https" : "http")
               : "";
       return ProjectAddresses.of(service.name(), port, host, scheme);
@@ -83,11 +83,11 @@ final class CheckedAddresses {
       return;
     }
     if (route.targetPort() != 0) {
-      var dialer = new TaskDialer(context, service.id(), route.targetPort());
+      var dialer = new PublishedPortDialer(context, service.id(), route.targetPort());
       var request = request(service, route);
       var _ =
           wait.await(
-              new Target(
+              new ProbeTarget(
                   service.name(),
                   address.address(),
                   route.targetPort(),
@@ -99,7 +99,7 @@ final class CheckedAddresses {
   }
 
   /// The request as the proxy would pass it on.
-  private static Request request(Service service, RouteInfo route) {
+  private static ProbeRequest request(Service service, RouteInfo route) {
     var spec =
         RouteLabels.read(service.labels(), new TreeMap<>()).routes().stream()
             .filter(each -> each.match().toString().equals(route.route()))
@@ -113,16 +113,18 @@ final class CheckedAddresses {
             .findFirst()
             .map(prefix -> path.substring(prefix.length()))
             .orElse(path);
-    return new Request(
+    return new ProbeRequest(
         host.replace("*", "www"),
         rest.startsWith("/") ? rest : "/" + rest,
         route.tls().isEmpty() ? "http" : "https",
-        spec.filter(RouteSpec::isTaskHttp2).isPresent() ? Protocol.HTTP2 : Protocol.PLAIN);
+        spec.filter(RouteSpec::isTaskHttp2).isPresent()
+            ? ProbeProtocol.HTTP2
+            : ProbeProtocol.PLAIN);
   }
 
   private void addAwaited(Published published, List<Published> all) {
     if (!hasTasks(published.service())) {
-      addresses.add(published.after(new Reply.NotHttp()));
+      addresses.add(published.after(new ProbeReply.NotHttp()));
       return;
     }
     var siblings =
@@ -153,7 +155,7 @@ final class CheckedAddresses {
                     other.after(
                         isAsked
                             ? target(other).probe().apply(AnswerWait.SHORT)
-                            : new Reply.NotHttp()),
+                            : new ProbeReply.NotHttp()),
                 threads));
       }
     }
@@ -161,17 +163,19 @@ final class CheckedAddresses {
   }
 
   /// A port of a known other protocol gets a connection, but no request.
-  private Target target(Published published) {
+  private ProbeTarget target(Published published) {
     var port = published.port();
     var url = published.guess().address();
-    var dialer = new TaskDialer(context, published.service().id(), port.targetPort());
+    var dialer = new PublishedPortDialer(context, published.service().id(), port.targetPort());
     var request =
-        new Request(
+        new ProbeRequest(
             url.replaceFirst("^https?://", "").replaceFirst("[ /].*", ""),
             "/",
             "",
-            ProjectAddresses.isHttps(port) ? Protocol.PROBABLY_TLS : Protocol.PROBABLY_PLAIN);
-    return new Target(
+            ProjectAddresses.isHttps(port)
+                ? ProbeProtocol.PROBABLY_TLS
+                : ProbeProtocol.PROBABLY_PLAIN);
+    return new ProbeTarget(
         published.service().name(),
         url,
         port.targetPort(),
@@ -182,11 +186,11 @@ final class CheckedAddresses {
                 : connect(dialer));
   }
 
-  private static Reply connect(TaskDialer dialer) {
+  private static ProbeReply connect(PublishedPortDialer dialer) {
     try (var _ = dialer.dial()) {
-      return new Reply.NotHttp();
+      return new ProbeReply.NotHttp();
     } catch (IOException e) {
-      return new Reply.NoConnection(String.valueOf(e.getMessage()));
+      return new ProbeReply.NoConnection(String.valueOf(e.getMessage()));
     }
   }
 

@@ -40,7 +40,7 @@ final class HttpProbe {
   }
 
   /// What the port is expected to speak.
-  enum Protocol {
+  enum ProbeProtocol {
     /// HTTP/1.1 without TLS, and nothing else.
     PLAIN,
     /// HTTP/2 without TLS. The server's preface counts as its response.
@@ -52,21 +52,21 @@ final class HttpProbe {
 
   /// @param host the value of `Host`
   /// @param scheme that clients use, for `X-Forwarded-Proto`; empty: there is no proxy
-  record Request(String host, String path, String scheme, Protocol protocol) {}
+  record ProbeRequest(String host, String path, String scheme, ProbeProtocol protocol) {}
 
   /// What came back.
-  sealed interface Reply {
-    record Status(int code, boolean isTls) implements Reply {}
+  sealed interface ProbeReply {
+    record Status(int code, boolean isTls) implements ProbeReply {}
 
     /// Bytes of another protocol.
-    record NotHttp() implements Reply {}
+    record NotHttp() implements ProbeReply {}
 
     /// The server closed the connection without a byte.
-    record Closed() implements Reply {}
+    record Closed() implements ProbeReply {}
 
-    record Silent() implements Reply {}
+    record Silent() implements ProbeReply {}
 
-    record NoConnection(String why) implements Reply {}
+    record NoConnection(String why) implements ProbeReply {}
 
     default boolean isGood() {
       return this instanceof Status status && status.code() < 500;
@@ -74,31 +74,32 @@ final class HttpProbe {
   }
 
   /// Web servers answer plain text on a TLS port with 400, so that status is checked with TLS too.
-  static Reply ask(Dialer dialer, Request request, Duration timeout) {
-    boolean isTls = request.protocol() == Protocol.PROBABLY_TLS;
+  static ProbeReply ask(Dialer dialer, ProbeRequest request, Duration timeout) {
+    boolean isTls = request.protocol() == ProbeProtocol.PROBABLY_TLS;
     var first = once(dialer, request, isTls, timeout);
     boolean isDoubtful =
         switch (first) {
-          case Reply.Status status -> !isTls && status.code() == BAD_REQUEST;
-          case Reply.NotHttp _, Reply.Closed _ -> true;
-          case Reply.Silent _ -> isTls;
-          case Reply.NoConnection _ -> false;
+          case ProbeReply.Status status -> !isTls && status.code() == BAD_REQUEST;
+          case ProbeReply.NotHttp _, ProbeReply.Closed _ -> true;
+          case ProbeReply.Silent _ -> isTls;
+          case ProbeReply.NoConnection _ -> false;
         };
-    if (!isDoubtful || !(isTls || request.protocol() == Protocol.PROBABLY_PLAIN)) {
+    if (!isDoubtful || !(isTls || request.protocol() == ProbeProtocol.PROBABLY_PLAIN)) {
       return first;
     }
-    return once(dialer, request, !isTls, timeout) instanceof Reply.Status second
+    return once(dialer, request, !isTls, timeout) instanceof ProbeReply.Status second
             && (second.isTls() || second.code() != BAD_REQUEST)
         ? second
         : first;
   }
 
-  private static Reply once(Dialer dialer, Request request, boolean isTls, Duration timeout) {
+  private static ProbeReply once(
+      Dialer dialer, ProbeRequest request, boolean isTls, Duration timeout) {
     Socket socket;
     try {
       socket = dialer.dial();
     } catch (IOException e) {
-      return new Reply.NoConnection(String.valueOf(e.getMessage()));
+      return new ProbeReply.NoConnection(String.valueOf(e.getMessage()));
     }
     var isLate = new AtomicBoolean();
     CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -113,12 +114,12 @@ final class HttpProbe {
       channel.getOutputStream().flush();
       return read(channel.getInputStream(), request.protocol(), isTls);
     } catch (IOException _) {
-      return isLate.get() ? new Reply.Silent() : new Reply.Closed();
+      return isLate.get() ? new ProbeReply.Silent() : new ProbeReply.Closed();
     }
   }
 
-  private static String text(Request request) {
-    if (request.protocol() == Protocol.HTTP2) {
+  private static String text(ProbeRequest request) {
+    if (request.protocol() == ProbeProtocol.HTTP2) {
       return HTTP2_PREFACE;
     }
     return "GET %s HTTP/1.1\r\nHost: %s\r\n".formatted(request.path(), request.host())
@@ -126,25 +127,26 @@ final class HttpProbe {
         + "User-Agent: skep-up\r\nAccept: */*\r\nConnection: close\r\n\r\n";
   }
 
-  private static Reply read(InputStream in, Protocol protocol, boolean isTls) throws IOException {
+  private static ProbeReply read(InputStream in, ProbeProtocol protocol, boolean isTls)
+      throws IOException {
     int first = in.read();
     if (first < 0) {
-      return new Reply.Closed();
+      return new ProbeReply.Closed();
     }
-    if (protocol == Protocol.HTTP2) {
+    if (protocol == ProbeProtocol.HTTP2) {
       var rest = in.readNBytes(FRAME_HEAD_BYTES - 1);
       return rest.length > 2 && rest[2] == SETTINGS
-          ? new Reply.Status(OK, false)
-          : new Reply.NotHttp();
+          ? new ProbeReply.Status(OK, false)
+          : new ProbeReply.NotHttp();
     }
     if (first != 'H') {
-      return new Reply.NotHttp();
+      return new ProbeReply.NotHttp();
     }
     var line =
         STATUS_LINE.matcher("H" + new String(in.readNBytes(STATUS_LINE_BYTES - 1), ISO_8859_1));
     return line.matches()
-        ? new Reply.Status(Integer.parseInt(line.group(1)), isTls)
-        : new Reply.NotHttp();
+        ? new ProbeReply.Status(Integer.parseInt(line.group(1)), isTls)
+        : new ProbeReply.NotHttp();
   }
 
   private static Socket withTls(Socket socket, String host) throws IOException {

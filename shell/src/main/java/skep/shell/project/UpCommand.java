@@ -184,7 +184,7 @@ public final class UpCommand {
             each ->
                 resolve != Resolve.ALWAYS
                     || isNamed(each.getKey())
-                    || UpRestarts.isOneShot(each.getValue()));
+                    || StackDeploy.isOneShot(each.getValue()));
     var others = new TreeMap<>(specs.services());
     others.keySet().removeAll(kept.keySet());
     var all =

@@ -7,7 +7,6 @@ import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
-import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -39,15 +38,11 @@ record UpRestarts(CommandContext context, SortedMap<String, Service> services) {
       if (wanted != null
           && service.schedule().isEmpty()
           && (isForced.test(service.name())
-              || hasExited(context, service, isOneShot(wanted), keepsCompleted))) {
+              || hasExited(context, service, StackDeploy.isOneShot(wanted), keepsCompleted))) {
         services.put(service.name(), service);
       }
     }
     return new UpRestarts(context, services);
-  }
-
-  static boolean isOneShot(Value spec) {
-    return spec.get("Labels").fields().containsKey(ComposeOrder.ONE_SHOT);
   }
 
   /// A job runs again only if it has failed and others await it.

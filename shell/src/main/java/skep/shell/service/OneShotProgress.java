@@ -3,7 +3,7 @@ package skep.shell.service;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ComposeOrder;
-import skep.model.ComposeOrder.Role;
+import skep.model.ComposeOrder.OrderRole;
 import skep.model.Node;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
@@ -38,7 +38,7 @@ record OneShotProgress(boolean isComplete, Optional<TaskHealth> failed, boolean 
     long wanted = mode.isReplicated() ? mode.replicas() : Math.max(1, slots.size());
     var failed = open.stream().flatMap(List::stream).filter(TaskHealth::isFailed).findFirst();
     // An older leader restarts a one-shot that is to run once.
-    boolean isOnce = ComposeOrder.of(service.spec()).role() == Role.ONCE;
+    boolean isOnce = ComposeOrder.of(service.spec()).role() == OrderRole.ONCE;
     boolean hasEnded =
         open.stream()
             .map(List::getFirst)

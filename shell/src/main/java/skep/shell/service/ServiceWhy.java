@@ -223,7 +223,7 @@ public final class ServiceWhy {
   /// The leader replaces a task in the step in which it gives it up, if the restart policy allows.
   private Optional<String> whyNotRestarted(Task task) {
     if (task.state() != TaskState.COMPLETE
-        && ComposeOrder.of(health.service().spec()).role() == ComposeOrder.Role.ONCE) {
+        && ComposeOrder.of(health.service().spec()).role() == ComposeOrder.OrderRole.ONCE) {
       return Optional.of("it runs once for each `skep up`, because other services await it");
     }
     var policy = task.spec().restartPolicy();

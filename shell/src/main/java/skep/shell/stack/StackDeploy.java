@@ -101,10 +101,15 @@ public final class StackDeploy {
     var names = specs.services().keySet();
     var awaited = changedServices(changes);
     awaited.putAll(more);
+    boolean isKnown =
+        awaited.size() >= names.size()
+            && specs.services().values().stream().noneMatch(StackDeploy::isOneShot);
     var services =
-        context.list(Service.class, servicesOf(specs.stack()).with("status", "true")).stream()
-            .filter(service -> names.contains(service.name()))
-            .toList();
+        isKnown
+            ? List.<Service>of()
+            : context.list(Service.class, servicesOf(specs.stack()).with("status", "true")).stream()
+                .filter(service -> names.contains(service.name()))
+                .toList();
     services.stream()
         .filter(service -> !isSettled(service))
         .forEach(service -> awaited.put(service.name(), service.id()));
@@ -112,6 +117,11 @@ public final class StackDeploy {
         ? Exit.OK
         : StackWait.run(
             context, arguments, specs.stack(), awaited, optional(services), awaitsStarts);
+  }
+
+  /// Whether other services await the completion of the service with this spec.
+  public static boolean isOneShot(Value spec) {
+    return spec.get("Labels").fields().containsKey(ComposeOrder.ONE_SHOT);
   }
 
   /// The one-shots that are awaited only with `required: false`.

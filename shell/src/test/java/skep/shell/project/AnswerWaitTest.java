@@ -12,15 +12,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.shell.FakePacer;
 import skep.shell.kit.UserError;
 import skep.shell.project.AnswerWait.Expectation;
-import skep.shell.project.AnswerWait.Target;
-import skep.shell.project.HttpProbe.Reply;
+import skep.shell.project.AnswerWait.ProbeTarget;
+import skep.shell.project.HttpProbe.ProbeReply;
 
 final class AnswerWaitTest {
 
   /// @param replies in turn; the last one is repeated
-  private static Target target(Expectation expected, String replies) {
+  private static ProbeTarget target(Expectation expected, String replies) {
     var left = new ArrayDeque<>(Stream.of(replies.split(" +")).map(AnswerWaitTest::reply).toList());
-    return new Target(
+    return new ProbeTarget(
         "web",
         "http://shop.test",
         80,
@@ -28,13 +28,13 @@ final class AnswerWaitTest {
         _ -> left.size() > 1 ? left.remove() : left.element());
   }
 
-  private static Reply reply(String word) {
+  private static ProbeReply reply(String word) {
     return switch (word) {
-      case "refused" -> new Reply.NoConnection("nothing listens");
-      case "other" -> new Reply.NotHttp();
-      case "closed" -> new Reply.Closed();
-      case "silent" -> new Reply.Silent();
-      default -> new Reply.Status(Integer.parseInt(word), false);
+      case "refused" -> new ProbeReply.NoConnection("nothing listens");
+      case "other" -> new ProbeReply.NotHttp();
+      case "closed" -> new ProbeReply.Closed();
+      case "silent" -> new ProbeReply.Silent();
+      default -> new ProbeReply.Status(Integer.parseInt(word), false);
     };
   }
 
@@ -63,7 +63,9 @@ final class AnswerWaitTest {
       Expectation expected, String replies, String sibling, String outcome) {
     var wait = new AnswerWait(new FakePacer(Instant.EPOCH), Duration.ofMinutes(2), _ -> {});
     var siblings =
-        sibling.equals("-") ? List.<Target>of() : List.of(target(Expectation.UNKNOWN, sibling));
+        sibling.equals("-")
+            ? List.<ProbeTarget>of()
+            : List.of(target(Expectation.UNKNOWN, sibling));
     String result;
     try {
       result = wait.await(target(expected, replies), siblings).isGood() ? "url" : "no url";

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.shell.project.HttpProbe.Protocol;
-import skep.shell.project.HttpProbe.Reply;
-import skep.shell.project.HttpProbe.Request;
+import skep.shell.project.HttpProbe.ProbeProtocol;
+import skep.shell.project.HttpProbe.ProbeReply;
+import skep.shell.project.HttpProbe.ProbeRequest;
 
 final class HttpProbeTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -29,7 +29,8 @@ final class HttpProbeTest {
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
   /// Asks a server that answers each connection with `response` and closes it.
-  private Reply ask(ServerSocket server, String response, Protocol protocol) throws IOException {
+  private ProbeReply ask(ServerSocket server, String response, ProbeProtocol protocol)
+      throws IOException {
     try (server) {
       Thread.startVirtualThread(
           () -> {
@@ -45,7 +46,7 @@ final class HttpProbeTest {
             }
           });
       return HttpProbe.ask(
-          dialer(server), new Request("shop.test:81", "/app", "https", protocol), TIMEOUT);
+          dialer(server), new ProbeRequest("shop.test:81", "/app", "https", protocol), TIMEOUT);
     }
   }
 
@@ -72,34 +73,34 @@ final class HttpProbeTest {
           ''                       | PROBABLY_PLAIN | Closed[]
           HTTP/1.1 505 No          | HTTP2          | NotHttp[]
           """)
-  void a_reply_is_told_from_its_first_bytes(String response, Protocol protocol, String reply)
+  void a_reply_is_told_from_its_first_bytes(String response, ProbeProtocol protocol, String reply)
       throws IOException {
     assertThat(ask(plain(), response, protocol)).hasToString(reply);
   }
 
   @Test
   void the_request_is_the_one_that_a_proxy_would_send() throws IOException {
-    assertThat(ask(plain(), "HTTP/1.1 404 No", Protocol.PLAIN).isGood()).isTrue();
+    assertThat(ask(plain(), "HTTP/1.1 404 No", ProbeProtocol.PLAIN).isGood()).isTrue();
     assertThat(requests)
         .singleElement()
         .asString()
         .startsWith("GET /app HTTP/1.1\r\nHost: shop.test:81\r\nX-Forwarded-Proto: https\r\n");
-    assertThat(ask(plain(), "\0\0\0\4\0\0\0\0\0", Protocol.HTTP2).isGood()).isTrue();
+    assertThat(ask(plain(), "\0\0\0\4\0\0\0\0\0", ProbeProtocol.HTTP2).isGood()).isTrue();
   }
 
   @Test
   void silence_ends_and_a_refusal_is_not_a_reply() throws IOException {
-    var request = new Request("a", "/", "", Protocol.PROBABLY_PLAIN);
+    var request = new ProbeRequest("a", "/", "", ProbeProtocol.PROBABLY_PLAIN);
     try (var server = plain()) {
       assertThat(HttpProbe.ask(dialer(server), request, Duration.ofMillis(50)))
-          .isEqualTo(new Reply.Silent());
+          .isEqualTo(new ProbeReply.Silent());
     }
     HttpProbe.Dialer refused =
         () -> {
           throw new IOException("refused");
         };
     assertThat(HttpProbe.ask(refused, request, TIMEOUT))
-        .isEqualTo(new Reply.NoConnection("refused"));
+        .isEqualTo(new ProbeReply.NoConnection("refused"));
   }
 
   @Test
@@ -127,11 +128,11 @@ final class HttpProbeTest {
     tls.init(keys.getKeyManagers(), null, null);
     var servers = tls.getServerSocketFactory();
 
-    for (var protocol : List.of(Protocol.PROBABLY_PLAIN, Protocol.PROBABLY_TLS)) {
+    for (var protocol : List.of(ProbeProtocol.PROBABLY_PLAIN, ProbeProtocol.PROBABLY_TLS)) {
       assertThat(ask(servers.createServerSocket(0, 0, LOOPBACK), "HTTP/1.1 200 OK", protocol))
-          .isEqualTo(new Reply.Status(200, true));
+          .isEqualTo(new ProbeReply.Status(200, true));
       assertThat(ask(servers.createServerSocket(0, 0, LOOPBACK), "* OK IMAP", protocol))
-          .isNotInstanceOf(Reply.Status.class);
+          .isNotInstanceOf(ProbeReply.Status.class);
     }
   }
 }

@@ -18,14 +18,14 @@ import skep.shell.kit.CommandContext;
 
 /// Has a node connect to a published port of a service's task, as its proxy would. So neither this
 /// machine's network nor DNS matters. The running tasks take turns. Not thread-safe.
-final class TaskDialer implements HttpProbe.Dialer {
+final class PublishedPortDialer implements HttpProbe.Dialer {
   private final CommandContext context;
   private final String serviceId;
   private final int port;
   private int turn;
 
   /// @param port inside the containers
-  TaskDialer(CommandContext context, String serviceId, int port) {
+  PublishedPortDialer(CommandContext context, String serviceId, int port) {
     this.context = context;
     this.serviceId = serviceId;
     this.port = port;
