@@ -98,6 +98,7 @@ class LayersTest {
   };
   private static final String[] DECISION_PACKAGES = {
     "skep.cron",
+    "skep.devices",
     "skep.firewall.rules..",
     "skep.orchestrator..",
     "skep.allocator..",

@@ -85,6 +85,8 @@ public record ComposeApp(
     project.rewrite(files::withStorable);
     FixedAddresses.check(project.tree(), project.faults());
     var mounts = new ComposeMounts(files.uses(), rules.volumesFrom());
+    project.rewrite(PlacementRules::complete);
+    project.rewrite(new NetworkModeRules(project)::complete);
     var omitted = new TreeSet<String>();
     project.omitted().forEach(key -> omitted.add(StackSpecs.serviceName(name, key)));
     return new ComposeApp(

@@ -119,7 +119,7 @@ final class ServiceConverter {
           "network_mode",
           "tasks cannot share the network of %s, and without it their traffic would bypass a VPN;"
                   .formatted(mode)
-              + " run both with `docker compose` on one host, or remove the key if neither needs it");
+              + " use `skep up`, which supports service:NAME, or remove the key if neither needs it");
     } else if (mode.equals("none") && hostMode().isEmpty()) {
       fault("network_mode", "none cannot be combined with networks: or ports:; remove one of them");
     } else if (service.has("network_mode") && hostMode().isEmpty()) {

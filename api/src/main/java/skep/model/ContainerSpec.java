@@ -104,6 +104,9 @@ public record ContainerSpec(
 
   /// What managers and nodes must know for this container.
   Feature feature() {
+    if (SharedNetwork.owner(this).isPresent()) {
+      return Feature.SHARED_NETWORKS;
+    }
     boolean isNew =
         options.isPresent()
             || privileges.isPresent()

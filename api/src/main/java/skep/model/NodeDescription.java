@@ -16,6 +16,8 @@ import java.util.TreeMap;
 /// @param dataPath how other nodes' overlay networks reach it (skep's field)
 /// @param heapBytes heap limit of its daemon (skep's field); absent from earlier versions
 /// @param fullDisk a directory of Docker or skep whose disk is nearly full (skep's field)
+/// @param devices paths below `/dev` (skep's field); empty when unknown. Earlier versions drop it,
+///   so it does not raise the log's level
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -28,7 +30,8 @@ public record NodeDescription(
     @Json.Property("SkepAddresses") List<String> addresses,
     @Json.Property("SkepDataPath") Optional<DataPath> dataPath,
     @Json.Property("SkepHeapBytes") Optional<Long> heapBytes,
-    @Json.Property("SkepFullDisk") Optional<String> fullDisk)
+    @Json.Property("SkepFullDisk") Optional<String> fullDisk,
+    @Json.Property("SkepDevices") List<String> devices)
     implements NodeDescriptionBuilder.With {
 
   @Json.Creator
@@ -42,6 +45,24 @@ public record NodeDescription(
     dataPath = Fields.option(dataPath);
     heapBytes = Fields.option(heapBytes);
     fullDisk = Fields.option(fullDisk);
+    devices = Fields.list(devices);
+  }
+
+  /// Without its devices.
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk) {
+    this(
+        hostname, platform, resources, engine, tlsInfo, level, addresses, dataPath, heapBytes,
+        fullDisk, List.of());
   }
 
   /// With room on its disks.

@@ -31,6 +31,8 @@ import skep.model.ServiceSpec.EndpointSpec;
 /// @param serviceLabels labels of its service, for templates (skep's field); only nodes get them,
 ///   they are not stored
 /// @param genericResources what it has of its node's resources
+/// @param networkOf id of the task whose network namespace it joins, chosen with its node (skep's
+///   field), see [SharedNetwork]
 @Json
 @RecordBuilder
 public record Task(
@@ -52,7 +54,8 @@ public record Task(
     @Json.Property("NetworksAttachments") List<NetworkAttachment> networks,
     @Json.Property("JobIteration") Optional<JobIteration> jobIteration,
     @Json.Property("ServiceLabels") SortedMap<String, String> serviceLabels,
-    @Json.Property("GenericResources") List<GenericResource> genericResources)
+    @Json.Property("GenericResources") List<GenericResource> genericResources,
+    @Json.Property("SkepNetworkOf") Optional<String> networkOf)
     implements ClusterObject, TaskBuilder.With {
   public static final ObjectKind<Task> KIND =
       new ObjectKind<>("Task", "TASK", Task.class, Access.READ)
@@ -81,6 +84,51 @@ public record Task(
     jobIteration = Fields.option(jobIteration);
     serviceLabels = Fields.map(serviceLabels);
     genericResources = Fields.list(genericResources);
+    networkOf = Fields.option(networkOf);
+  }
+
+  /// A task with a network namespace of its own.
+  public Task(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      String serviceId,
+      String serviceName,
+      int slot,
+      Optional<String> nodeId,
+      TaskSpec spec,
+      EndpointSpec endpoint,
+      Version specVersion,
+      TaskStatus status,
+      TaskState desiredState,
+      Optional<Instant> startAfter,
+      int attempt,
+      List<NetworkAttachment> networks,
+      Optional<JobIteration> jobIteration,
+      SortedMap<String, String> serviceLabels,
+      List<GenericResource> genericResources) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        serviceId,
+        serviceName,
+        slot,
+        nodeId,
+        spec,
+        endpoint,
+        specVersion,
+        status,
+        desiredState,
+        startAfter,
+        attempt,
+        networks,
+        jobIteration,
+        serviceLabels,
+        genericResources,
+        Optional.empty());
   }
 
   /// A task without overlay networks.

@@ -14,11 +14,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import skep.base.Failures;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskContainer;
+import skep.engine.TaskNetworks;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
 import skep.loop.EventLoop;
@@ -98,7 +100,8 @@ final class TaskRunner {
       Outcome outcome) {
     this.loop = loop;
     this.engine = engine;
-    this.calls = new EngineCalls(engine, overlay, files);
+    this.calls =
+        new EngineCalls(engine, overlay, files, task -> NetworkOwner.container(task, tasks));
     this.files = files;
     this.volumes = volumes;
     this.probes = new ProbeRunner(loop, engine, this::probed);
@@ -307,6 +310,15 @@ final class TaskRunner {
         .forEach(this::advance);
   }
 
+  private void advanceNetworkUsers(AssignedTask owner) {
+    for (var task : List.copyOf(tasks.values())) {
+      if (NetworkOwner.isAwaited(owner, task, tasks)) {
+        task.retryNow();
+        advance(task);
+      }
+    }
+  }
+
   /// Takes all steps that are possible now.
   private void advance(AssignedTask task) {
     if (isStopped || !tasks.containsKey(task.id())) {
@@ -433,7 +445,8 @@ final class TaskRunner {
                     ? prepareFiles(task, operation)
                     : CompletableFuture.completedFuture(problem))
         .thenCompose(
-            problem -> {
+            ofData -> {
+              var problem = ofData.or(() -> NetworkOwner.problem(task, tasks));
               task.see(task.seen().withVolumeProblem(problem.orElse(TaskReason.NONE)));
               return problem.isEmpty() && !task.isLeaving()
                   ? calls.call(operation, task.fileData(), _ -> {})
@@ -497,6 +510,7 @@ final class TaskRunner {
     tellPorts();
     advance(task);
     advanceWaitingWriters();
+    advanceNetworkUsers(task);
     while (lane.hasRoomForWaiting()) {
       advance(lane.nextWaiting());
     }
@@ -537,8 +551,14 @@ final class TaskRunner {
     private final Engine engine;
     private final Overlay overlay;
     private final MountPreparer files;
+    private final Function<Task, Optional<String>> networkOwner;
 
-    EngineCalls(Engine engine, Overlay overlay, MountPreparer files) {
+    EngineCalls(
+        Engine engine,
+        Overlay overlay,
+        MountPreparer files,
+        Function<Task, Optional<String>> networkOwner) {
+      this.networkOwner = networkOwner;
       this.files = files;
       this.engine = engine;
       this.overlay = overlay;
@@ -574,8 +594,10 @@ final class TaskRunner {
                 .thenCompose(_ -> files.prefetch(task, progress))
                 .thenApply(_ -> known -> known.see(known.seen().withIsImagePresent(true)));
         case EngineOperation.Create(var task) ->
-            overlay
-                .join(task)
+            networkOwner
+                .apply(task)
+                .map(owner -> CompletableFuture.completedFuture(TaskNetworks.of(owner)))
+                .orElseGet(() -> overlay.join(task))
                 .thenCompose(networks -> engine.create(files.localized(task), networks, fileData))
                 .thenApply(made -> known -> known.see(known.seen().withContainer(made)));
         case EngineOperation.Start(var id) ->

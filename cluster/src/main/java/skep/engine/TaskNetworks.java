@@ -1,6 +1,7 @@
 package skep.engine;
 
 import java.util.List;
+import java.util.Optional;
 
 /// The networks of one container.
 ///
@@ -8,7 +9,9 @@ import java.util.List;
 /// @param dns the node's resolver, at most one address; empty: only the engine resolves names
 /// @param ownAddress the IPv4 address that the task gets for its service's name; a server that
 ///   binds it is reached from the other networks too. Empty: none
-public record TaskNetworks(List<NetworkAddress> attachments, List<String> dns, String ownAddress) {
+/// @param owner id of the container whose network namespace it joins, in place of all that
+public record TaskNetworks(
+    List<NetworkAddress> attachments, List<String> dns, String ownAddress, Optional<String> owner) {
   public static final TaskNetworks NONE = new TaskNetworks(List.of(), List.of());
 
   public TaskNetworks {
@@ -18,6 +21,16 @@ public record TaskNetworks(List<NetworkAddress> attachments, List<String> dns, S
 
   public TaskNetworks(List<NetworkAddress> attachments, List<String> dns) {
     this(attachments, dns, "");
+  }
+
+  /// With a network namespace of its own.
+  public TaskNetworks(List<NetworkAddress> attachments, List<String> dns, String ownAddress) {
+    this(attachments, dns, ownAddress, Optional.empty());
+  }
+
+  /// In the network namespace of another container.
+  public static TaskNetworks of(String containerId) {
+    return new TaskNetworks(List.of(), List.of(), "", Optional.of(containerId));
   }
 
   /// A container's place in a network.

@@ -185,7 +185,11 @@ final class Observations {
     boolean isStorable =
         reported.fullDisk().isEmpty()
             || draft.state().managersWithout(Feature.FULL_DISKS).isEmpty();
-    var description = bounded(isStorable ? reported : reported.withFullDisk(Optional.empty()));
+    var known =
+        draft.state().managersWithout(Feature.NODE_DEVICES).isEmpty()
+            ? reported
+            : reported.withDevices(List.of());
+    var description = bounded(isStorable ? known : known.withFullDisk(Optional.empty()));
     draft
         .state()
         .node(nodeId)

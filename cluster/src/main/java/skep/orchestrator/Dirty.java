@@ -5,6 +5,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import skep.data.volumes.ServiceTie;
 import skep.model.Cluster;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -114,6 +115,10 @@ public record Dirty(
       }
     }
     var volumes = data.finish();
+    if (services.stream().anyMatch(id -> after.service(id).isEmpty())) {
+      ServiceTie.addTied(before, services);
+    }
+    ServiceTie.addTied(after, services);
     addDependents(before, after, services);
     return new Dirty(services, nodes, volumes);
   }

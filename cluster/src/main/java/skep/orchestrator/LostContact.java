@@ -2,8 +2,11 @@ package skep.orchestrator;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import skep.data.volumes.TiedGroup;
 import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeTexts;
+import skep.devices.DeviceNeeds;
 import skep.model.ComposeOrder;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -46,17 +49,34 @@ public final class LostContact implements Reconciler {
     }
     var mode = service.get().spec().mode();
     return mode.isReplicated()
-        ? !new VolumeFacts(state).needs(task).isEmpty() || !hasOtherNode(state, service.get(), task)
+        ? !new VolumeFacts(state).needs(task).isEmpty()
+            || !hasOtherNode(state, service.get(), task)
+            || isGroupBound(state, service.get(), node)
         : !mode.isJob();
   }
 
+  /// Whether the services that it is tied to cannot leave the node.
+  private static boolean isGroupBound(ClusterState state, Service service, Node node) {
+    return TiedGroup.of(new VolumeFacts(state), service)
+        .filter(group -> group.isPossible() && group.allowed().contains(node.id()))
+        .filter(
+            group ->
+                group.dataNode().equals(Optional.of(node.id()))
+                    || group.allowed().stream()
+                        .flatMap(id -> state.node(id).stream())
+                        .noneMatch(NodeFitness::isOpen))
+        .isPresent();
+  }
+
   private static boolean hasOtherNode(ClusterState state, Service service, Task task) {
+    var devices = DeviceNeeds.of(service);
     boolean hasHostPort =
         task.endpoint().ports().stream()
             .anyMatch(port -> port.isHostMode() && port.publishedPort() != 0);
     long limit = hasHostPort ? 1 : service.spec().taskTemplate().placement().maxReplicas();
     for (var node : state.nodes().values()) {
       if (NodeFitness.isEligible(service, node)
+          && devices.allows(node)
           && (limit <= 0 || liveTasks(state, service, node) < limit)) {
         return true;
       }

@@ -3,6 +3,7 @@ package skep.orchestrator;
 import java.util.Optional;
 import skep.data.volumes.CopyFacts;
 import skep.data.volumes.HomeSearch;
+import skep.data.volumes.NetworkOwners;
 import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeTexts;
 import skep.model.Constraint;
@@ -38,7 +39,15 @@ final class NodeFitness {
     }
     return ConstraintEnforcer.evicts(node, task)
         ? Optional.of(ConstraintEnforcer.REASON)
-        : awayFromData(state, task, node);
+        : awayFromData(state, task, node).or(() -> followedReason(state, task));
+  }
+
+  /// Why `task` has to follow a service that it is tied to. It is then replaced whatever its
+  /// restart policy says.
+  static Optional<String> followedReason(ClusterState state, Task task) {
+    return NetworkOwners.hasLostOwner(state, task)
+        ? Optional.of("the task whose network it uses has ended")
+        : new CopyFacts(state).holdOfTied(task).map(move -> VolumeTexts.moving(move).text());
   }
 
   /// A task without a stored home was assigned by an earlier version, or as one of several

@@ -202,6 +202,7 @@ final class SlotKeeper {
     // A move of its volumes gives a service back as it found it, whatever the restart policy.
     boolean isAllowed =
         Restarts.allows(service, task, slot.tasks(), inputs.now())
+            || NodeFitness.followedReason(inputs.state(), task).isPresent()
             || (!service.spec().mode().isJob()
                 && new CopyFacts(inputs.state()).hold(task).isPresent());
     if (slot.nodeId().isPresent() || !isAllowed) {

@@ -9,12 +9,15 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import skep.devices.DeviceNeeds;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterSpec;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
+import skep.model.DevicePaths;
+import skep.model.DiscoveryRole;
 import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.Network;
@@ -22,7 +25,9 @@ import skep.model.NodeVolumes;
 import skep.model.ProjectMount;
 import skep.model.PushedImage;
 import skep.model.Service;
+import skep.model.SharedNetwork;
 import skep.model.SlotNodes;
+import skep.model.SoftMemoryLimit;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -42,6 +47,10 @@ final class PlacementFacts {
   private static final List<String> SERVICE_LABELS =
       List.of(
           ClusterObject.STACK_LABEL,
+          ComposeLabels.MARK,
+          DiscoveryRole.LABEL,
+          DevicePaths.LACKING_LABEL,
+          SoftMemoryLimit.LABEL,
           Volume.WRITERS_LABEL,
           JobSchedule.LABEL,
           JobSchedule.ZONE_LABEL);
@@ -96,7 +105,6 @@ final class PlacementFacts {
     Predicate<String> isNeeded =
         key ->
             SERVICE_LABELS.contains(key)
-                || key.equals(ComposeLabels.MARK)
                 || templates.stream().anyMatch(source -> source.contains(key));
     return service
         .withSpec(
@@ -147,6 +155,8 @@ final class PlacementFacts {
         TaskSpec.of(
                 BLANK
                     .withImage(container.image())
+                    .withLabels(only(container.labels(), SharedNetwork.LABEL::equals))
+                    .withOptions(deviceOptions(container.options()))
                     .withMounts(container.mounts().stream().map(PlacementFacts::mount).toList())
                     .withStopGracePeriod(container.stopGracePeriod())
                     .withSecrets(container.secrets())
@@ -162,6 +172,18 @@ final class PlacementFacts {
     return reduced.feature().equals(spec.feature())
         ? reduced
         : reduced.withContainerSpec(reduced.containerSpec().withOpenStdin(true));
+  }
+
+  private static Value deviceOptions(Value options) {
+    var kept = new TreeMap<>(options.fields());
+    kept.keySet().retainAll(DeviceNeeds.OPTIONS);
+    kept.computeIfPresent(
+        "DeviceRequests",
+        (_, requests) ->
+            Value.list(
+                requests.items(),
+                each -> Value.noFields().with("Driver", each.get("Driver").text())));
+    return new Value.Fields(kept);
   }
 
   private static Mount mount(Mount mount) {

@@ -13,6 +13,8 @@ import skep.data.volumes.FirstHomeDelay;
 import skep.data.volumes.HomeSearch;
 import skep.data.volumes.HomeSearch.Undecided;
 import skep.data.volumes.LastNodes;
+import skep.data.volumes.NetworkOwners;
+import skep.data.volumes.TiedGroup;
 import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeGroup;
 import skep.data.volumes.VolumeTexts;
@@ -23,6 +25,7 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Service;
+import skep.model.SharedNetwork;
 import skep.model.SlotNodes;
 import skep.model.SlotNodes.SlotNode;
 import skep.model.Task;
@@ -103,7 +106,7 @@ final class DataPlacement {
         continue;
       }
       handled.add(task.id());
-      if (!plan.isFull(task.serviceId(), inputs.now())) {
+      if (!plan.isFull(task.serviceId(), inputs.now()) && !waitsForTies(task)) {
         count(task.serviceId());
         var filters = filters(task, List.of());
         best(task, filters)
@@ -112,6 +115,18 @@ final class DataPlacement {
                 () -> hold(task, Scheduler.explanation(table, filters)));
       }
     }
+  }
+
+  /// Holds the task if the services that it is tied to cannot take it yet.
+  private boolean waitsForTies(Task task) {
+    var obstacle = TieRules.of(facts, table, task).obstacle();
+    obstacle.ifPresent(reason -> hold(task, reason));
+    return obstacle.isPresent();
+  }
+
+  /// Whether the task follows another task's placement, and so comes after all others.
+  static boolean joinsNetwork(Task task) {
+    return SharedNetwork.owner(task.spec().containerSpec()).isPresent();
   }
 
   boolean isHandled(Task task) {
@@ -139,6 +154,11 @@ final class DataPlacement {
       hold(task, obstacle.get());
       return;
     }
+    // Its own data comes before a tie by discovery.
+    boolean followsTies = group.nodeId().isEmpty() || joinsNetwork(task);
+    if (followsTies && waitsForTies(task)) {
+      return;
+    }
     var delay = FirstHomeDelay.of(facts, group, inputs.now());
     if (delay.isPresent()) {
       hold(task, VolumeTexts.pending(delay.get().reason()));
@@ -152,7 +172,10 @@ final class DataPlacement {
             .filter(peer -> !peer.id().equals(task.serviceId()))
             .distinct()
             .toList();
-    var filters = filters(task, group.nodeId().isPresent() ? List.of() : peers);
+    var filters =
+        followsTies
+            ? filters(task, group.nodeId().isPresent() ? List.of() : peers)
+            : NodeFilter.of(inputs.state(), task);
     var load =
         group.nodeId().isPresent()
             ? suitable(group.nodeId().get(), filters)
@@ -172,6 +195,7 @@ final class DataPlacement {
     peers.stream()
         .flatMap(peer -> tasksOf(peer.id()).stream())
         .filter(other -> other.isLive() && other.nodeId().isEmpty())
+        .sorted(Comparator.comparing(DataPlacement::joinsNetwork))
         .toList()
         .forEach(this::placeAtHome);
   }
@@ -212,8 +236,10 @@ final class DataPlacement {
 
   /// The filters of `task`, and those of the services that will have to run beside it.
   private List<NodeFilter> filters(Task task, List<Service> peers) {
-    var filters = new ArrayList<>(NodeFilter.of(inputs.state(), task));
-    var own = task.spec().resources().reservations();
+    var filters = new ArrayList<NodeFilter>();
+    TieRules.of(facts, table, task).filter().ifPresent(filters::add);
+    filters.addAll(NodeFilter.of(inputs.state(), task));
+    var own = NodeFilter.reservations(inputs.state(), task);
     long cpus = own.nanoCpus();
     long memory = own.memoryBytes();
     for (var peer : peers) {
@@ -332,6 +358,9 @@ final class DataPlacement {
     var lastNodes = LastNodes.of(facts, service, inputs.now());
     var left = new ArrayList<Task>();
     for (var task : tasks) {
+      if (waitsForTies(task)) {
+        continue;
+      }
       var last = Optional.ofNullable(lastNodes.get(task.slot()));
       var awaited =
           facts.mounts(task).stream().filter(user -> last.isEmpty() && isHomeDue(user)).findFirst();
@@ -478,7 +507,11 @@ final class DataPlacement {
     return inputs
         .state()
         .service(task.serviceId())
-        .filter(service -> ProjectNodes.staysTogether(facts, service));
+        .filter(
+            service ->
+                joinsNetwork(task)
+                    || ProjectNodes.staysTogether(facts, service)
+                    || TiedGroup.of(facts, service).isPresent());
   }
 
   private void count(String serviceId) {
@@ -498,7 +531,8 @@ final class DataPlacement {
   private void assign(Task task, NodeLoad load, Optional<SlotNode> last) {
     handled.add(task.id());
     var node = load.node();
-    var placed = Scheduler.assigned(load.place(task), node, inputs.now());
+    var owner = NetworkOwners.current(draft.state(), task).map(Task::id);
+    var placed = Scheduler.assigned(load.place(task), node, inputs.now()).withNetworkOf(owner);
     var move =
         last.filter(
                 from ->

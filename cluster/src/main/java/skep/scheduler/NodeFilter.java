@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import skep.data.volumes.VolumeFacts;
+import skep.devices.DeviceNeeds;
 import skep.model.Constraint;
 import skep.model.Feature;
 import skep.model.GenericResource;
 import skep.model.Network;
 import skep.model.NetworkMtu;
 import skep.model.NodeDescription.Platform;
+import skep.model.SoftMemoryLimit;
 import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.Volume.Storage;
@@ -31,7 +33,7 @@ sealed interface NodeFilter {
   static List<NodeFilter> of(ClusterState state, Task task) {
     var filters = new ArrayList<NodeFilter>();
     filters.add(new Open());
-    var reserved = task.spec().resources().reservations();
+    var reserved = reservations(state, task);
     if (!reserved.equals(ResourceLimits.NONE)) {
       filters.add(new Reservations(reserved));
     }
@@ -42,6 +44,11 @@ sealed interface NodeFilter {
     if (!placement.platforms().isEmpty()) {
       filters.add(new Platforms(placement.platforms()));
     }
+    state
+        .service(task.serviceId())
+        .map(service -> DeviceNeeds.of(service, task.spec()))
+        .filter(needs -> !needs.required().isEmpty())
+        .ifPresent(needs -> filters.add(new Devices(needs)));
     if (!task.networks().isEmpty()) {
       filters.add(new Networks());
     }
@@ -78,6 +85,18 @@ sealed interface NodeFilter {
     }
     filters.add(new SessionRoom(TaskSize.bytes(task.spec())));
     return filters;
+  }
+
+  /// Without the memory that an earlier version of `up` reserved for `mem_reservation`.
+  static ResourceLimits reservations(ClusterState state, Task task) {
+    var all = task.spec().resources().reservations();
+    return all.memoryBytes() > 0
+            && state
+                .service(task.serviceId())
+                .filter(service -> SoftMemoryLimit.of(service.labels()) == all.memoryBytes())
+                .isPresent()
+        ? new ResourceLimits(all.nanoCpus(), 0, all.pids(), all.generic())
+        : all;
   }
 
   private static void addVolumes(VolumeFacts facts, Task task, List<NodeFilter> filters) {
@@ -123,7 +142,7 @@ sealed interface NodeFilter {
     @Override
     public boolean check(NodeLoad load) {
       return wanted.nanoCpus() <= load.freeNanoCpus()
-          && wanted.memoryBytes() <= load.freeMemoryBytes()
+          && wanted.memoryBytes() <= Math.max(0, load.freeMemoryBytes())
           && GenericResource.take(load.freeGeneric(), wanted.generic()).isPresent();
     }
 
@@ -180,6 +199,32 @@ sealed interface NodeFilter {
     @Override
     public String explain(int nodes) {
       return onNodes("unsupported platform", nodes);
+    }
+  }
+
+  /// The node has the task's devices.
+  record Devices(DeviceNeeds needs) implements NodeFilter {
+    @Override
+    public boolean check(NodeLoad load) {
+      return needs.allows(load.node());
+    }
+
+    @Override
+    public String explain(int nodes) {
+      return onNodes(needs.text() + " missing", nodes);
+    }
+  }
+
+  /// The node is one on which the task can run beside the services that it is tied to.
+  record Beside(Set<String> nodeIds, String services) implements NodeFilter {
+    @Override
+    public boolean check(NodeLoad load) {
+      return nodeIds.contains(load.node().id());
+    }
+
+    @Override
+    public String explain(int nodes) {
+      return onNodes("must run with " + services + ", so not", nodes);
     }
   }
 

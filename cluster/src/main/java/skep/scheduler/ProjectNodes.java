@@ -1,15 +1,19 @@
 package skep.scheduler;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import skep.data.volumes.HomeSearch;
+import skep.data.volumes.TiedGroup;
 import skep.data.volumes.VolumeFacts;
+import skep.devices.DeviceNeeds;
 import skep.model.ComposeLabels;
 import skep.model.Constraint;
 import skep.model.Node;
@@ -28,19 +32,25 @@ final class ProjectNodes {
 
   private final VolumeFacts facts;
   private final ClusterState state;
+  private final Service service;
   private final Task task;
 
-  /// The other services of the project that run on one node.
+  /// The other services of the project that run on one node, and those that this one is tied to.
   private final List<Service> peers;
 
   private ProjectNodes(VolumeFacts facts, Service service, Task task) {
     this.facts = facts;
     this.state = facts.state();
     this.task = task;
+    this.service = service;
+    var tied = TiedGroup.of(facts, service);
     this.peers =
         state.services().values().stream()
-            .filter(other -> other.stack().equals(service.stack()))
-            .filter(other -> !other.id().equals(service.id()) && staysTogether(facts, other))
+            .filter(other -> !other.id().equals(service.id()))
+            .filter(
+                other ->
+                    (other.stack().equals(service.stack()) && staysTogether(facts, other))
+                        || tied.filter(group -> group.has(other.id())).isPresent())
             .toList();
   }
 
@@ -64,6 +74,8 @@ final class ProjectNodes {
     var previous =
         newest(task.serviceId(), old -> old.slot() == task.slot() && HomeSearch.hasStarted(old));
     var nodes = most(withoutRoomOfOthers(suitable), nodeOf(previous.filter(this::isRestartOf)));
+    var devices = DeviceNeeds.of(service, task.spec());
+    nodes = best(nodes, load -> devices.isMetBy(load.node()) ? 1 : 0);
     nodes = most(nodes, peers.stream().flatMap(peer -> home(peer).stream()).toList());
     nodes = most(nodes, peers.stream().flatMap(peer -> position(peer).stream()).toList());
     nodes = most(nodes, nodeOf(previous));
@@ -104,9 +116,11 @@ final class ProjectNodes {
     if (nodes.size() == 1) {
       return nodes;
     }
-    var waiting = peers.stream().flatMap(peer -> waiting(peer).stream()).toList();
+    var waiting = Stream.concat(Stream.of(service), peers.stream()).flatMap(this::waiting).toList();
     var filters = waiting.stream().map(each -> NodeFilter.of(state, each)).toList();
+    var devices = peers.stream().map(DeviceNeeds::of).toList();
     var usable = best(nodes, load -> filters.stream().filter(all -> passes(load, all)).count());
+    usable = best(usable, load -> devices.stream().filter(d -> d.isMetBy(load.node())).count());
     return best(usable, load -> hasRoomWith(load, waiting) ? 1 : 0);
   }
 
@@ -118,7 +132,7 @@ final class ProjectNodes {
     }
     var bound = new TreeMap<String, List<Task>>();
     for (var peer : peers) {
-      for (var other : waiting(peer).stream().toList()) {
+      for (var other : waiting(peer).toList()) {
         var allowed =
             state.nodes().values().stream()
                 .filter(node -> Constraint.allMet(other.spec().placement().constraints(), node))
@@ -132,14 +146,16 @@ final class ProjectNodes {
         nodes, load -> hasRoomWith(load, bound.getOrDefault(load.node().id(), List.of())) ? 1 : 0);
   }
 
-  private Optional<Task> waiting(Service peer) {
-    return newest(peer.id(), other -> other.isLive() && other.nodeId().isEmpty());
+  private Stream<Task> waiting(Service peer) {
+    return state.tasksOfService(peer.id()).values().stream()
+        .filter(other -> other.isLive() && other.nodeId().isEmpty())
+        .filter(other -> !other.id().equals(task.id()));
   }
 
   private boolean hasRoomWith(NodeLoad load, List<Task> others) {
     var reserved =
         Stream.concat(Stream.of(task), others.stream())
-            .map(each -> each.spec().resources().reservations())
+            .map(each -> NodeFilter.reservations(state, each))
             .toList();
     return reserved.stream().mapToLong(ResourceLimits::nanoCpus).sum() <= load.freeNanoCpus()
         && reserved.stream().mapToLong(ResourceLimits::memoryBytes).sum() <= load.freeMemoryBytes();
@@ -163,7 +179,11 @@ final class ProjectNodes {
   }
 
   private static List<NodeLoad> best(List<NodeLoad> nodes, ToLongFunction<NodeLoad> score) {
-    long highest = nodes.stream().mapToLong(score).max().orElseThrow();
-    return nodes.stream().filter(load -> score.applyAsLong(load) == highest).toList();
+    long[] scores = nodes.stream().mapToLong(score).toArray();
+    long highest = Arrays.stream(scores).max().orElseThrow();
+    return IntStream.range(0, scores.length)
+        .filter(index -> scores[index] == highest)
+        .mapToObj(nodes::get)
+        .toList();
   }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import skep.model.Node;
@@ -44,8 +45,16 @@ public final class Scheduler implements Reconciler {
       var table = new SchedulerNodes(inputs.state());
       confirmed.values().forEach(table::reserve);
       var data = new DataPlacement(inputs, table, plan);
-      data.place(withMounts);
-      groups.values().forEach(byVersion -> byVersion.values().forEach(data::placeWithProject));
+      var pending =
+          groups.values().stream()
+              .flatMap(byVersion -> byVersion.values().stream())
+              .flatMap(List::stream)
+              .toList();
+      for (boolean isFollower : List.of(false, true)) {
+        Predicate<Task> isDue = task -> DataPlacement.joinsNetwork(task) == isFollower;
+        data.place(withMounts.stream().filter(isDue).toList());
+        data.placeWithProject(pending.stream().filter(isDue).toList());
+      }
       groups.forEach(
           (service, byVersion) -> {
             table.count(data.tasksOf(service));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import skep.model.ProjectMount;
 import skep.text.Value;
 
@@ -101,6 +102,12 @@ final class ReadOnlyFields {
 
   static final ReadOnlyFields ERROR = parse("message");
 
+  /// The variables by which nginx-proxy and its ACME companion find their backends.
+  private static final Pattern ROUTING =
+      Pattern.compile(
+          "(?:VIRTUAL_(?:HOST|HOST_MULTIPORTS|PORT|PROTO|PATH|DEST|ROOT)|LETSENCRYPT_HOST|CERT_NAME"
+              + "|HTTPS_METHOD|HSTS|SSL_POLICY|NETWORK_ACCESS|EXTERNAL_HTTPS?_PORT)=");
+
   /// Empty: the whole value is shown.
   private final Map<String, ReadOnlyFields> listed = new TreeMap<>();
 
@@ -146,13 +153,20 @@ final class ReadOnlyFields {
         : Optional.ofNullable(listed.get(name)).or(() -> Optional.ofNullable(listed.get("*")));
   }
 
-  /// Environment variables keep their names. Labels are what proxies and monitors come for, so only
-  /// skep's own are hidden; the attributes of an event include them.
+  /// Environment variables keep their names; those for routing, their values too. Labels are what
+  /// proxies and monitors come for, so only skep's own are hidden; the attributes of an event
+  /// include them.
   private static Value redacted(String name, Value value) {
     return switch (value) {
       case Value.Items _ when name.equals("Env") ->
           Value.ofTexts(
-              value.texts().stream().map(each -> each.replaceFirst("(?s)=.*", "=")).toList());
+              value.texts().stream()
+                  .map(
+                      each ->
+                          ROUTING.matcher(each).lookingAt()
+                              ? each
+                              : each.replaceFirst("(?s)=.*", "="))
+                  .toList());
       case Value.Fields(var labels) when name.equals("Labels") || name.equals("Attributes") -> {
         var others = new LinkedHashMap<>(labels);
         others.keySet().removeIf(key -> key.startsWith("skep."));

@@ -32,7 +32,7 @@ public final class LeaderReports {
                   networks,
                   new SwarmData(
                       new VolumeView(state).all(),
-                      DataWarnings.recentMoves(state, now),
+                      DataWarnings.ofSwarm(state, now),
                       PushedImageEndpoints.uses(state)));
             });
   }

@@ -7,12 +7,15 @@ import java.util.stream.Stream;
 import skep.client.DryRun;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
+import skep.data.volumes.VolumeFacts;
 import skep.manager.LeaderLoop.Preview;
+import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume;
+import skep.model.Volume.HomeState;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
@@ -74,14 +77,36 @@ public final class AffectedVolumes {
                     old.info(name),
                     next.info(name),
                     before.object(Volume.KIND, name).isPresent(),
-                    ofDirectories.contains(name)))
+                    ofDirectories.contains(name),
+                    isGuess(before, after, name)))
         .toList();
+  }
+
+  /// Whether the preview has chosen a project's new volume one of several possible nodes. The
+  /// deployment chooses again, when images are built and dependencies are ready.
+  private static boolean isGuess(ClusterState before, ClusterState after, String name) {
+    var facts = new VolumeFacts(after);
+    var users = facts.usersOf(name);
+    return users.stream().anyMatch(user -> ComposeLabels.isMarked(user.service().labels()))
+        && !facts.homes(name).isEmpty()
+        && facts.homes(name).stream().allMatch(home -> home.state() == HomeState.NEW)
+        && new VolumeFacts(before).homes(name).isEmpty()
+        && after.nodes().values().stream()
+                .filter(node -> users.stream().allMatch(user -> user.allows(node)))
+                .count()
+            > 1;
   }
 
   /// @param isOfDirectory whether it gets its content from a project's or a host's directory
   private static DryRun.Change row(
-      VolumeInfo before, VolumeInfo after, boolean wasStored, boolean isOfDirectory) {
-    var details = new ArrayList<>(List.of(VolumeText.location(after)));
+      VolumeInfo before,
+      VolumeInfo after,
+      boolean wasStored,
+      boolean isOfDirectory,
+      boolean isGuess) {
+    var details =
+        new ArrayList<>(
+            List.of(isGuess ? "on the node of its first task" : VolumeText.location(after)));
     var action = StackChange.KEEP;
     if (!wasStored && before.copies().isEmpty() && before.services().isEmpty()) {
       action = StackChange.CREATE;

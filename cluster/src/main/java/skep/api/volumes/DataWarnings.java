@@ -14,6 +14,7 @@ import skep.api.NodeRequests;
 import skep.api.view.VolumeView;
 import skep.client.DataWarning;
 import skep.client.ImageVolumes;
+import skep.data.volumes.TieWarnings;
 import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeWarnings;
 import skep.manager.requests.Lookup;
@@ -33,7 +34,15 @@ public final class DataWarnings {
 
   private DataWarnings() {}
 
-  public static List<DataWarning> recentMoves(ClusterState state, Instant now) {
+  /// The swarm's problems: recent moves, and services that need one node and run apart.
+  public static List<DataWarning> ofSwarm(ClusterState state, Instant now) {
+    var all = new ArrayList<>(recentMoves(state, now));
+    TieWarnings.splits(state)
+        .forEach(split -> all.addAll(named(split.tie().member(), List.of(split.text()))));
+    return all;
+  }
+
+  private static List<DataWarning> recentMoves(ClusterState state, Instant now) {
     return state.all(SlotNodes.KIND).values().stream()
         .filter(
             stored ->
@@ -59,6 +68,12 @@ public final class DataWarnings {
   public static CompletableFuture<List<String>> texts(ManagerAccess manager, Service service) {
     var state = manager.state();
     var texts = new ArrayList<>(VolumeWarnings.moves(state, service));
+    TieWarnings.splits(state).stream()
+        .filter(
+            split ->
+                split.tie().member().id().equals(service.id())
+                    || split.tie().hub().id().equals(service.id()))
+        .forEach(split -> texts.add(split.text()));
     new VolumeView(state)
         .ofService(service)
         .forEach(volume -> VolumeText.warning(volume).ifPresent(texts::add));

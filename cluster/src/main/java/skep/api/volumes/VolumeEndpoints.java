@@ -54,8 +54,7 @@ public final class VolumeEndpoints {
             new Answerer.Leader(VolumeEndpoints::sizes)),
         Route.read(
             "/skep/data-warnings",
-            (reads, _) ->
-                ApiResponse.json(200, DataWarnings.recentMoves(reads.state(), reads.now()))),
+            (reads, _) -> ApiResponse.json(200, DataWarnings.ofSwarm(reads.state(), reads.now()))),
         Route.of(
             "GET",
             "/skep/services/{id}/data-warnings",

@@ -1,6 +1,7 @@
 package skep.data.volumes;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -75,6 +76,31 @@ public record CopyFacts(VolumeFacts volumes) {
         : volumes.needs(task).stream().flatMap(user -> hold(user).stream()).findFirst();
   }
 
+  /// The move that takes the data of the task's [TiedGroup] away from the task's node.
+  public Optional<VolumeMove> holdOfTied(Task task) {
+    if (runningMoves().noneMatch(move -> move.phase().isHolding())) {
+      return Optional.empty();
+    }
+    return TiedGroup.of(volumes, task).stream()
+        .flatMap(group -> group.located(volumes).stream())
+        .filter(found -> task.nodeId().equals(Optional.of(found.home().nodeId())))
+        .flatMap(found -> hold(found.user()).stream())
+        .filter(move -> !task.nodeId().equals(Optional.of(move.target().nodeId())))
+        .findFirst();
+  }
+
+  /// The services of these homes, and those that are tied to them.
+  public List<Service> servicesWithTied(SortedMap<String, Home> homes) {
+    var byName = new TreeMap<String, Service>();
+    for (var service : services(homes)) {
+      TiedGroup.of(volumes, service)
+          .map(TiedGroup::members)
+          .orElse(List.of(service))
+          .forEach(member -> byName.put(member.name(), member));
+    }
+    return List.copyOf(byName.values());
+  }
+
   /// The home that one of these markers means. A home that has no data yet may change its id.
   public Optional<Home> home(SortedMap<String, Marker> markers, String name) {
     var homes = volumes.homes(name);
@@ -131,8 +157,9 @@ public record CopyFacts(VolumeFacts volumes) {
     return state().node(nodeId).filter(node -> node.status().state() != NodeState.DOWN).isEmpty();
   }
 
-  /// The volumes that have to stay on one node with this one: those that a task mounts with it, and
-  /// so on. Stopped and removed services count. Homes that cannot have data yet do not.
+  /// The volumes that have to stay on one node with this one: those that a task mounts with it,
+  /// those of services that are tied to it, and so on. Stopped and removed services count. Homes
+  /// that cannot have data yet do not.
   public SortedMap<String, Home> group(String name, Home home) {
     var group = new TreeMap<String, Home>();
     group.put(name, home);
@@ -147,7 +174,10 @@ public record CopyFacts(VolumeFacts volumes) {
                 }
               });
       for (var service : services(next, group.getOrDefault(next, home))) {
-        for (var user : volumes.mountedWith(service, next)) {
+        var users = new ArrayList<>(volumes.mountedWith(service, next));
+        TiedGroup.of(volumes, service)
+            .ifPresent(tied -> tied.located(volumes).forEach(found -> users.add(found.user())));
+        for (var user : users) {
           volumes
               .homeOf(user)
               .filter(other -> volumes.needsHome(user) && other.nodeId().equals(home.nodeId()))

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Task;
@@ -113,7 +114,7 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
       return Optional.of(
           "%1$s takes no tasks; first run `skep node activate %1$s`".formatted(node.name()));
     }
-    return CopyFacts.unmetConstraint(facts.services(homes), node)
+    return CopyFacts.unmetConstraint(facts.servicesWithTied(homes), node)
         .map(
             constraint ->
                 "the constraint %s excludes %s; first change it so that it allows both nodes"
@@ -121,7 +122,18 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
   }
 
   private Optional<String> lackOfRoom(SortedMap<String, Home> homes, Node node) {
-    var tasks = facts.tasks(homes).stream().filter(Task::isLive).map(this::successor).toList();
+    var sources = homes.values().stream().map(Home::nodeId).toList();
+    var tied =
+        facts.servicesWithTied(homes).stream()
+            .filter(service -> TiedGroup.of(facts.volumes(), service).isPresent())
+            .flatMap(service -> facts.state().tasksOfService(service.id()).values().stream())
+            .filter(task -> task.nodeId().filter(sources::contains).isPresent());
+    var tasks =
+        Stream.concat(facts.tasks(homes).stream(), tied)
+            .distinct()
+            .filter(Task::isLive)
+            .map(this::successor)
+            .toList();
     return VolumeFacts.isReady(node) ? fit.refusal(facts.state(), tasks, node) : Optional.empty();
   }
 

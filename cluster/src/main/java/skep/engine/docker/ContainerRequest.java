@@ -30,8 +30,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.DnsConfig;
@@ -39,6 +42,7 @@ import skep.model.ContainerSpec.HealthConfig;
 import skep.model.GenericResource;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
+import skep.model.SoftMemoryLimit;
 import skep.model.Task;
 import skep.model.TmpfsOptions;
 import skep.spec.SelinuxRelabel;
@@ -53,6 +57,9 @@ import skep.text.Value;
 /// @param hasSelinux whether the Engine confines containers with SELinux
 record ContainerRequest(Task task, String clusterId, NodeDescription node, boolean hasSelinux) {
   private static final String SECURITY = "SecurityOpt";
+
+  /// Docker refuses a lower soft limit of memory, and one above the hard limit.
+  private static final long SOFT_LIMIT_MIN_BYTES = 6L << 20;
 
   /// Host directories that the daemon does not see under systemd.
   static final List<String> HIDDEN_BY_UNIT =
@@ -109,6 +116,13 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
 
   private TreeMap<String, String> labels(ContainerSpec spec) {
     var labels = new TreeMap<>(spec.labels());
+    var project = task.serviceLabels().get(ClusterObject.STACK_LABEL);
+    if (project != null && ComposeLabels.isMarked(task.serviceLabels())) {
+      labels.putIfAbsent(Labels.COMPOSE_PROJECT, project);
+      labels.putIfAbsent(
+          Labels.COMPOSE_SERVICE,
+          task.serviceName().replaceFirst("^" + Pattern.quote(project + "_"), ""));
+    }
     labels.put(Labels.NODE_ID, task.nodeId().orElse(""));
     labels.put(Labels.SERVICE_ID, task.serviceId());
     labels.put(Labels.SERVICE_NAME, task.serviceName());
@@ -168,6 +182,11 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
     }
     if (limits.memoryBytes() > 0) {
       host.withMemory(limits.memoryBytes());
+    }
+    long soft = SoftMemoryLimit.of(task.serviceLabels());
+    if (soft >= SOFT_LIMIT_MIN_BYTES
+        && (limits.memoryBytes() == 0 || soft <= limits.memoryBytes())) {
+      host.withMemoryReservation(soft);
     }
     var resources = task.spec().resources();
     resources

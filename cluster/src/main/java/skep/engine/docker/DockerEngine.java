@@ -61,6 +61,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private static final Duration STOP_SLACK = Duration.ofSeconds(60);
 
   private final String clusterId;
+  private final boolean isShared;
   private final DockerClient client;
 
   /// A client without a response timeout.
@@ -92,6 +93,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private DockerEngine(String clusterId, DockerClientConfig given, boolean isShared) {
     var config = new EngineConfig(given);
     this.clusterId = clusterId;
+    this.isShared = isShared;
     this.files = new TaskFiles(FILES.resolve(clusterId));
     this.client =
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)));
@@ -172,7 +174,10 @@ public final class DockerEngine implements Engine, AutoCloseable {
     return async(
         () -> {
           var info = client.infoCmd().exec();
-          node = DockerResponses.description(info).withFullDisk(disks.check(info));
+          node =
+              DockerResponses.description(info)
+                  .withFullDisk(disks.check(info))
+                  .withDevices(isShared ? List.of() : HostDevices.list(Path.of("/dev")));
           logRotation = LogRotation.of(Path.of("/"), Fields.text(info.getLoggingDriver()));
           firstUserId = DockerResponses.firstUserId(info);
           hasSelinux = Fields.list(info.getSecurityOptions()).contains("name=selinux");

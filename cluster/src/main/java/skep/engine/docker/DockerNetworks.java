@@ -157,6 +157,12 @@ final class DockerNetworks {
   static void fill(
       CreateContainerCmd command, TaskSpec spec, TaskNetworks networks, boolean isPublished) {
     var host = Objects.requireNonNull(command.getHostConfig());
+    if (networks.owner().isPresent()) {
+      // The host name and /etc/hosts are the owner's; Docker refuses others.
+      host.withNetworkMode("container:" + networks.owner().get()).withExtraHosts();
+      command.withHostName("");
+      return;
+    }
     if (networks.attachments().isEmpty()) {
       // `host`, `bridge` or `none`; a task is in no other network then.
       spec.networks().stream()

@@ -15,13 +15,16 @@ import skep.model.Constraint;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.HealthConfig;
+import skep.model.DiscoveryRole;
 import skep.model.GenericResource;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.RolloutLabels;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.SharedNetwork;
 import skep.model.SocketAccess;
+import skep.model.SoftMemoryLimit;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.TmpfsOptions;
@@ -87,6 +90,9 @@ final class ServiceSpecCheck {
     }
     SocketAccess.problem(spec.labels())
         .or(() -> ClientAddress.problem(spec))
+        .or(() -> DiscoveryRole.problem(spec.labels()))
+        .or(() -> SoftMemoryLimit.problem(spec.labels()))
+        .or(() -> SharedNetwork.problem(spec))
         .or(() -> StartTimeout.problem(spec.labels()))
         .or(() -> ComposeOrder.problem(spec))
         .or(() -> RolloutLabels.fault(spec.labels()))

@@ -11,6 +11,7 @@ import skep.allocator.NetworkAddresses;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.SpecDifference;
+import skep.data.volumes.TieWarnings;
 import skep.data.volumes.VolumeWarnings;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.ControlRequest.DeployStack;
@@ -87,6 +88,7 @@ final class StackDeployment {
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(draft.state(), spec)));
     changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
+    warnings.addAll(TieWarnings.ofStack(draft.state(), wanted.stack()));
     var result = new StackChanges(changes, unchanged, warnings);
     requireOneEntry(draft, result);
     return result;

@@ -112,7 +112,8 @@ public final class UpCommand {
     ComposeFlags.warn(context, app.specs().warnings());
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     var spared = checkOrphans(deployed, checkManagers());
-    var specs = withImages(resolve);
+    UpPlacement.requireSharedNetworks(context, app.specs());
+    var specs = UpPlacement.fitted(context, withImages(resolve), deployed);
     var options = new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send"));
     var files = ProjectFiles.plan(context, app, specs, deployed, options);
     if (!arguments.isOn("--force-recreate")) {
