@@ -213,6 +213,11 @@
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>1.5.7-28</version>
+      </dependency>
+      <dependency>
         <!-- tar and gzip; docker-java needs both anyway -->
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>

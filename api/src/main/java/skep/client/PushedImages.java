@@ -25,6 +25,13 @@ public final class PushedImages {
   /// The target gives the image of the parameter {@link #IMAGE}.
   public static final String SEND = "image.send";
 
+  /// The target checks its copy of {@link #IMAGE}, and responds with the name of a {@link
+  /// CopyState}.
+  public static final String CHECK = "image.check";
+
+  /// Parameter of {@link #CHECK}: not empty to read a copy that the target already trusts.
+  public static final String FORCE = "force";
+
   /// The target removes what nothing needs, and responds with {@link PrunedImages}.
   public static final String PRUNE = "image.prune";
 
@@ -35,6 +42,16 @@ public final class PushedImages {
   public static final String DRY_RUN = "dryRun";
 
   private PushedImages() {}
+
+  /// The result of {@link #CHECK}.
+  public enum CopyState {
+    INTACT,
+    MISSING,
+    /// It was damaged, and is removed.
+    DISCARDED,
+    /// It is damaged, and something on the node uses its layers.
+    DAMAGED
+  }
 
   /// @param services names of the services that run the image
   /// @param isNamed whether a service, a task or a kept revision names it

@@ -325,7 +325,9 @@ final class ServiceConverter {
       return Value.of(policy);
     }
     if (!policy.equals("if_not_present")) {
-      ignored("pull_policy", "a node pulls an image that it does not have");
+      ignored(
+          "pull_policy",
+          "a node pulls an image that it does not have; with `always`, each deploy asks for a newer one");
     }
     return Value.nothing();
   }

@@ -108,7 +108,7 @@ public final class LayerExchange {
     var in = new BufferedInputStream(layer, CHUNK_BYTES);
     if (startsWith(in, ZSTD)) {
       throw new IOException(
-          "layer %s is compressed with zstd, which is not supported; build with gzip"
+          "layer %s is compressed with zstd, so it needs a newer version of skep on the client"
               .formatted(diffId));
     }
     var plain =

@@ -19,6 +19,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import skep.base.Failures;
+import skep.client.PushedImages.CopyState;
+import skep.delivery.ImageRepair.StillDamaged;
 import skep.engine.EngineImages;
 import skep.engine.EngineImages.EngineImage;
 import skep.model.PushedImage;
@@ -43,9 +45,12 @@ final class ImageStore {
   private final Lock copying = new ReentrantLock();
 
   private final ImageLoader loader;
+  private final ImageRepair repair;
 
   /// @param pending see {@link ImageLoader}
-  ImageStore(EngineImages engine, LayerCache cache, LayerSizes sizes, Path pending) {
+  ImageStore(
+      EngineImages engine, LayerCache cache, LayerSizes sizes, Path pending, ImageRepair repair) {
+    this.repair = repair;
     this.loader = new ImageLoader(engine, pending, copying);
     this.engine = engine;
     this.cache = cache;
@@ -107,6 +112,7 @@ final class ImageStore {
     if (!loader.pendingTag().isEmpty()) {
       loader.settle(); // or the layers of an interrupted load would count as present
     }
+    boolean isBaseSound = discardDamagedBase(config.layers());
     var local = localImages();
     var present = isContainerd ? storedBlobs(local) : sharedBase(local, config.layers());
     var files = new LinkedHashMap<String, Path>();
@@ -127,6 +133,54 @@ final class ImageStore {
     }
     progress.accept("loading the image");
     load(reference, config, files, isContainerd);
+    if (isBaseSound) {
+      repair.trust(files.keySet());
+    } else if (repair.discardIfDamaged(engine.localTags().of(reference))) {
+      throw new IOException("the image was loaded onto damaged layers; try again");
+    }
+  }
+
+  /// Checks the pushed images whose layers a load would reuse.
+  ///
+  /// @return false if damaged layers stay in the engine
+  private boolean discardDamagedBase(List<String> layers) throws IOException {
+    for (var image : localImages().entrySet()) {
+      var shared = sharedBase(Map.of(image.getKey(), image.getValue()), layers);
+      if (isPushed(image.getKey()) && !repair.isTrusted(shared)) {
+        try {
+          var _ = repair.discardIfDamaged(image.getKey().id());
+        } catch (StillDamaged e) {
+          return false;
+        } catch (IOException unknown) {
+          // A check that cannot be made must not stop a deploy; the layers stay untrusted.
+          break;
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean isPushed(EngineImage image) {
+    return image.tags().stream().anyMatch(tag -> engine.localTags().idIn(tag).isPresent());
+  }
+
+  /// Checks the node's copy of an image, and removes a damaged one.
+  ///
+  /// @param isForced whether to read it even if it was read or written since the daemon started
+  CopyState check(String reference, boolean isForced) throws IOException {
+    if (!has(reference)) {
+      return CopyState.MISSING;
+    }
+    var tag = engine.localTags().of(reference);
+    if (!isForced && repair.isTrusted(engine.layers(tag))) {
+      return CopyState.INTACT;
+    }
+    // They are made again from the engine when they are needed.
+    cache.remove(id(reference) + ".json");
+    for (var name : held().getOrDefault(id(reference), List.of())) {
+      cache.remove(exportName(name));
+    }
+    return repair.discardIfDamaged(tag) ? CopyState.DISCARDED : CopyState.INTACT;
   }
 
   private void load(
@@ -181,7 +235,7 @@ final class ImageStore {
     var stored = new HashSet<String>();
     local.forEach(
         (image, layers) -> {
-          if (image.tags().stream().anyMatch(tag -> engine.localTags().idIn(tag).isPresent())) {
+          if (isPushed(image)) {
             stored.addAll(layers);
           }
         });
@@ -232,8 +286,12 @@ final class ImageStore {
     }
   }
 
+  private static String exportName(String image) {
+    return Sha256.digits(image) + ".tar";
+  }
+
   private ImageArchive exported(String image) throws IOException {
-    var name = Sha256.digits(image) + ".tar";
+    var name = exportName(image);
     var file = cache.find(name);
     if (file.isEmpty()) {
       lock(copying);

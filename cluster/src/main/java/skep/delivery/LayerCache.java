@@ -49,8 +49,22 @@ final class LayerCache {
     return Optional.of(Files.setLastModifiedTime(file, FileTime.from(clock.instant())));
   }
 
+  /// A file that does not match its diff id is removed: each use would renew its lifetime.
   Optional<Path> findLayer(String diffId) throws IOException {
-    return find(Sha256.digits(diffId));
+    var file = find(Sha256.digits(diffId));
+    if (file.isPresent()) {
+      try (var in = Files.newInputStream(file.get())) {
+        LayerExchange.unpack(in, diffId, OutputStream.nullOutputStream());
+      } catch (IOException damaged) {
+        Files.deleteIfExists(file.get());
+        return Optional.empty();
+      }
+    }
+    return file;
+  }
+
+  void remove(String name) throws IOException {
+    Files.deleteIfExists(directory.resolve(name));
   }
 
   /// Stores a layer uncompressed, if its content matches its diff id.

@@ -24,13 +24,16 @@ import java.util.function.Consumer;
 import skep.base.Directories;
 import skep.client.ApiException;
 import skep.client.PushedImages;
+import skep.client.PushedImages.CopyState;
 import skep.client.PushedImages.ImageSources;
 import skep.client.PushedImages.PrunedImages;
 import skep.client.TransferGrant;
 import skep.client.TransferStream;
+import skep.delivery.ImageRepair.StillDamaged;
 import skep.delivery.ImageSweeper.NodeImageList;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineImages;
+import skep.engine.EngineImages.EngineImage;
 import skep.engine.EngineImages.ImageSupply;
 import skep.model.ImageSync.ImageOrders;
 import skep.model.ImageSync.ImageReport;
@@ -54,7 +57,10 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   private final ImageLeader leader;
   private final LayerCache cache;
   private final ImageStore store;
+  private final EngineImages engine;
   private final PulledImages pulled;
+  private final UnsyncedPulls unsynced;
+  private final ImageRepair repair;
   private final ImageFetcher fetcher;
   private final ImageSweeper sweeper;
   private final Map<String, Fetch> fetches = new ConcurrentHashMap<>();
@@ -93,17 +99,22 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     this.directory = directory;
     this.leader = leader;
     this.cache = new LayerCache(directory.resolve("cache"), clock);
+    this.engine = engine;
+    this.pulled = new PulledImages(engine, directory.resolve("pulled"));
+    this.unsynced = new UnsyncedPulls(directory.resolve("pulling"));
+    this.repair = new ImageRepair(engine, pulled);
     this.store =
         new ImageStore(
             engine,
             cache,
             new LayerSizes(directory.resolve("layer-sizes")),
-            directory.resolve("loading"));
-    this.pulled = new PulledImages(engine, directory.resolve("pulled"));
+            directory.resolve("loading"),
+            repair);
     this.fetcher = new ImageFetcher(leader, transfers, store);
     this.sweeper = new ImageSweeper(engine, clock);
     transfers.register(PushedImages.RECEIVE, this::receive);
     transfers.register(PushedImages.SEND, this::send);
+    transfers.register(PushedImages.CHECK, this::check);
     transfers.register(PushedImages.PRUNE, this::prune);
     engine.supplyWith(this);
   }
@@ -111,6 +122,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   /// Call it before any task or transfer can start.
   public void start() {
     logged("clearing the layer cache", cache::clear);
+    logged("reading the unfinished pulls", unsynced::load);
     threads.execute(this::reportPeriodically);
   }
 
@@ -137,6 +149,23 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     // client names this node as a holder, or it would undo that.
     ImageStore.lock(reporting);
     reporting.unlock();
+  }
+
+  private void check(TransferGrant grant, TransferStream stream) throws IOException {
+    var reference = reference(grant);
+    CopyState state;
+    ImageStore.lock(use.readLock());
+    try {
+      state = store.check(reference, !grant.param(PushedImages.FORCE).isEmpty());
+    } catch (StillDamaged e) {
+      state = CopyState.DAMAGED;
+    } finally {
+      use.readLock().unlock();
+    }
+    if (state != CopyState.INTACT) {
+      logged("reporting images", () -> sweep(false, false));
+    }
+    stream.writeText(state.name());
   }
 
   private void send(TransferGrant grant, TransferStream stream) throws IOException {
@@ -213,8 +242,40 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   }
 
   @Override
-  public void pulled(String reference, boolean isNew) {
-    logged("recording a pulled image", () -> pulled.add(reference, isNew));
+  public void pulling(String reference) {
+    logged("recording a pull", () -> unsynced.begin(reference));
+  }
+
+  @Override
+  public void pulled(String reference, Optional<String> before) {
+    logged("recording a pulled image", () -> pulled.add(reference, before.isEmpty()));
+    logged(
+        "writing a pulled image to disk",
+        () -> {
+          if (!engine.find(reference).map(EngineImage::id).equals(before)) {
+            engine.sync();
+          }
+          unsynced.synced(reference);
+        });
+  }
+
+  @Override
+  public boolean discardIfDamaged(String reference) {
+    if (!unsynced.isSuspect(reference)) {
+      return false;
+    }
+    try {
+      // Another task may have removed it meanwhile.
+      boolean isGone = repair.discardIfDamaged(reference) || engine.find(reference).isEmpty();
+      engine.sync();
+      unsynced.checked(reference);
+      return isGone;
+    } catch (StillDamaged e) {
+      throw EngineException.refused(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, () -> "cannot check %s: %s".formatted(reference, e.getMessage()));
+      return false;
+    }
   }
 
   private void reportPeriodically() {

@@ -25,10 +25,19 @@ public interface EngineImages {
     /// Gets a pushed image into the engine; does not block.
     CompletableFuture<Void> provide(String reference, Consumer<String> progress);
 
-    /// The engine has pulled an image for a task.
+    /// The engine is about to pull an image for a task.
+    void pulling(String reference);
+
+    /// The engine has pulled an image for a task. Returns when it is on disk.
     ///
-    /// @param isNew whether it had no image of that name before
-    void pulled(String reference, boolean isNew);
+    /// @param before the id that the name had; empty if the engine had no such image
+    void pulled(String reference, Optional<String> before);
+
+    /// Removes an image that an interrupted pull has left damaged.
+    ///
+    /// @return whether it must be pulled again
+    /// @throws Engine.EngineException if it is damaged and cannot be removed
+    boolean discardIfDamaged(String reference);
   }
 
   /// Writes an archive.
@@ -88,6 +97,17 @@ public interface EngineImages {
 
   /// `docker load`. On return the image is on disk, unless the engine runs on another host.
   void load(ArchiveSource archive) throws IOException;
+
+  /// Writes all images to disk, unless the engine runs on another host.
+  void sync() throws IOException;
+
+  /// Reads a whole image, and tells what is wrong with its files; empty if nothing is.
+  ///
+  /// @throws IOException if that cannot be told, as on a full disk
+  Optional<String> damage(String name) throws IOException;
+
+  /// Removes this swarm's containers of an image that do not run. Their volumes stay.
+  void removeStoppedContainers(String imageId) throws IOException;
 
   /// `docker save`
   void save(String name, OutputStream to) throws IOException;

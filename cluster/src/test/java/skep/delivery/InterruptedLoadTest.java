@@ -31,7 +31,8 @@ class InterruptedLoadTest {
         engine,
         new LayerCache(directory.resolve("cache"), InstantSource.system()),
         new LayerSizes(directory.resolve("sizes")),
-        directory.resolve("loading"));
+        directory.resolve("loading"),
+        new ImageRepair(engine, new PulledImages(engine, directory.resolve("pulled"))));
   }
 
   private void load(ArchiveSource archive) throws IOException {
@@ -113,6 +114,17 @@ class InterruptedLoadTest {
       tags.add(TAG);
       archive.writeTo(OutputStream.nullOutputStream());
     }
+
+    @Override
+    public void sync() {}
+
+    @Override
+    public Optional<String> damage(String name) {
+      return Optional.empty();
+    }
+
+    @Override
+    public void removeStoppedContainers(String imageId) {}
 
     @Override
     public void save(String name, OutputStream to) {

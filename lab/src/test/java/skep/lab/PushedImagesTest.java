@@ -95,15 +95,13 @@ final class PushedImagesTest {
     skep.ok(1, "service", "rm", "foreign", "pulled", "theirs", "shop_web");
     Await.within(
         LIMIT,
-        "the pulled image and the untagged one are gone",
+        "the pulled image and the builds are gone",
         () -> {
           skep.ok(1, "image", "prune");
           return !images(skep, 2).contains(pulled)
               && List.of(1, 2, 3).stream()
-                      .flatMap(host -> images(skep, host).lines())
-                      .filter(name -> name.startsWith("skep.local/shop-web:"))
-                      .count()
-                  == 2;
+                  .flatMap(host -> images(skep, host).lines())
+                  .noneMatch(name -> name.startsWith("skep.local/shop-web:"));
         });
     assertThat(images(skep, 2)).contains(foreign);
   }

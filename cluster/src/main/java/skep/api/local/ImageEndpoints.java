@@ -67,7 +67,8 @@ final class ImageEndpoints {
         () -> pushed.distribution(image).orElseGet(() -> ask(image, auth)), executor);
   }
 
-  /// `POST /skep/images/resolve`: all images at once.
+  /// `POST /skep/images/resolve`: all images at once. With `registry=1`, pushed images hide no
+  /// name.
   CompletableFuture<ApiResponse> resolve(ApiRequest request) {
     List<TaggedImage> images;
     try {
@@ -75,9 +76,13 @@ final class ImageEndpoints {
     } catch (ControlException e) {
       return CompletableFuture.completedFuture(ApiResponse.refused(e));
     }
+    boolean isRegistryOnly = request.query("registry").isPresent();
     var results =
         images.stream()
-            .map(image -> CompletableFuture.supplyAsync(() -> resolved(image), executor))
+            .map(
+                image ->
+                    CompletableFuture.supplyAsync(
+                        () -> isRegistryOnly ? ofRegistry(image) : resolved(image), executor))
             .toList();
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(
@@ -178,6 +183,11 @@ final class ImageEndpoints {
     if (own.isPresent()) {
       return new ResolvedImage(image, own.get().digest(), own.get().platforms(), false, "");
     }
+    return ofRegistry(tagged);
+  }
+
+  private ResolvedImage ofRegistry(TaggedImage tagged) {
+    var image = tagged.image();
     if (dialer.equals(EngineDialer.NONE)) {
       return new ResolvedImage(image, "", List.of(), false, "");
     }

@@ -100,7 +100,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
     this.untimedClient =
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
     this.store = new DockerImageStore(client, config, clusterId);
-    this.images = new DockerImages(client, threads, store::pulled);
+    this.images = new DockerImages(client, threads, store::supply);
     this.disks = new DockerDisks(config, threads);
     this.registries = new DockerRegistries(() -> DockerWire.dial(config));
     this.exits = new DockerExits(client);

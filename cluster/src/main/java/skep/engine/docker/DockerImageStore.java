@@ -7,11 +7,13 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +31,13 @@ final class DockerImageStore implements EngineImages {
   private final EngineHttp http;
   private final LocalTags tags;
   private final ImageDisks disks;
+  private final String clusterId;
   private volatile Optional<ImageSupply> supply = Optional.empty();
 
   DockerImageStore(DockerClient client, DockerClientConfig config, String clusterId) {
     this.client = client;
     this.http = new EngineHttp(config, Optional.of(COPY_TIMEOUT));
+    this.clusterId = clusterId;
     this.tags = new LocalTags(clusterId);
     this.disks = new ImageDisks(Path.of("/"), "unix".equals(config.getDockerHost().getScheme()));
   }
@@ -50,10 +54,6 @@ final class DockerImageStore implements EngineImages {
 
   Optional<ImageSupply> supply() {
     return supply;
-  }
-
-  void pulled(String image, boolean isNew) {
-    supply.ifPresent(each -> each.pulled(image, isNew));
   }
 
   private <T> T call(Supplier<T> call) throws IOException {
@@ -125,14 +125,81 @@ final class DockerImageStore implements EngineImages {
         throw new IOException("docker load: " + (error + text).strip());
       }
     }
+    sync();
+  }
+
+  @Override
+  public void sync() throws IOException {
     var info = call(() -> client.infoCmd().exec());
     disks.sync(Fields.text(info.getDockerRootDir()), isContainerdStore(info));
   }
 
+  /// The classic store builds `docker save` from the files that containers see, and checks them.
+  /// The containerd store keeps these files apart from the layers, so a container is compared too.
+  @Override
+  public Optional<String> damage(String name) throws IOException {
+    boolean isContainerd = isContainerdStore();
+    var check = new ImageCheck();
+    try (var response = get("/images/" + name + "/get")) {
+      if (response.getStatusCode() != 200) {
+        var message = EngineHttp.message(response.getBody());
+        if (ImageCheck.isDamage(message)) {
+          return Optional.of(message);
+        }
+        throw new IOException("docker save: " + message);
+      }
+      var damage = check.readArchive(response.getBody());
+      if (damage.isPresent() || !isContainerd) {
+        return damage;
+      }
+    }
+    // It never starts. One name, so that a crash leaves at most one behind.
+    var container = "skep-image-check-" + clusterId;
+    removeContainer(container, true);
+    var create =
+        client
+            .createContainerCmd(name)
+            .withName(container)
+            .withEntrypoint("/none")
+            .withNetworkDisabled(true);
+    var _ = call(create::exec);
+    try (var response = get("/containers/" + container + "/export")) {
+      if (response.getStatusCode() != 200) {
+        throw new IOException("docker export: " + EngineHttp.message(response.getBody()));
+      }
+      return check.readContainer(response.getBody());
+    } finally {
+      removeContainer(container, true);
+    }
+  }
+
+  @Override
+  public void removeStoppedContainers(String imageId) throws IOException {
+    var list =
+        client
+            .listContainersCmd()
+            .withShowAll(true)
+            .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId));
+    for (var container : call(list::exec)) {
+      if (imageId.equals(container.getImageId())) {
+        removeContainer(container.getId(), false);
+      }
+    }
+  }
+
+  /// Leaves one that runs.
+  private void removeContainer(String id, boolean withVolumes) throws IOException {
+    var _ = removed(() -> client.removeContainerCmd(id).withRemoveVolumes(withVolumes).exec());
+  }
+
+  private Response get(String path) throws IOException {
+    return call(
+        () -> http.execute(Request.builder().method(Request.Method.GET).path(path).build()));
+  }
+
   @Override
   public void save(String name, OutputStream to) throws IOException {
-    var request = Request.builder().method(Request.Method.GET).path("/images/" + name + "/get");
-    try (var response = call(() -> http.execute(request.build()))) {
+    try (var response = get("/images/" + name + "/get")) {
       if (response.getStatusCode() != 200) {
         throw new IOException("docker save: " + EngineHttp.message(response.getBody()));
       }
@@ -149,10 +216,15 @@ final class DockerImageStore implements EngineImages {
 
   @Override
   public boolean remove(String name) throws IOException {
+    return removed(() -> client.removeImageCmd(name).exec());
+  }
+
+  /// False if the object is in use.
+  private boolean removed(Runnable removal) throws IOException {
     return call(
         () -> {
           try {
-            client.removeImageCmd(name).exec();
+            removal.run();
             return true;
           } catch (NotFoundException gone) {
             return true;

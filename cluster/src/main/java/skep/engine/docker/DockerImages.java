@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,10 +22,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.engine.Engine.EngineException;
+import skep.engine.EngineImages.ImageSupply;
 import skep.engine.RegistryLimits;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
@@ -39,22 +41,32 @@ import skep.text.ImageName;
 final class DockerImages {
   private final DockerClient client;
   private final Executor threads;
-  private final BiConsumer<String, Boolean> onPulled;
+  private final Supplier<Optional<ImageSupply>> supply;
   private final RegistryLimits limits = new RegistryLimits();
   private final Map<String, DockerPull> pulls = new ConcurrentHashMap<>();
 
   /// Why the last pull of each cached tag failed.
   private final Map<String, String> pullErrors = new ConcurrentHashMap<>();
 
-  /// @param onPulled receives each pulled image, and whether its name is new to the Engine
-  DockerImages(DockerClient client, Executor threads, BiConsumer<String, Boolean> onPulled) {
-    this.onPulled = onPulled;
+  /// Ids of cached images with the name of an official image that Docker Hub does not have. The
+  /// containerd store gives a digest to every image, so there nothing else shows a local build.
+  private final Set<String> builtHere = ConcurrentHashMap.newKeySet();
+
+  DockerImages(DockerClient client, Executor threads, Supplier<Optional<ImageSupply>> supply) {
+    this.supply = supply;
     this.client = client;
     this.threads = threads;
   }
 
   /// See {@link skep.engine.Engine#pull}.
   void pull(ContainerSpec container, Consumer<String> progress) {
+    pullOnce(container, progress);
+    if (supply.get().filter(node -> node.discardIfDamaged(container.image())).isPresent()) {
+      pullOnce(container, progress);
+    }
+  }
+
+  private void pullOnce(ContainerSpec container, Consumer<String> progress) {
     var image = container.image();
     var policy = container.options().get(ContainerOption.PULL_POLICY).text();
     var cached = policy.equals("always") ? Optional.<InspectImageResponse>empty() : inspect(image);
@@ -68,6 +80,10 @@ final class DockerImages {
         await(pulling(container, progress).done());
       } else if (policy.isEmpty() && mayHaveMoved(image, cached.get())) {
         error = refresh(image, pulling(container, progress));
+        if (error.filter(why -> isLocalBuild(image, why)).isPresent()) {
+          builtHere.add(Fields.text(cached.get().getId()));
+          error = Optional.empty();
+        }
       }
     } catch (InterruptedException e) {
       throw interrupted(image);
@@ -103,13 +119,22 @@ final class DockerImages {
 
   /// A name such as `app:1` means an official image of Docker Hub. If the cached image did not come
   /// from there, it was built here, and a pull could only replace it with something unrelated.
-  private static boolean mayHaveMoved(String image, InspectImageResponse cached) {
+  private boolean mayHaveMoved(String image, InspectImageResponse cached) {
     return !image.contains("@")
         && (ImageName.complete(image).contains("/") || !digests(image, cached).isEmpty());
   }
 
+  /// Official images are public, so a denied one does not exist.
+  static boolean isLocalBuild(String image, String pullError) {
+    return !ImageName.complete(image).contains("/") && pullError.contains("pull access denied");
+  }
+
   /// The digests of `cached` in the repository that `image` names.
-  private static List<String> digests(String image, InspectImageResponse cached) {
+  private List<String> digests(String image, InspectImageResponse cached) {
+    if (!ImageName.complete(image).contains("/")
+        && builtHere.contains(Fields.text(cached.getId()))) {
+      return List.of();
+    }
     var prefix = ImageName.complete(image).replaceFirst(":[^:/]*$", "") + "@";
     return Fields.list(cached.getRepoDigests()).stream()
         .map(ImageName::complete)
@@ -182,9 +207,10 @@ final class DockerImages {
     try {
       while (true) {
         try {
-          boolean isNew = inspect(image).isEmpty();
+          var before = inspect(image).map(InspectImageResponse::getId);
+          supply.get().ifPresent(node -> node.pulling(image));
           download(image, auth, pull);
-          onPulled.accept(image, isNew);
+          supply.get().ifPresent(node -> node.pulled(image, before));
           return;
         } catch (RuntimeException error) { // docker-java's exceptions have no other common type
           var typed = DockerErrors.of(client, error);

@@ -14,6 +14,7 @@ import skep.base.Directories;
 import skep.engine.EngineImages;
 import skep.oci.ArchiveWriter;
 import skep.oci.ImageConfig;
+import skep.oci.LayerExchange;
 import skep.text.JsonText;
 import skep.text.Sha256;
 
@@ -93,6 +94,24 @@ final class EmbeddedImages implements EngineImages {
     }
     manifest.get("RepoTags").texts().forEach(tag -> byTag.put(tag, config));
   }
+
+  @Override
+  public void sync() {}
+
+  @Override
+  public synchronized Optional<String> damage(String name) throws IOException {
+    for (var layer : config(name).layers()) {
+      try (var in = Files.newInputStream(file(layer))) {
+        LayerExchange.unpack(in, layer, OutputStream.nullOutputStream());
+      } catch (IOException e) {
+        return Optional.of(String.valueOf(e.getMessage()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public void removeStoppedContainers(String imageId) {}
 
   private ImageConfig config(String name) throws IOException {
     return Optional.ofNullable(byTag.get(name))

@@ -120,15 +120,16 @@ public final class ImageCommands {
       boolean isGzip = (in.read() | (in.read() << 8)) == GZIPInputStream.GZIP_MAGIC;
       in.reset();
       var file = given;
-      if (isGzip || !Files.isRegularFile(given)) {
+      if (isGzip || ZstdLayers.isZstd(in) || !Files.isRegularFile(given)) {
         file = docker.newFile();
-        Files.copy(
-            isGzip ? new GZIPInputStream(in) : in, file, StandardCopyOption.REPLACE_EXISTING);
+        try (var plain = isGzip ? new GZIPInputStream(in) : ZstdLayers.decompressed(in)) {
+          Files.copy(plain, file, StandardCopyOption.REPLACE_EXISTING);
+        }
       }
       return ImagePusher.fromArchive(file, name);
     } catch (IOException e) {
       throw UserError.unreadable(
-          given, e, "--input takes a file of `docker save`, plain or compressed with gzip");
+          given, e, "--input takes a file of `docker save`, plain or compressed with gzip or zstd");
     }
   }
 

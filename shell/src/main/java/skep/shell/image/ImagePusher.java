@@ -66,10 +66,16 @@ final class ImagePusher {
           "docker cannot read %s on this machine: %s".formatted(name, id.output()),
           "build or pull it first");
     }
-    var known = swarm.withConfig(id.output()).filter(found -> !swarm.holders(found).isEmpty());
-    return isWhole && known.isPresent()
-        ? List.of(new LocalVariant(known.get(), Optional.empty()))
-        : fromArchive(docker.save(name), name);
+    var known = isWhole ? known(id.output()) : Optional.<LocalVariant>empty();
+    return known.isPresent() ? List.of(known.get()) : fromArchive(docker.save(name), name);
+  }
+
+  /// The image of the swarm that consists of this config, if a node has it.
+  Optional<LocalVariant> known(String config) {
+    return swarm
+        .withConfig(config)
+        .filter(found -> !swarm.holders(found).isEmpty())
+        .map(found -> new LocalVariant(found, Optional.empty()));
   }
 
   /// Reads the image of an archive; of several, the one with this name.
@@ -133,9 +139,11 @@ final class ImagePusher {
     progressNanos = System.nanoTime();
     var complete = ImageName.complete(name);
     var image = PushedImage.of(complete, variants.stream().map(LocalVariant::variant).toList());
+    var intact = new HolderChecks(context, swarm).intactHolders(image, isBuilt);
     var stored = new ArrayList<ImageVariant>();
     for (var local : variants) {
-      stored.add(delivered(image, local));
+      boolean isHeld = intact.stream().anyMatch(local.variant()::runsOn);
+      stored.add(isHeld ? local.variant().withNodes(List.of()) : delivered(image, local));
     }
     var pushed =
         PushedImage.of(complete, stored).withBuiltTags(isBuilt ? List.of(complete) : List.of());
@@ -150,10 +158,14 @@ final class ImagePusher {
   private ImageVariant delivered(PushedImage image, LocalVariant local) throws IOException {
     var variant = local.variant();
     if (local.content().isEmpty()) {
-      if (swarm.find(image.id()).isPresent()) {
-        return variant.withNodes(List.of());
-      }
-      return delivered(image, fromEngine(image.name(), false).getFirst());
+      var exported =
+          fromEngine(image.name(), false).stream()
+              .filter(each -> each.variant().config().equals(variant.config()))
+              .findFirst();
+      return delivered(
+          image,
+          exported.orElseThrow(
+              () -> new IOException("it has changed on this machine meanwhile; try again")));
     }
     var entrance = context.get("info").at("Swarm.NodeID").text();
     var refusal = "no node of its platform is Ready";
@@ -178,7 +190,9 @@ final class ImagePusher {
     try (var archive = ImageArchive.open(content.archive())) {
       var exchange = new LayerExchange(stream);
       for (var layer : exchange.offer(content.config(), sizes(archive, content.config()))) {
-        exchange.sendLayer(archive.layer(layer), !context.api().isLocal(), this::sent);
+        try (var in = ZstdLayers.decompressed(archive.layer(layer))) {
+          exchange.sendLayer(in, !context.api().isLocal(), this::sent);
+        }
         sentLayers++;
       }
       exchange.awaitLoaded();

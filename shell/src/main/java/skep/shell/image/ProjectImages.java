@@ -1,9 +1,8 @@
 package skep.shell.image;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.function.UnaryOperator;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.StackSpecs;
+import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.image.ImagePusher.LocalVariant;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
@@ -23,32 +23,16 @@ import skep.text.Value;
 /// Builds the images of a Compose project for the nodes' platforms, and pushes them.
 public final class ProjectImages {
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
-  private static final String SERVICE_CONTEXT = "service:";
 
   private final CommandContext context;
-  private final ComposeApp app;
+  private final BuildGraph graph;
   private final boolean isQuiet;
-
-  /// By the image's complete name.
-  private final Map<String, ComposeBuild> builds = new TreeMap<>();
-
-  private Optional<Boolean> hasLoadFlag = Optional.empty();
 
   /// @param isQuiet whether the builder's output is shown only when it fails, even on a terminal
   public ProjectImages(CommandContext context, ComposeApp app, boolean isQuiet) {
     this.context = context;
-    this.app = app;
+    this.graph = BuildGraph.of(app);
     this.isQuiet = isQuiet;
-    for (var build : app.builds().values()) {
-      ImageCommands.requireName(build.image());
-      var other = builds.put(ImageName.complete(build.image()), build);
-      if (other != null && !other.equals(build)) {
-        throw new UserError(
-            Exit.FAILED,
-            "services build the image %s in different ways".formatted(build.image()),
-            "give each its own `image:`; nothing was changed");
-      }
-    }
   }
 
   /// The specs with their images pinned. Nothing is pushed until all builds have succeeded.
@@ -57,12 +41,12 @@ public final class ProjectImages {
   /// @param others pins the images that are not built
   public StackSpecs pinned(StackSpecs specs, boolean isDry, UnaryOperator<StackSpecs> others) {
     var rest = new TreeMap<>(specs.services());
-    rest.values().removeIf(service -> builds.containsKey(imageOf(service)));
+    rest.values().removeIf(service -> graph.builds().containsKey(imageOf(service)));
     var services = new TreeMap<>(specs.services());
     services.putAll(others.apply(specs.withServices(rest)).services());
     if (isDry) {
       describe();
-    } else if (!builds.isEmpty()) {
+    } else if (!graph.builds().isEmpty()) {
       var references = buildAndPush();
       services.replaceAll(
           (_, service) ->
@@ -78,15 +62,17 @@ public final class ProjectImages {
   }
 
   private void describe() {
-    if (builds.isEmpty()) {
+    if (graph.builds().isEmpty()) {
       return;
     }
     var swarm = SwarmImages.read(context);
-    builds.forEach(
-        (name, build) ->
-            context.line(
-                "would build %s for %s, and update its services if it has changed"
-                    .formatted(name, String.join(", ", platforms(build, swarm)))));
+    graph
+        .builds()
+        .forEach(
+            (name, build) ->
+                context.line(
+                    "would build %s for %s, and update its services if it has changed"
+                        .formatted(name, String.join(", ", platforms(build, swarm)))));
   }
 
   private static List<String> platforms(ComposeBuild build, SwarmImages swarm) {
@@ -105,12 +91,30 @@ public final class ProjectImages {
 
   private Map<String, String> buildAndPush() {
     var name = "the images";
-    try (var docker = new DockerCli(context.console())) {
+    try (var docker = new DockerCli(context.console());
+        var names = new LocalNames(docker)) {
       var pusher = new ImagePusher(context, docker);
+      var builder =
+          new ImageBuilder(
+              context, docker, names, graph, context.console().isTerminal() && !isQuiet);
+      var order = graph.byDependsOn();
+      order.forEach(build -> platforms(build, pusher.swarm()));
+      // The classic store holds one platform under a name. This machine's comes last, and stays.
+      var ofNodes =
+          BuildPlatforms.ofNodes(pusher.swarm().usable()).stream()
+              .sorted(Comparator.comparing(names::isOwn))
+              .toList();
       var built = new LinkedHashMap<String, List<LocalVariant>>();
-      for (var build : builds.entrySet()) {
-        name = build.getKey();
-        built.put(name, variants(docker, pusher, build.getValue()));
+      for (var ofNode : ofNodes) {
+        for (var build : order) {
+          name = ImageName.complete(build.image());
+          for (var platform : BuildPlatforms.chosen(List.of(ofNode), build.platforms())) {
+            builder.build(build, platform);
+            built
+                .computeIfAbsent(name, _ -> new ArrayList<>())
+                .add(variant(docker, pusher, name, platform, ofNodes.size() == 1));
+          }
+        }
       }
       var references = new TreeMap<String, String>();
       for (var image : built.entrySet()) {
@@ -123,93 +127,27 @@ public final class ProjectImages {
     }
   }
 
-  /// One build for each platform, since the classic image store holds one under a name.
-  private List<LocalVariant> variants(DockerCli docker, ImagePusher pusher, ComposeBuild build)
+  /// The image that was just built.
+  ///
+  /// @param isLast whether no build for another platform will take its name
+  private LocalVariant variant(
+      DockerCli docker, ImagePusher pusher, String name, String platform, boolean isLast)
       throws IOException {
-    var platforms = platforms(build, pusher.swarm());
-    var variants = new ArrayList<LocalVariant>();
-    for (var platform : platforms) {
-      build(docker, build, platform, List.of());
-      variants.add(
-          pusher.fromEngine(ImageName.complete(build.image()), platforms.size() == 1).stream()
-              .filter(local -> BuildPlatforms.isSame(local.variant().platformName(), platform))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      new IOException(
-                          "docker built it for another platform than %s; check FROM --platform"
-                              .formatted(platform))));
-    }
-    return variants;
-  }
-
-  /// @param waiting the builds that need this one as a context
-  private void build(
-      DockerCli docker, ComposeBuild build, String platform, List<ComposeBuild> waiting)
-      throws IOException {
-    if (waiting.contains(build)) {
-      throw new UserError(
-          Exit.FAILED, "the additional_contexts of %s form a cycle".formatted(build.image()), "");
-    }
-    var chain = new ArrayList<>(waiting);
-    chain.add(build);
-    var contexts = new TreeMap<String, String>();
-    for (var more : build.additionalContexts().entrySet()) {
-      contexts.put(more.getKey(), contextOf(docker, more.getValue(), platform, chain));
-    }
-    var line =
-        BuildLine.of(
-            build, platform, dockerfile(docker, build), contexts, context.console().environment());
-    var arguments = new ArrayList<>(line.arguments());
-    if (hasLoadFlag(docker)) {
-      arguments.add(1, "--load");
-    }
-    context.line("building %s for %s".formatted(build.image(), platform));
-    var result =
-        docker.run(arguments, line.variables(), context.console().isTerminal() && !isQuiet);
-    if (!result.isOk()) {
-      result.output().lines().forEach(context::warn);
-      throw new UserError(
-          Exit.FAILED,
-          "building %s for %s failed".formatted(build.image(), platform),
-          "see the builder's output above; nothing was changed");
-    }
-  }
-
-  /// A builder outside the Engine keeps the result to itself without `--load`; the legacy builder
-  /// refuses the flag.
-  private boolean hasLoadFlag(DockerCli docker) throws IOException {
-    if (hasLoadFlag.isEmpty()) {
-      hasLoadFlag = Optional.of(docker.run("build", "--help").output().contains("--load"));
-    }
-    return hasLoadFlag.get();
-  }
-
-  private String contextOf(
-      DockerCli docker, String given, String platform, List<ComposeBuild> chain)
-      throws IOException {
-    if (!given.startsWith(SERVICE_CONTEXT)) {
-      return given;
-    }
-    var key = given.substring(SERVICE_CONTEXT.length());
-    var base = app.builds().get(StackSpecs.serviceName(app.name(), key));
-    if (base == null) {
-      throw new UserError(
-          Exit.FAILED,
-          "additional_contexts names the service %s, which this run does not build".formatted(key),
-          "it needs `build:`, and its profile must be enabled; nothing was changed");
-    }
-    build(docker, base, platform, chain);
-    return "docker-image://" + base.image();
-  }
-
-  /// Docker looks for `--file` from the current directory, and Compose from the context.
-  private static String dockerfile(DockerCli docker, ComposeBuild build) throws IOException {
-    if (!build.dockerfileInline().isEmpty()) {
-      return Files.writeString(docker.newFile(), build.dockerfileInline()).toString();
-    }
-    return build.dockerfile().isEmpty() || !build.context().startsWith("/")
-        ? build.dockerfile()
-        : Path.of(build.context()).resolve(build.dockerfile()).toString();
+    var configs =
+        new KnownConfigs(docker, UserDirectories.of(context.console().environment()).cache());
+    var fingerprint = isLast ? configs.fingerprint(name) : Optional.<String>empty();
+    var known = fingerprint.flatMap(configs::config).flatMap(pusher::known);
+    var variant =
+        (known.isPresent() ? List.of(known.get()) : pusher.fromEngine(name, isLast))
+            .stream()
+                .filter(local -> BuildPlatforms.isSame(local.variant().platformName(), platform))
+                .findFirst()
+                .orElseThrow(
+                    () ->
+                        new IOException(
+                            "docker built it for another platform than %s; check FROM --platform"
+                                .formatted(platform)));
+    fingerprint.ifPresent(content -> configs.remember(content, variant.variant().config()));
+    return variant;
   }
 }

@@ -190,10 +190,11 @@ public final class UpCommand {
     others.keySet().removeAll(kept.keySet());
     var all =
         new TreeMap<>(
-            StackDeploy.pinned(context, arguments, specs.withServices(others), resolve).services());
+            RegistryImages.pinned(context, arguments, specs.withServices(others), resolve)
+                .services());
     if (!kept.isEmpty()) {
       all.putAll(
-          StackDeploy.pinned(context, arguments, specs.withServices(kept), Resolve.CHANGED)
+          RegistryImages.pinned(context, arguments, specs.withServices(kept), Resolve.CHANGED)
               .services());
     }
     return specs.withServices(all);

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -50,7 +51,7 @@ public final class ImageResolver {
       }
     }
     if (!questions.isEmpty()) {
-      answers(context, new ResolveImages(questions))
+      answers(context, resolvePath(), new ResolveImages(questions))
           .forEach(response -> resolved.put(response.image(), response));
     }
     refuseInvalid();
@@ -61,9 +62,11 @@ public final class ImageResolver {
   /// The spec of a service with the digest of its image.
   public Value pinned(Value spec) {
     var response = resolved.get(spec.at(IMAGE).text());
-    if (response == null || response.digest().isEmpty()) {
-      return spec;
-    }
+    return response == null || response.digest().isEmpty() ? spec : pinnedTo(spec, response);
+  }
+
+  /// @param response has a digest
+  public static Value pinnedTo(Value spec, ResolvedImage response) {
     return spec.with(IMAGE, response.image() + "@" + response.digest())
         .with(
             "TaskTemplate.Placement.Platforms",
@@ -102,9 +105,26 @@ public final class ImageResolver {
     return image.equals(current) && !image.contains("@") ? ServiceSpecEdit.restarted(spec) : spec;
   }
 
-  private static List<ResolvedImage> answers(CommandContext context, ResolveImages questions) {
+  /// What the registry says of a service's image, even if a pushed image has its name. A daemon of
+  /// an earlier version responds with the pushed image.
+  ///
+  /// @param login of `--with-registry-auth`; empty: none
+  public static Optional<ResolvedImage> ofRegistry(
+      CommandContext context, String image, String login) {
+    var question = new TaggedImage(image, login.isEmpty() ? credentials(context, image) : login);
+    return answers(
+            context, resolvePath().with("registry", "1"), new ResolveImages(List.of(question)))
+        .stream()
+        .findFirst();
+  }
+
+  private static ApiPath resolvePath() {
+    return ApiPath.of("skep", "images", "resolve");
+  }
+
+  private static List<ResolvedImage> answers(
+      CommandContext context, ApiPath path, ResolveImages questions) {
     try {
-      var path = ApiPath.of("skep", "images", "resolve");
       return ModelJson.readList(
           ResolvedImage.class, context.api().post(path, ModelJson.write(questions)));
     } catch (ApiException e) {

@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
@@ -19,7 +21,7 @@ import skep.text.JsonText;
 import skep.text.Value;
 
 /// The login for an image's registry, where `docker login` left it: in `~/.docker/config.json`, or
-/// with a credential helper that this file names.
+/// with a credential helper that this file names. A login in `DOCKER_AUTH_CONFIG` comes first.
 public final class RegistryAuth {
   private static final String DOCKER_HUB = "https://index.docker.io/v1/";
 
@@ -32,8 +34,12 @@ public final class RegistryAuth {
   ///
   /// @throws UserError when the file cannot be read or the helper fails
   public static String of(String image, Map<String, String> environment) {
-    var config = config(environment);
     var registry = registry(image);
+    var given = fromVariable(environment, registry);
+    if (given.isTrue()) {
+      return encoded(given, registry);
+    }
+    var config = config(environment);
     var helper =
         config.get("credHelpers").fields().getOrDefault(registry, config.get("credsStore"));
     var login =
@@ -46,7 +52,8 @@ public final class RegistryAuth {
   /// As [#of], but no helper is asked.
   static String inFile(String image, Map<String, String> environment) {
     var registry = registry(image);
-    return encoded(fromFile(config(environment), registry), registry);
+    var given = fromVariable(environment, registry);
+    return encoded(given.isTrue() ? given : fromFile(config(environment), registry), registry);
   }
 
   /// The key of the registry in the file: the first part of the name when it looks like a host.
@@ -54,10 +61,11 @@ public final class RegistryAuth {
     int slash = image.indexOf('/');
     var first = slash < 0 ? "" : image.substring(0, slash);
     boolean isHost = first.contains(".") || first.contains(":") || first.equals("localhost");
-    return isHost && !first.equals("docker.io") ? first : DOCKER_HUB;
+    return isHost && !List.of("docker.io", "index.docker.io").contains(first) ? first : DOCKER_HUB;
   }
 
-  private static Value config(Map<String, String> environment) {
+  /// Docker's `config.json`.
+  public static Value config(Map<String, String> environment) {
     var directory =
         environment.getOrDefault(
             "DOCKER_CONFIG", environment.getOrDefault("HOME", "") + "/.docker");
@@ -69,11 +77,53 @@ public final class RegistryAuth {
     }
   }
 
+  private static Value fromVariable(Map<String, String> environment, String registry) {
+    var text = environment.getOrDefault("DOCKER_AUTH_CONFIG", "");
+    try {
+      return text.isBlank() ? Value.noFields() : fromFile(JsonText.read(text), registry);
+    } catch (IllegalArgumentException _) {
+      // The parser's message may quote a password.
+      throw new UserError(Exit.FAILED, "DOCKER_AUTH_CONFIG is not JSON", "correct or unset it");
+    }
+  }
+
   private static Value fromFile(Value config, String registry) {
-    var auth = config.get("auths").get(registry).get("auth").text();
-    var login = new String(Base64.getDecoder().decode(auth), UTF_8);
-    int colon = login.indexOf(':');
-    return login(login.substring(0, Math.max(0, colon)), login.substring(colon + 1));
+    var entries = config.get("auths").fields();
+    var entry =
+        Optional.ofNullable(entries.get(registry))
+            .or(
+                () ->
+                    entries.keySet().stream()
+                        .filter(key -> host(key).equals(host(registry)))
+                        .findFirst()
+                        .map(entries::get))
+            .orElse(Value.noFields());
+    if (entry.get("identitytoken").isTrue()) {
+      return login("<token>", entry.get("identitytoken").text());
+    }
+    if (entry.get("registrytoken").isTrue()) {
+      return Value.noFields().with("registrytoken", entry.get("registrytoken").text());
+    }
+    if (!entry.get("auth").isTrue()) {
+      return login(entry.get("username").text(), entry.get("password").text());
+    }
+    try {
+      var login = new String(Base64.getDecoder().decode(entry.get("auth").text()), UTF_8);
+      int colon = login.indexOf(':');
+      return login(login.substring(0, Math.max(0, colon)), login.substring(colon + 1));
+    } catch (IllegalArgumentException _) {
+      throw new UserError(
+          Exit.FAILED,
+          "Docker's login for %s is not base64".formatted(registry),
+          "run `docker login` again");
+    }
+  }
+
+  /// Older clients and some tools write a registry's key as a URL.
+  private static String host(String key) {
+    return key.replaceFirst("^https?://", "")
+        .replaceFirst("/.*", "")
+        .replaceFirst("^docker\\.io$", "index.docker.io");
   }
 
   private static Value fromHelper(String helper, String registry, Map<String, String> environment) {

@@ -2,12 +2,16 @@ package skep.shell.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
@@ -18,6 +22,8 @@ import skep.api.CommandHandler;
 import skep.client.ApiClient;
 import skep.model.PushedImage;
 import skep.node.Demo;
+import skep.oci.ArchiveWriter;
+import skep.oci.ImageArchive;
 import skep.shell.Run;
 
 /// Pushed images in the demo's swarm, whose workers have no access to the API. A script stands in
@@ -29,7 +35,9 @@ final class ImageCommandsTest {
       here=${0%/*}
       case "$1 $2" in
         "build --help") ;;
-        build*) echo "$* TOKEN=$TOKEN" >"$here/call"; echo "step 1 says hello"; [ ! -e "$here/broken" ] ;;
+        "version --format") cat "$here/engine" ;;
+        tag*|rmi*|pull*) echo "$*" >>"$here/log" ;;
+        build*) echo "$*" >>"$here/log"; echo "$* TOKEN=$TOKEN" >"$here/call"; echo "step 1 says hello"; [ ! -e "$here/broken" ] ;;
         "image inspect") echo sha256:unknown ;;
         save*) cat "$here/built.tar" ;;
       esac
@@ -164,6 +172,7 @@ final class ImageCommandsTest {
           worker: {image: shop/web}
         """);
     SampleImages.write(directory.resolve("built.tar"), "built");
+    Files.deleteIfExists(directory.resolve("call"));
     var up = "up --no-wait -f DIR/compose.yaml";
     assertThat(skep(up + " --dry-run").exits(0).out()).contains("would build shop/web:latest for");
     assertThat(directory.resolve("call")).doesNotExist();
@@ -181,6 +190,82 @@ final class ImageCommandsTest {
     assertThat(PushedImage.idIn(imageOf("shop_web"))).isPresent();
     assertThat(imageOf("shop_worker")).isEqualTo(imageOf("shop_web"));
     assertThat(skep(up).exits(0).out()).contains("0 of 1 layers new", "shop is up to date");
+  }
+
+  @Test
+  void zstd_layers_and_archives_are_decompressed() throws IOException {
+    var skippable = new byte[] {0x50, 0x2a, 0x4d, 0x18, 1, 0, 0, 0, 7};
+    SampleImages.write(directory.resolve("image.tar"), "squeezed", "after a skippable frame");
+    try (var archive = ImageArchive.open(directory.resolve("image.tar"));
+        var out = new ZstdOutputStream(Files.newOutputStream(directory.resolve("image.tar.zst")))) {
+      var config = archive.images().getFirst().config();
+      var files = new TreeMap<String, Path>();
+      for (var layer : config.layers()) {
+        var file =
+            Files.write(
+                directory.resolve("zstd-" + files.size()),
+                files.isEmpty() ? new byte[0] : skippable);
+        files.put(
+            layer,
+            Files.write(
+                file,
+                Zstd.compress(archive.layer(layer).readAllBytes()),
+                StandardOpenOption.APPEND));
+      }
+      ArchiveWriter.write(out, "zstd:1", config, files, Map.of());
+    }
+
+    assertThat(skep("image push -i DIR/image.tar.zst zstd:1").exits(0).out())
+        .contains("2 of 2 layers new");
+  }
+
+  /// The calls of `docker` during an `up`, without paths and platforms.
+  private static List<String> dockerCalls(String compose) throws IOException {
+    Files.writeString(directory.resolve("log"), "");
+    Files.writeString(directory.resolve("order.yaml"), compose);
+    SampleImages.write(directory.resolve("built.tar"), "ordered");
+    skep("up --no-wait -f DIR/order.yaml").exits(0);
+    return Files.readAllLines(directory.resolve("log")).stream()
+        .map(
+            line ->
+                line.replaceAll(" --(platform|file)=\\S+| -- /.*", "")
+                    .replaceAll("skep.invalid/build:[\\w-]+", "ALIAS"))
+        .toList();
+  }
+
+  @Test
+  void a_base_is_built_first_and_never_pulled() throws IOException {
+    var calls =
+        dockerCalls(
+            """
+        name: order
+        services:
+          a: {build: {dockerfile_inline: "FROM r.test/z\\nCOPY --from=tool:1 / /", pull: true}}
+          b: {build: {dockerfile_inline: FROM ctx, additional_contexts: {ctx: "service:z"}}, depends_on: [c]}
+          c: {build: {dockerfile_inline: FROM alpine, pull: true}}
+          z: {build: {dockerfile_inline: FROM alpine}, image: r.test/z}
+        """);
+
+    assertThat(calls)
+        .containsExactly(
+            "build --tag=r.test/z",
+            "pull -- tool:1",
+            "build --tag=order-a",
+            "build --tag=order-c --pull",
+            "tag r.test/z ALIAS",
+            "build --tag=order-b --build-context=ctx=docker-image://ALIAS",
+            "rmi ALIAS");
+  }
+
+  @Test
+  void an_image_for_another_platform_does_not_keep_the_local_name() throws IOException {
+    Files.writeString(directory.resolve("engine"), "linux/s390x");
+    try {
+      assertThat(dockerCalls("{name: foreign, services: {web: {build: .}}}"))
+          .containsExactly("build --tag=foreign-web", "tag foreign-web ALIAS", "rmi foreign-web");
+    } finally {
+      Files.delete(directory.resolve("engine"));
+    }
   }
 
   @Test
