@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class ClientAddressTest {
-  private static final Duration CONVERGED = Duration.ofSeconds(60);
+  private static final Duration CONVERGED = Duration.ofSeconds(40);
 
   /// Responds with its peer's address on the ports 25 (TCP), 53 (UDP) and 81 (HTTP). It runs on a
   /// host, in a container's network.
@@ -83,7 +83,12 @@ final class ClientAddressTest {
           <<: *any
           deploy: *two
           networks: [back, default]
-          command: [sh, -c, 'echo cached >/tmp/index.html; sleep 10; exec httpd -f -p cache:81 -h /tmp']
+          command:
+            - sh
+            - -c
+            - | # httpd takes only numeric addresses
+              echo cached >/tmp/index.html; sleep 10
+              exec httpd -f -h /tmp -p $$(ping -c 1 cache | head -n 1 | grep -o '10[.][0-9.]*'):81
         front: {<<: *any, deploy: *one}
         worker: {<<: *any, deploy: *one, networks: [back]}
         six:
@@ -113,17 +118,25 @@ final class ClientAddressTest {
     softly.assertThat(up.stderr()).contains("shop_mail sees the real client of 2525/tcp, 5353/udp");
     softly.assertThat(up.stderr()).doesNotContain("shop_each sees");
 
-    checkClients();
-    checkOtherServices();
-    softly.assertThat(skep.run(1, "doctor").stdout()).doesNotContain("gateway", "degraded");
-    checkNames();
-    checkTunnel();
-    checkLabelAndRepair();
-
-    if (!softly.wasSuccess()) {
+    List<Runnable> steps =
+        List.of(
+            this::checkClients,
+            this::checkOtherServices,
+            this::checkNames,
+            this::checkLabelAndRepair,
+            this::checkTunnel,
+            this::checkWithoutDaemon);
+    for (var step : steps) {
+      if (softly.errorsCollected().isEmpty()) {
+        softly.check(step::run);
+      }
+    }
+    if (!softly.errorsCollected().isEmpty()) {
+      softly.fail(
+          "%s", skep.shell(1, "skep stack ps --no-trunc shop; skep service logs shop_cache"));
       for (int host : List.of(1, 2)) {
         var state =
-            "nft list table ip skep_mask; nft list table ip skep_source; ip rule; tail -n 20 /var/log/skep.log";
+            "nft list table ip skep_mask; ip rule; docker ps -a; tail -n 20 /var/log/skep.log";
         softly.fail("h%d:\n%s", host, skep.shell(host, state));
       }
     }
@@ -167,9 +180,14 @@ final class ClientAddressTest {
     sees(3, "udp " + address(1) + " 4354", address(3));
     sees(3, "tcp " + address(1) + " 4526", address(3));
     softly.assertThat(ask(1, "http 127.0.0.1 4080")).isEqualTo("172.17.0.1");
+    softly.assertThat(skep.run(1, "doctor").stdout()).doesNotContain("gateway", "degraded");
   }
 
   private void checkNames() {
+    Await.within(
+        Skep.SOON,
+        "the server has bound its name",
+        () -> inside(2, "shop_cache", "netstat -ltn").contains(":81 "));
     for (var client : List.of("shop_front", "shop_worker")) {
       softly
           .assertThat(inside(1, client, "timeout 3 wget -qO- http://db"))
@@ -201,7 +219,9 @@ final class ClientAddressTest {
     skep.shell(1, "nft delete table ip skep_mask; nft delete table ip skep_source").ok();
     sees(3, request, address(3));
     sees(3, "tcp fd77::1 4525", address(1));
+  }
 
+  private void checkWithoutDaemon() {
     skep.killDaemon(2);
     sees(3, "tcp " + address(2) + " 2525", address(3));
     var own = inside(2, "shop_cache", "ip -4 -o addr");
