@@ -7,6 +7,7 @@ import static skep.model.ClientAddress.KEEP;
 import static skep.model.ClientAddress.NODE;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -106,6 +107,19 @@ class SourceAddressesTest {
     assertThatThrownBy(() -> label(ClientAddress.LABEL, "real"))
         .hasMessageEndingWith(
             "label skep.client-address is 'real': must be one of keep, node, gateway");
+  }
+
+  @Test
+  void the_label_of_a_compose_files_containers_counts_too() {
+    var labels = new TreeMap<>(Map.of(ClientAddress.LABEL, "gateway"));
+    var template = MAIL.taskTemplate();
+    var container = template.containerSpec().withLabels(labels);
+
+    request(
+        new ControlRequest.CreateService(
+            MAIL.withTaskTemplate(template.withContainerSpec(container))));
+
+    assertThat(seen()).containsExactly(GATEWAY);
   }
 
   @Test
