@@ -83,7 +83,7 @@ public record ComposeApp(
     project.rewrite(UpRules::withoutBuilds);
     var files = new UpFiles(project);
     project.rewrite(files::withStorable);
-    FixedAddresses.check(project.tree(), project.faults());
+    FixedAddresses.check(project);
     var mounts = new ComposeMounts(files.uses(), rules.volumesFrom());
     project.rewrite(PlacementRules::complete);
     project.rewrite(new NetworkModeRules(project)::complete);

@@ -111,6 +111,11 @@ public final class ComposeProject {
     return complete;
   }
 
+  /// With the services that this run leaves out.
+  Mapping allServices() {
+    return complete;
+  }
+
   void rewrite(UnaryOperator<Mapping> change) {
     tree = change.apply(tree);
   }

@@ -13,9 +13,11 @@ record FixedAddresses(SortedMap<String, String> owners, ComposeFaults faults) {
   private static final List<String> KEYS =
       List.of("extra_hosts", "environment", "command", "entrypoint", "healthcheck");
 
-  static void check(ComposeNode file, ComposeFaults faults) {
+  static void check(ComposeProject project) {
     var owners = new TreeMap<String, String>();
-    file.fields("services")
+    project
+        .allServices()
+        .fields("services")
         .forEach(
             (name, service) -> {
               for (var use : service.fields("networks").values()) {
@@ -24,8 +26,10 @@ record FixedAddresses(SortedMap<String, String> owners, ComposeFaults faults) {
               }
             });
     owners.remove("");
-    var addresses = new FixedAddresses(owners, faults);
-    file.fields("services")
+    var addresses = new FixedAddresses(owners, project.faults());
+    project
+        .tree()
+        .fields("services")
         .forEach(
             (name, service) -> {
               service.get("dns").ifPresent(_ -> addresses.dns("services." + name, service));

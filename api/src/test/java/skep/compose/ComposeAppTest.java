@@ -439,7 +439,7 @@ class ComposeAppTest {
           b: {image: x, environment: {A: 172.22.1.254}, develop: {watch: []}}
         """;
 
-    assertThatThrownBy(() -> up(project.formatted("172.22.1.25")))
+    assertThatThrownBy(() -> up(project.formatted("172.22.1.25"), "a"))
         .hasMessageContaining("services.a.dns: 172.22.1.25 is the fixed address of unbound");
     assertThat(up(project.formatted("172.22.1.25, 192.0.2.1")).specs().warnings().toString())
         .contains("services.a.dns: 172", "services.a.environment: 172", "b.develop: has no effect")

@@ -37,12 +37,17 @@ final class InheritedVolumes {
   /// @param all a service's items come after those of its sources
   void add(List<VolumesFrom> all) {
     for (var from : all) {
-      var service = services.get(from.service());
-      if (service != null) {
-        new TreeMap<>(mountsOf(from.source()))
-            .forEach((target, mount) -> inherit(service, from, target, mount));
-      }
+      var service = services.computeIfAbsent(from.service(), this::asDeployed);
+      new TreeMap<>(mountsOf(from.source()))
+          .forEach((target, mount) -> inherit(service, from, target, mount));
     }
+  }
+
+  /// Stands in for a service in the middle of a chain that this run leaves out.
+  private ServiceMounts asDeployed(String name) {
+    var service = new ServiceMounts(name, Value.noFields());
+    mountsOf(name).values().forEach(service::put);
+    return service;
   }
 
   private SortedMap<Path, Value> mountsOf(String service) {

@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -216,9 +217,12 @@ public final class ProjectFiles {
 
   /// Leaves the mounts of otherwise unchanged services as an earlier version of skep made them.
   ///
+  /// @param isRecreated whether the tasks of a service are replaced anyway
   /// @param changedBy the services that a deployment of these specs would change
-  public void keepEarlierForms(Function<StackSpecs, Set<String>> changedBy) {
-    earlier.addAll(EarlierForms.unchanged(changedBy, given, services, facts));
+  public void keepEarlierForms(
+      Predicate<String> isRecreated, Function<StackSpecs, Set<String>> changedBy) {
+    var others = services.stream().filter(service -> !isRecreated.test(service.name())).toList();
+    earlier.addAll(EarlierForms.unchanged(changedBy, given, others, facts));
     if (!earlier.isEmpty()) {
       context.warn(
           ("note: owners and modes of files, and inherited volumes, stay as deployed in %s until"

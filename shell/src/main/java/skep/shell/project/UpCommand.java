@@ -116,12 +116,10 @@ public final class UpCommand {
     var specs = UpPlacement.fitted(context, withImages(resolve), deployed);
     var options = new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send"));
     var files = ProjectFiles.plan(context, app, specs, deployed, options);
-    if (!arguments.isOn("--force-recreate")) {
-      files.keepEarlierForms(
-          earlier ->
-              StackDeploy.changedServices(StackDeploy.send(context, earlier, false, true))
-                  .keySet());
-    }
+    files.keepEarlierForms(
+        name -> arguments.isOn("--force-recreate") && isNamed(name),
+        earlier ->
+            StackDeploy.changedServices(StackDeploy.send(context, earlier, false, true)).keySet());
     specs = files.specs();
     var plan = StackDeploy.send(context, specs, prunes, spared, true);
     files.showPlan();

@@ -91,8 +91,11 @@ final class InheritedVolumesTest {
     services.clear();
     own.clear();
 
-    inherit(List.of(deployed), new VolumesFrom("b", "a", false));
+    var facts =
+        new SwarmFacts("p", List.of(), List.of(deployed), List.of(), List.of(), new TreeMap<>());
+    new InheritedVolumes(facts, plan, List.of(service("c")), own)
+        .add(List.of(new VolumesFrom("b", "a", false), new VolumesFrom("c", "b", false)));
 
-    assertThat(data("b")).isEqualTo("a.1");
+    assertThat(data("c")).isEqualTo("a.1");
   }
 }
