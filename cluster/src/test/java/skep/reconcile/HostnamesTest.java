@@ -44,7 +44,9 @@ class HostnamesTest {
 
   /// Lets everything happen, and returns the names of the running containers by slot.
   private Map<String, String> names() {
-    world.run().pass(Duration.ofMinutes(1));
+    for (int round = 0; round < 4; round++) {
+      world.run().pass(Duration.ofMinutes(1));
+    }
     world.run();
     var names = new TreeMap<String, String>();
     for (var task : live()) {
