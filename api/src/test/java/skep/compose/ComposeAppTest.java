@@ -21,6 +21,7 @@ import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
+import skep.model.RolloutLabels;
 import skep.model.Task;
 import skep.template.TaskTemplate;
 import skep.text.Value;
@@ -59,6 +60,28 @@ class ComposeAppTest {
 
   private static Value at(StackSpecs specs, String service, String path) {
     return specs.toValue().get("services").get("myshop_" + service).at(path);
+  }
+
+  @Test
+  void labels_tell_an_open_order_and_the_exposed_ports() throws ComposeException {
+    var specs =
+        up("""
+            services:
+              web:
+                image: nginx
+                expose: [8000, "53/udp", "9000-9010"]
+                deploy: {update_config: {parallelism: 2}, rollback_config: {order: stop-first}}
+            """)
+            .specs();
+    var labels = new TreeMap<String, String>();
+    at(specs, "web", "Labels").fields().forEach((key, value) -> labels.put(key, value.text()));
+
+    assertThat(RolloutLabels.of(labels))
+        .isEqualTo(new RolloutLabels(true, false, List.of("8000/tcp", "53/udp", "9000/tcp"), true));
+    assertThat(RolloutLabels.fault(labels)).isEmpty();
+    for (var key : List.of(RolloutLabels.READY, RolloutLabels.EXPOSE, RolloutLabels.UPDATE_ORDER)) {
+      assertThat(RolloutLabels.fault(Map.of(key, "x"))).get().asString().contains(key);
+    }
   }
 
   @Test

@@ -35,13 +35,17 @@ public final class LostContact implements Reconciler {
   /// Time in which a node that is back has reported the containers that ended meanwhile.
   private static final Duration REPORT_TIME = Duration.ofSeconds(10);
 
-  /// Whether `task` stays on `node`, which is Down. An outdated task does not: it would hold up the
-  /// update, as a task of a global job would hold up the job.
+  /// Whether `task` stays on `node`, which is Down. An outdated task does not: it would hold up an
+  /// update that goes on, as a task of a global job would hold up the job.
   static boolean keeps(ClusterState state, Task task, Node node) {
     var service =
         state
             .service(task.serviceId())
-            .filter(known -> known.hold().isPresent() || !known.isOutdated(task, state::node));
+            .filter(
+                known ->
+                    known.hold().isPresent()
+                        || Slot.isUpdateGivenUp(known)
+                        || !known.isOutdated(task, state::node));
     if (service.isEmpty()
         || (task.state() != TaskState.RUNNING && !StartTimeout.protects(service.get(), task))
         || StatusTexts.hasNodeLeft(node.status().message())) {

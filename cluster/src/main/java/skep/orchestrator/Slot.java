@@ -87,6 +87,19 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
                     || (NodeFitness.isRunning(state, task)
                         && !service.isOutdated(task, state::node)
                         && service.isOutdated(newest, state::node)))
+        .findFirst()
+        .or(() -> endedWithNode(newest).filter(_ -> isUpdateGivenUp(service)));
+  }
+
+  /// An old task that outlasted `newest` until its host went down. Its own report has shut it down.
+  private Optional<Task> endedWithNode(Task newest) {
+    if (newest.desiredState() != TaskState.SHUTDOWN) {
+      return Optional.empty();
+    }
+    return tasks.stream()
+        .filter(task -> task.desiredState() == TaskState.SHUTDOWN)
+        .filter(LostContact::hasEndedWithNode)
+        .filter(task -> task.updatedAt().isAfter(newest.updatedAt()))
         .findFirst();
   }
 

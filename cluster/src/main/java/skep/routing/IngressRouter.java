@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.Backend;
@@ -135,7 +136,7 @@ public final class IngressRouter {
       for (var spec : RouteLabels.read(service.reachedSpec().labels(), shared).routes()) {
         var older = routes.get(spec.match());
         if (older == null || outranks(spec, older.spec())) {
-          routes.put(spec.match(), httpRoute(state, service, spec));
+          routes.put(spec.match(), httpRoute(state, service, spec, shared));
         }
       }
     }
@@ -158,7 +159,8 @@ public final class IngressRouter {
   }
 
   /// A route whose auth server cannot be identified is closed.
-  private static HttpRoute httpRoute(ClusterState state, Service service, RouteSpec asked) {
+  private static HttpRoute httpRoute(
+      ClusterState state, Service service, RouteSpec asked, SortedMap<String, String> shared) {
     var spec = asked;
     var authServices = new ArrayList<AuthService>();
     for (var auth : asked.guards().forwardAuths()) {
@@ -167,22 +169,36 @@ public final class IngressRouter {
         AuthServices.of(state, auth.server())
             .map(
                 server ->
-                    new AuthService(auth.address(), server.id(), backends(state, server, port)))
+                    new AuthService(
+                        auth.address(),
+                        server.id(),
+                        backends(state, server, port, Optional::empty)))
             .ifPresent(authServices::add);
       } catch (IllegalArgumentException e) {
         spec = spec.withClosed(String.valueOf(e.getMessage()));
       }
     }
     var port = PortConfig.of("tcp", spec.targetPort(), 0, "ingress");
-    return new HttpRoute(
-        spec, service.id(), service.name(), backends(state, service, port), authServices);
+    var backends = backends(state, service, port, () -> MovedPorts.ofRoute(service, asked, shared));
+    return new HttpRoute(spec, service.id(), service.name(), backends, authServices);
   }
 
-  private static List<Backend> backends(ClusterState state, Service service, PortConfig port) {
+  /// @param earlier for tasks that lack `port`
+  private static List<Backend> backends(
+      ClusterState state,
+      Service service,
+      PortConfig port,
+      Supplier<Optional<PortConfig>> earlier) {
     return state.tasksOfService(service.id()).values().stream()
         .filter(task -> isServing(state, task))
         .flatMap(
-            task -> backend(state, task, port, SourceAddresses.ofRoute(service, task)).stream())
+            task ->
+                backend(
+                    state,
+                    task,
+                    MovedPorts.of(task, port, earlier),
+                    SourceAddresses.ofRoute(service, task))
+                    .stream())
         .toList();
   }
 
@@ -221,7 +237,11 @@ public final class IngressRouter {
         tasks.stream()
             .flatMap(
                 task ->
-                    backend(state, task, port, SourceAddresses.ofPort(service, task, port))
+                    backend(
+                        state,
+                        task,
+                        MovedPorts.ofPort(service, task, port),
+                        SourceAddresses.ofPort(service, task, port))
                         .stream())
             .toList());
   }

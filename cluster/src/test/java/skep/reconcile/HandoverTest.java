@@ -19,17 +19,24 @@ import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
 import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.PortConfig;
+import skep.model.PortConfig.IngressAddress;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec;
 import skep.model.Task;
+import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
 import skep.model.TaskProbe;
 import skep.model.Volume.Storage;
 import skep.orchestrator.AwaitedPorts;
+import skep.orchestrator.LostContact;
 import skep.orchestrator.UpdateOrder;
+import skep.routing.IngressRouter;
 
 /// How the tasks of a `skep up` service are replaced. Specs are given as JSON with `'` for `"`.
 final class HandoverTest {
@@ -322,6 +329,47 @@ final class HandoverTest {
     world.nodes("n2").availability("n1", Availability.DRAIN);
     finish();
     assertThat(live()).matches("t\\d+ v1 RUNNING");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void after_a_failed_update_a_reboot_brings_the_old_version_back(int replicas) {
+    start(replicas, "", "", PORT);
+    failUpdate();
+    world.nodeState("n1", NodeState.DOWN);
+    finish();
+    assertThat(live()).isEqualTo("t1 v1 RUNNING");
+
+    world.nodeState("n1", NodeState.READY);
+    var ended = TaskStatus.of(world.now(), TaskState.FAILED, "");
+    world.put(LostContact.reported(world.state(), task("t1"), ended).withUpdatedAt(world.now()));
+    finish();
+
+    assertThat(live()).matches("t\\d+ v1 RUNNING");
+  }
+
+  @Test
+  void the_old_task_keeps_its_traffic_when_the_target_ports_change() {
+    var route = ",'Labels':{'skep.route.host':'a.test','skep.route.port':'81'}";
+    start(1, "", "", PORT.replace("'PublishedPort':80", "'PublishedPort':8080") + route);
+    var bound =
+        List.of(
+            PortConfig.of("tcp", 80, 40080, "ingress"), PortConfig.of("tcp", 81, 40081, "ingress"));
+    var ports = new PortStatus(List.of(), Optional.of(new IngressAddress("172.17.0.2", bound)));
+    world.put(task("t1").withStatus(task("t1").status().withPortStatus(Optional.of(ports))));
+
+    var moved = "'EndpointSpec':{'Ports':[{'TargetPort':90,'PublishedPort':8080}]}";
+    world.update("web", _ -> spec("web", 1, "'User':'a'", "", moved + route.replace("81", "91")));
+    world.settle();
+
+    assertThat(IngressRouter.routes(world.state(), "web").getFirst().backends())
+        .singleElement()
+        .asString()
+        .contains("40080");
+    assertThat(IngressRouter.httpRoutes(world.state()).getFirst().backends())
+        .singleElement()
+        .asString()
+        .contains("40081");
   }
 
   private void failUpdate() {

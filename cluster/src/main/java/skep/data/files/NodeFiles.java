@@ -73,8 +73,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("skep-files").factory());
 
   /// Running preparations, by task and step.
-  private final Map<String, CompletableFuture<Optional<String>>> running =
-      new ConcurrentHashMap<>();
+  private final Map<String, Preparation> running = new ConcurrentHashMap<>();
 
   /// @param directory for this node's trees
   /// @param state empty unless this node's manager runs
@@ -197,14 +196,24 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
         running.computeIfAbsent(
             key,
             _ ->
-                CompletableFuture.supplyAsync(
-                    () -> problem(engine.get(), task, isStarting), threads));
-    return work.whenComplete((_, _) -> running.remove(key, work))
+                new Preparation(
+                    CompletableFuture.supplyAsync(
+                        () -> problem(engine.get(), task, isStarting), threads),
+                    System.nanoTime()));
+    return work.result()
+        .whenComplete((_, _) -> running.remove(key, work))
         .copy()
-        .completeOnTimeout(
-            Optional.of("project files are still being written"),
-            PREPARE_SECONDS,
-            TimeUnit.SECONDS);
+        .completeOnTimeout(Optional.of(work.progress()), PREPARE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /// Work for one task that goes on between two calls of {@link #prepare}.
+  private record Preparation(CompletableFuture<Optional<String>> result, long startNanos) {
+    /// Changes twice a minute: the leader fails an update whose obstacle stays the same for one.
+    String progress() {
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) / 30 * 30;
+      return "project files are still being written"
+          + (seconds == 0 ? "" : " after %d s".formatted(seconds));
+    }
   }
 
   private Optional<String> problem(EngineMounts mounts, Task task, boolean isStarting) {
