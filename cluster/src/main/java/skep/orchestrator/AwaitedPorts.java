@@ -28,7 +28,7 @@ public record AwaitedPorts(List<String> ports) {
     ports = List.copyOf(ports);
   }
 
-  /// For a task of `service`, from the probe of its predecessor. The ports of the host's network
+  /// For a task of `service`, from the probe of its predecessor. The ports of a shared network
   /// belong to other programs too, and so tell nothing.
   public static AwaitedPorts of(ClusterState state, Service service, Task task) {
     if (!Handover.appliesTo(service)
@@ -38,6 +38,7 @@ public record AwaitedPorts(List<String> ports) {
     }
     return predecessor(state, service, task)
         .filter(old -> !UpdateOrder.isInHostNetwork(old.spec()))
+        .filter(old -> !UpdateOrder.sharesNetwork(state, service, old))
         .map(old -> after(state, service, old, task))
         .orElse(NONE);
   }

@@ -1,6 +1,7 @@
 package skep.orchestrator;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.data.volumes.UpdateRoom;
 import skep.data.volumes.VolumeFacts;
 import skep.model.PortConfig;
@@ -9,6 +10,7 @@ import skep.model.RouteLabels;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.SharedNetwork;
 import skep.model.Task;
 import skep.model.TaskProbe;
 import skep.model.TaskSpec;
@@ -28,6 +30,9 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
 
   /// The order for replacing `old`, as far as it is known before the new task has a node.
   public static UpdateOrder planned(ClusterState state, Service service, Task old) {
+    if (sharesNetwork(state, service, old)) {
+      return stopFirst("it shares a network namespace with another service");
+    }
     var asked = asked(service);
     if (asked.filter(config -> !config.isStartFirst()).isPresent()) {
       return stopFirst("its file says so");
@@ -107,6 +112,17 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
             _ ->
                 container.options().get("Devices").isPresent()
                     || container.options().get("DeviceRequests").isPresent());
+  }
+
+  /// Two tasks in one namespace would need the same ports. A new owner would get requests before
+  /// the tasks that serve them have joined it.
+  static boolean sharesNetwork(ClusterState state, Service service, Task task) {
+    return Stream.of(service.taskSpec(), task.spec())
+            .anyMatch(spec -> SharedNetwork.owner(spec.containerSpec()).isPresent())
+        || state.services().values().stream()
+            .flatMap(
+                other -> SharedNetwork.owner(other.spec().taskTemplate().containerSpec()).stream())
+            .anyMatch(service.name()::equals);
   }
 
   static boolean isInHostNetwork(TaskSpec spec) {

@@ -76,6 +76,11 @@ final class UpdateProgress {
   /// The end of the message about a slot whose update has failed; empty if it has not.
   private Optional<String> whyFailed(Service service, Slot slot) {
     var failure = failure(inputs.state(), service, slot);
+    if (failure
+        .filter(task -> task.state() == TaskState.COMPLETE && !hasFailed(task))
+        .isPresent()) {
+      return Optional.of(": %s exited with 0 instead of serving".formatted(failure.get().name()));
+    }
     if (failure.isPresent()) {
       return Optional.of(" due to failure or early termination of task " + failure.get().id());
     }

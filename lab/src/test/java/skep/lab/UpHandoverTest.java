@@ -39,6 +39,9 @@ final class UpHandoverTest {
         >/dev/null 2>&1 &
       """;
 
+  private static final String TASKS =
+      "curl -s -H 'Skep-Scope: swarm' --unix-socket /run/skep/skep.sock http://skep/tasks";
+
   private final Skep skep = Skep.onFreshHosts(2);
 
   @Test
@@ -53,16 +56,14 @@ final class UpHandoverTest {
       var slow = "VERSION=2 RUN='sleep 3; exec busybox httpd -f -h /w -p 80' ";
       assertThat(up(slow + "DB=2").ok())
           .contains("start-first: it has a published port", "stop-first: it has a writable volume");
+      up("VERSION=3 PORT=90 RUN='sleep 2; exec busybox httpd -f -h /w -p 90' DB=2").ok();
     } finally {
       skep.shell(1, "sleep 1; touch /tmp/stop").ok();
     }
-    assertThat(skep.shell(1, "sort -u /tmp/seen").ok().lines()).containsExactly("1", "2");
-    assertThat(skep.shell(1, "skep inspect $(skep service ps -q hand_db) | tr -d ' \\n'").ok())
+    assertThat(skep.shell(1, "sort -u /tmp/seen").ok().lines()).containsExactly("1", "2", "3");
+    assertThat(skep.shell(1, TASKS).ok())
         .containsPattern(
             "\"Ports\":\\[\"80/tcp\"],\"MemoryBytes\":[1-9]\\d*,\"AvailableBytes\":[1-9]");
-
-    up("VERSION=3 PORT=90 RUN='exec busybox httpd -f -h /w -p 90'").ok();
-    assertThat(skep.shell(1, "curl -sS " + skep.host(2).address() + ":8080").ok()).isEqualTo("3");
   }
 
   private void badVersionsReplaceNothing() {
@@ -74,7 +75,9 @@ final class UpHandoverTest {
     assertThat(failed.stdout() + failed.stderr()).contains("not listening on 80/tcp", "absent");
 
     assertThat(up("VERSION=bad RUN='exit 3'").exit()).isEqualTo(1);
-    assertThat(up("VERSION=bad RUN='sleep 1; exit 0'").exit()).isEqualTo(1);
+    assertThat(up("VERSION=bad RUN='sleep 1; exit 0'").stdout()).contains("instead of serving");
+    skep.ok(1, "service", "rollback", "hand_web");
+    assertThat(containers()).isEqualTo(before);
     up("").ok();
     assertThat(containers()).isEqualTo(before);
   }

@@ -408,7 +408,10 @@ public final class ControlHandler {
     var changed =
         begun(service, isRollback)
             .withPreviousSpec(
-                service.servingSpec().or(() -> Optional.of(rollbackTarget(service, given))))
+                service
+                    .servingSpec()
+                    .or(() -> UpdatePlan.survivingSpec(draft.state(), service, given))
+                    .or(() -> Optional.of(rollbackTarget(service, given))))
             .withSpec(given)
             .withHold(service.hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);

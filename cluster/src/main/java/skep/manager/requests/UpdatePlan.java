@@ -6,6 +6,7 @@ import skep.client.StackDocument.StackChange;
 import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.UpdateOrder;
@@ -33,6 +34,20 @@ final class UpdatePlan {
   static boolean isUnfinished(ClusterState state, Service service) {
     return service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
         && replaced(state, service).isPresent();
+  }
+
+  /// The previous spec, if a failed update has left its tasks running and `next` is not a return to
+  /// it. A rollback from `next` then leads there, and not to the version that failed.
+  static Optional<ServiceSpec> survivingSpec(
+      ClusterState state, Service service, ServiceSpec next) {
+    return replaced(state, service)
+        .filter(_ -> isUnfinished(state, service))
+        .flatMap(
+            old ->
+                service
+                    .previousSpec()
+                    .filter(spec -> !service.withSpec(spec).isOutdated(old, state::node)))
+        .filter(spec -> !spec.taskTemplate().isEquivalent(next.taskTemplate()));
   }
 
   private static Optional<Task> replaced(ClusterState state, Service service) {

@@ -264,7 +264,10 @@ public final class ConvergenceWait {
               .filter(row -> row.isFailed() && !row.error().isEmpty())
               .findFirst()
               .map(row -> row.name() + " failed: " + row.error().replaceFirst("^task: ", ""));
-      throw new UserError(Exit.FAILED, what + cause.orElse(message), waysOn(health));
+      throw new UserError(
+          Exit.FAILED,
+          what + cause.orElse(message.replaceFirst("^\\w+ paused: ", "")),
+          waysOn(health));
     }
     overdue.check(health);
     return verify(health, isRollback);
