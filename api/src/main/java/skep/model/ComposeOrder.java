@@ -70,6 +70,10 @@ public record ComposeOrder(SortedMap<String, Dependency> dependencies, OrderRole
         || (ComposeLabels.isMarked(spec.labels()) && spec.labels().containsKey(AFTER));
   }
 
+  public static boolean isLabel(String label) {
+    return List.of(AFTER, OPTIONAL, RESTART_WITH, ONE_SHOT).contains(label);
+  }
+
   public boolean isOneShot() {
     return role != OrderRole.SERVICE;
   }

@@ -18,6 +18,7 @@ import skep.client.ExecSpec;
 import skep.client.LogLine;
 import skep.client.TaskTransfers;
 import skep.client.UnreachableException;
+import skep.model.ComposeOrder;
 import skep.model.JobSchedule;
 import skep.model.ModelJson;
 import skep.model.RouteLabels;
@@ -136,6 +137,7 @@ public final class ServiceRun {
     var labels = withoutRoutes(service.get("Labels"));
     labels.remove(STACK);
     labels.keySet().removeIf(JobSchedule::isLabel);
+    labels.keySet().removeIf(ComposeOrder::isLabel);
     var variables = new ArrayList<>(service.at(CONTAINER + ".Env").texts());
     variables.addAll(environment);
     var spec =
