@@ -64,6 +64,16 @@ final class ProjectNodes {
                 .anyMatch(user -> user.use().scope() == Scope.SERVICE && facts.needsHome(user)));
   }
 
+  /// Whether the task runs beside another service of its project, and is meant to.
+  static boolean hasCompany(ClusterState state, Service service, Task task) {
+    var facts = new VolumeFacts(state);
+    return staysTogether(facts, service) && new ProjectNodes(facts, service, task).isWithPeer();
+  }
+
+  private boolean isWithPeer() {
+    return peers.stream().anyMatch(peer -> position(peer).equals(task.nodeId()));
+  }
+
   /// @param suitable not empty, in the order of their ids
   static NodeLoad choose(VolumeFacts facts, Service service, Task task, List<NodeLoad> suitable) {
     return new ProjectNodes(facts, service, task).choose(suitable);

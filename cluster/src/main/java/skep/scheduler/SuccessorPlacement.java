@@ -82,7 +82,8 @@ public final class SuccessorPlacement implements Reconciler {
     return tasks;
   }
 
-  /// A successor that is to start first takes the old task's room only if no other node has any.
+  /// A successor that is to start first takes the old task's room only if no other node has any, or
+  /// if it would have to leave its project.
   private static Optional<Plan> place(Inputs inputs, ClusterState view, Handover handover) {
     var successor = handover.successor();
     var inPlace = ask(inputs, without(view, List.of(handover.old())), successor);
@@ -91,7 +92,8 @@ public final class SuccessorPlacement implements Reconciler {
             .flatMap(plan -> after(view, plan).task(successor.id()))
             .flatMap(new Handover(view, handover.service(), handover.old(), successor)::lackOfRoom)
             .isPresent();
-    return isCrowded ? ask(inputs, view, successor).or(() -> inPlace) : inPlace;
+    boolean mayLeave = !ProjectNodes.hasCompany(view, handover.service(), handover.old());
+    return isCrowded && mayLeave ? ask(inputs, view, successor).or(() -> inPlace) : inPlace;
   }
 
   /// Successors may need each other's room, as when two services swap their host ports. They get it

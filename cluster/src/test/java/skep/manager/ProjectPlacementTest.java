@@ -16,9 +16,11 @@ import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.PortConfig;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.DependencyCondition;
+import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.ResourceLimits;
@@ -169,6 +171,26 @@ class ProjectPlacementTest {
     assertThat(places("a", "b", "db")).isEqualTo("n1 | n2 | n3");
     up(updated(spec("a", 1)), spec("b", 1), spec("db", 1, "data"));
     assertThat(places("a", "b", "db")).isEqualTo("n3 | n2 | n3");
+  }
+
+  @Test
+  void the_only_service_of_a_project_is_updated_on_its_node() {
+    up(spec("a", 1));
+    swarm.ask(
+        new ControlRequest.CreateService(on("n1", World.spec("x", ServiceMode.replicated(2)))));
+    up(updated(spec("a", 1)));
+    assertThat(swarm.places("a")).isEqualTo("n1");
+  }
+
+  @Test
+  void a_service_without_room_for_two_tasks_is_updated_beside_its_project() {
+    var port = PortConfig.of("tcp", 80, 8080, "ingress");
+    var web =
+        reserving(5, spec("web", 1))
+            .withEndpointSpec(new EndpointSpec(EndpointSpec.NONE.mode(), List.of(port)));
+    up(web, spec("db", 1));
+    up(updated(web), spec("db", 1));
+    assertThat(places("web", "db")).isEqualTo("n1 | n1");
   }
 
   @Test

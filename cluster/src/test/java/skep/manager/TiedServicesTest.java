@@ -19,12 +19,15 @@ import org.junit.jupiter.api.Test;
 import skep.data.volumes.TieWarnings;
 import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject;
+import skep.model.ComposeOrder;
 import skep.model.DevicePaths;
 import skep.model.DiscoveryRole;
 import skep.model.Feature;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.PortConfig;
 import skep.model.ServiceSpec;
+import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.SharedNetwork;
 import skep.model.SoftMemoryLimit;
 import skep.model.Task;
@@ -242,6 +245,17 @@ class TiedServicesTest {
     var owner = task("vpn").id();
     up(updated(APP), on("n3", VPN));
     assertThat(task("vpn").id()).isEqualTo(owner);
+    assertJoined();
+  }
+
+  @Test
+  void an_owner_with_a_port_stops_first_because_its_users_cannot_run_in_two_namespaces() {
+    var port = PortConfig.of("tcp", 80, 8080, "ingress");
+    var vpn = VPN.withEndpointSpec(new EndpointSpec(EndpointSpec.NONE.mode(), List.of(port)));
+    var app = labelled(labelled(APP, ComposeOrder.AFTER, "vpn"), ComposeOrder.RESTART_WITH, "vpn");
+    up(app, vpn);
+    assertThat(up(app, updated(vpn))).contains("stop-first: it shares");
+    swarm.run();
     assertJoined();
   }
 

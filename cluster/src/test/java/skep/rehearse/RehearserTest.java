@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import skep.model.BackupResult;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
 import skep.model.CopyLocation;
+import skep.model.DiscoveryRole;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription.Platform;
@@ -24,6 +26,7 @@ import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.DependencyCondition;
+import skep.model.SharedNetwork;
 import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
 import skep.model.StandbyPolicy;
@@ -58,6 +61,28 @@ class RehearserTest {
             quorum     holds: 2 of 3 managers left, 2 needed
             moves      web: 2 tasks to n1, n2
             """);
+  }
+
+  @Test
+  void services_that_need_one_node_move_as_one() {
+    var app = ofProject(spec("app", 1, "'Networks':[{'Target':'none'}]"), DiscoveryRole.OFF);
+    var container =
+        app.taskTemplate()
+            .containerSpec()
+            .withLabels(new TreeMap<>(Map.of(SharedNetwork.LABEL, "web")));
+    runOn("n4", ofProject(spec("proxy", 1, ""), DiscoveryRole.WATCHER));
+    swarm.run(
+        ofProject(spec("api", 2, ""), DiscoveryRole.TARGET),
+        ofProject(spec("web", 1, ""), DiscoveryRole.TARGET),
+        app.withTaskTemplate(app.taskTemplate().withContainerSpec(container)));
+    assertThat(swarm.fails("n4"))
+        .startsWith("ok ")
+        .contains("api: 2 tasks to n1\n", "app: 1 task to n1", "proxy: 1 task to n1");
+  }
+
+  private static ServiceSpec ofProject(ServiceSpec spec, DiscoveryRole role) {
+    return spec.withLabels(
+        new TreeMap<>(Map.of(ComposeLabels.MARK, "true", DiscoveryRole.LABEL, role.wire())));
   }
 
   @Test
