@@ -104,9 +104,9 @@ final class ProjectPlacementTest {
     for (var command :
         List.of(
             "curl -fsm 3 http://%s:8080".formatted(skep.host(1).address()),
-            "skep exec tunnel_vpn wget -qO- -T 3 http://127.0.0.1",
-            "skep exec tunnel_client wget -qO- -T 3 http://vpn",
-            "skep exec tunnel_app wget -qO- -T 3 http://client")) {
+            "skep exec tunnel_vpn timeout 3 wget -qO- http://127.0.0.1",
+            "skep exec tunnel_client timeout 3 wget -qO- http://vpn",
+            "skep exec tunnel_app timeout 3 wget -qO- http://client")) {
       Await.within(LIMIT, command, () -> skep.shell(1, command).stdout().contains("index page"));
     }
   }
