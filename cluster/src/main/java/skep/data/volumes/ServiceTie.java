@@ -14,9 +14,9 @@ import skep.store.ClusterState;
 /// Two services that have to run on one node, as their specs say.
 ///
 /// @param hub owns the network, or watches the containers of its node
-public record ServiceTie(Kind kind, Service hub, Service member) {
+public record ServiceTie(TieKind kind, Service hub, Service member) {
   /// Why the services are tied.
-  public enum Kind {
+  public enum TieKind {
     NETWORK,
     DISCOVERY
   }
@@ -30,7 +30,7 @@ public record ServiceTie(Kind kind, Service hub, Service member) {
       SharedNetwork.owner(service.spec().taskTemplate().containerSpec())
           .map(state.serviceIds()::get)
           .flatMap(state::service)
-          .ifPresent(owner -> ties.add(new ServiceTie(Kind.NETWORK, owner, service)));
+          .ifPresent(owner -> ties.add(new ServiceTie(TieKind.NETWORK, owner, service)));
       var mode = service.spec().mode();
       if (ComposeLabels.isMarked(service.labels())
           && mode.isReplicated()
@@ -42,7 +42,7 @@ public record ServiceTie(Kind kind, Service hub, Service member) {
     for (var watcher : lasting) {
       if (has(watcher, DiscoveryRole.WATCHER)) {
         watched(watcher, lasting)
-            .forEach(other -> ties.add(new ServiceTie(Kind.DISCOVERY, watcher, other)));
+            .forEach(other -> ties.add(new ServiceTie(TieKind.DISCOVERY, watcher, other)));
       }
     }
     return ties;

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.data.volumes.ServiceTie.Kind;
+import skep.data.volumes.ServiceTie.TieKind;
 import skep.devices.DeviceNeeds;
 import skep.model.DiscoveryRole;
 import skep.model.Service;
@@ -86,12 +86,12 @@ public final class TieWarnings {
     unseen.removeAll(seeing);
     boolean isRunning = !seeing.isEmpty() && !nodes(tie.member()).isEmpty();
     boolean isHubAstray =
-        tie.kind() == Kind.NETWORK && !seeing.stream().allMatch(id -> suits(both, id));
+        tie.kind() == TieKind.NETWORK && !seeing.stream().allMatch(id -> suits(both, id));
     if (isRunning ? unseen.isEmpty() : both.isPossible() && !isHubAstray) {
       return Optional.empty();
     }
     var fix = both.isPossible() ? restart(tie, both, seeing) : obstacle(tie, both);
-    if (tie.kind() == Kind.NETWORK) {
+    if (tie.kind() == TieKind.NETWORK) {
       return Optional.of(
           "%s cannot run on the node of %s, whose network it uses: %s"
               .formatted(tie.member().name(), tie.hub().name(), fix));
@@ -136,7 +136,7 @@ public final class TieWarnings {
 
   private String obstacle(ServiceTie tie, TiedGroup group) {
     var optOut =
-        tie.kind() == Kind.DISCOVERY
+        tie.kind() == TieKind.DISCOVERY
             ? "; if %s need not be seen, give it the deploy label %s=off"
                 .formatted(tie.member().name(), DiscoveryRole.LABEL)
             : "";

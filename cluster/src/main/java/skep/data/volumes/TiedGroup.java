@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.data.volumes.ServiceTie.Kind;
+import skep.data.volumes.ServiceTie.TieKind;
 import skep.data.volumes.VolumeGroup.Located;
 import skep.devices.DeviceNeeds;
 import skep.model.ComposeLabels;
@@ -66,7 +66,7 @@ public record TiedGroup(
     for (var tie : ties) {
       var hub = withVolumePeers(facts, tie.hub(), groups);
       var both = hub.plus(withVolumePeers(facts, tie.member(), groups));
-      if (tie.kind() == Kind.NETWORK || both.isPossible()) {
+      if (tie.kind() == TieKind.NETWORK || both.isPossible()) {
         both.hubs.add(tie.hub().id());
         both.members.forEach(member -> groups.put(member.id(), both));
       }
