@@ -41,7 +41,12 @@ final class ProjectPlacementTest {
         proxy:
           image: IMAGE
           stop_grace_period: 1s
-          volumes: ["/var/run/docker.sock:/var/run/docker.sock:ro", "/opt/proxy:/opt/proxy:ro"]
+          volumes:
+            - /var/run/docker.sock:/var/run/docker.sock:ro
+            - /opt/proxy:/opt/proxy:ro
+            # some builds need the hosts' loader
+            - /usr/lib:/lib:ro
+            - /usr/lib64:/lib64:ro
           command:
             - sh
             - -c
