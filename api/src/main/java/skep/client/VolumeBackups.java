@@ -3,6 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import skep.model.Fields;
 import skep.model.VolumeBackup.BackupSource;
@@ -19,6 +20,9 @@ public final class VolumeBackups {
 
   /// The node sends the repository's {@link BackupSnapshot}s as text, oldest first.
   public static final String LIST = "backup.list";
+
+  /// Parameter of {@link #LIST}: the id of a snapshot whose size the node is to find out.
+  public static final String SIZE_OF = "size-of";
 
   /// The client sends a {@link RestoreSpec} as text. The node sends the name of a verified copy as
   /// text.
@@ -98,6 +102,7 @@ public final class VolumeBackups {
   ///
   /// @param swarm id of the swarm that made it
   /// @param isPlanned whether retention applies to it
+  /// @param sizeBytes of its files; absent if restic has not stored it, see {@link #SIZE_OF}
   @Json
   public record BackupSnapshot(
       @Json.Property("ID") String id,
@@ -105,11 +110,28 @@ public final class VolumeBackups {
       @Json.Property("Volumes") List<String> volumes,
       @Json.Property("Dump") boolean isDump,
       @Json.Property("Planned") boolean isPlanned,
-      @Json.Property("Swarm") String swarm) {
+      @Json.Property("Swarm") String swarm,
+      @Json.Property("SizeBytes") Optional<Long> sizeBytes) {
     private static final int SHORT_ID_CHARS = 8;
 
+    @Json.Creator
     public BackupSnapshot {
       volumes = Fields.list(volumes);
+      sizeBytes = Fields.option(sizeBytes);
+    }
+
+    public BackupSnapshot(
+        String id,
+        Instant takenAt,
+        List<String> volumes,
+        boolean isDump,
+        boolean isPlanned,
+        String swarm) {
+      this(id, takenAt, volumes, isDump, isPlanned, swarm, Optional.empty());
+    }
+
+    public BackupSnapshot withSizeBytes(long bytes) {
+      return new BackupSnapshot(id, takenAt, volumes, isDump, isPlanned, swarm, Optional.of(bytes));
     }
 
     public static String shortId(String id) {

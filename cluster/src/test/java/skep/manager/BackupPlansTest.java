@@ -299,4 +299,10 @@ class BackupPlansTest {
 
     assertThat(next("data")).isEqualTo(right);
   }
+
+  @Test
+  void a_volume_name_that_the_engine_would_reject_is_refused() {
+    assertThatThrownBy(() -> swarm.deploy(spec("short", 1, "v")))
+        .hasMessageContaining("invalid volume name \"v\"");
+  }
 }

@@ -212,7 +212,7 @@ class ChangeHistoryTest {
           {"Image":"nginx:1.27","Env":["PW=V","Image=V"],"Command":["V"],"Args":["-pV"],
            "Labels":{"auth":"V","Image":"V"},"Healthcheck":{"Test":["CMD","V"]},
            "PullOptions":{"RegistryAuth":"V"},
-           "Mounts":[{"Type":"volume","Source":"d","Target":"/d",
+           "Mounts":[{"Type":"volume","Source":"data","Target":"/d",
              "VolumeOptions":{"DriverConfig":{"Name":"local","Options":{"o":"V"}}}}]}
           """
               .replace("V\"", value + "\""));

@@ -184,7 +184,7 @@ final class RequestMutator {
   private static String service() {
     return """
     {"Name":"NAME","Labels":{"tier":"front"},"TaskTemplate":{"ContainerSpec":{"Image":"nginx:1",\
-    "Args":["a","b"],"Env":["A=b"],"Mounts":[{"Type":"volume","Source":"v","Target":"/v"}],\
+    "Args":["a","b"],"Env":["A=b"],"Mounts":[{"Type":"volume","Source":"vol","Target":"/v"}],\
     "StopGracePeriod":1000000000,"Healthcheck":{"Test":["NONE"],"Interval":1000000000},\
     "DNSConfig":{"Nameservers":["1.1.1.1"]}},"Resources":{"Limits":{"NanoCPUs":1000000000}},\
     "RestartPolicy":{"Condition":"any","Delay":5000000000,"MaxAttempts":0},\

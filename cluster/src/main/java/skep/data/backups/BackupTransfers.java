@@ -125,8 +125,14 @@ record BackupTransfers(
     }
   }
 
-  void list(RepositoryAccess access, TransferStream stream) throws IOException {
-    stream.writeText(ModelJson.write(restic(access).snapshots()));
+  /// @param sizeOf id of the snapshot that must have a size; empty: none
+  void list(RepositoryAccess access, String sizeOf, TransferStream stream) throws IOException {
+    var restic = restic(access);
+    var all = new ArrayList<BackupSnapshot>();
+    for (var snapshot : restic.snapshots()) {
+      all.add(snapshot.id().equals(sizeOf) ? restic.withSize(snapshot) : snapshot);
+    }
+    stream.writeText(ModelJson.write(List.copyOf(all)));
   }
 
   void restore(RepositoryAccess access, TransferStream stream) throws IOException {

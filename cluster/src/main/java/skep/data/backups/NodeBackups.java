@@ -68,7 +68,10 @@ public final class NodeBackups implements AutoCloseable {
     transfers.accept(VolumeBackups.EXPORT, watched((_, stream) -> served.export(stream)));
     transfers.accept(VolumeBackups.IMPORT, watched((_, stream) -> served.importArchive(stream)));
     transfers.accept(
-        VolumeBackups.LIST, watched((grant, stream) -> served.list(redeem(grant), stream)));
+        VolumeBackups.LIST,
+        watched(
+            (grant, stream) ->
+                served.list(redeem(grant), grant.param(VolumeBackups.SIZE_OF), stream)));
     transfers.accept(
         VolumeBackups.RESTORE, watched((grant, stream) -> served.restore(redeem(grant), stream)));
     transfers.accept(

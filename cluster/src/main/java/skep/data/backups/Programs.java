@@ -48,7 +48,8 @@ final class Programs {
         exit.stderr()
             .lines()
             .takeWhile(line -> !line.startsWith("Is there a repository"))
-            .map(line -> line.strip().replaceFirst("^Fatal: ", ""))
+            .filter(line -> !line.matches(".*(received, cleaning up|context canceled)\\s*"))
+            .map(line -> line.strip().replaceFirst("^(Fatal|.* retrying after \\S+): ", ""))
             .filter(
                 line -> !line.isEmpty() && !line.matches("(github\\.com|main\\.|runtime\\.|/).*"))
             .distinct()

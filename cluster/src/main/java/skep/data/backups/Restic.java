@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import skep.base.Backoff;
 import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
@@ -22,6 +23,7 @@ import skep.client.BackupCalls.RepositoryAccess;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.data.backups.Programs.ProgramSite;
 import skep.data.copier.CopierProgram.ProgramExit;
+import skep.data.copier.CopierProgram.ProgramLimit;
 import skep.data.copier.VolumeCopier;
 import skep.data.copier.VolumeCopier.CopyDirectory;
 import skep.model.Fields;
@@ -41,6 +43,23 @@ final class Restic {
   private static final Duration LOCK_WAIT = Duration.ofMinutes(35);
 
   private static final Duration LOCK_POLL_MAX = Duration.ofSeconds(32);
+
+  /// How the back ends say that there is no repository. An unknown S3 key "does not exist" too.
+  private static final String MISSING = "no such file|(file|bucket|specified key) does not exist";
+
+  /// Since 0.18, restic tries for 15 minutes to open a repository, after nearly any error. Its
+  /// first four attempts take less than 10 s.
+  private static final String FOUR_RETRIES = "(.* retrying after .*\n){4}";
+
+  private static final ProgramLimit OPEN_LIMIT =
+      new ProgramLimit(
+          Duration.ofSeconds(22),
+          "(?m)^%s|retrying after .*(%s).*\n".formatted(FOUR_RETRIES, MISSING));
+
+  /// Over SFTP, restic creates 256 directories one by one.
+  private static final ProgramLimit CREATE_LIMIT =
+      new ProgramLimit(Duration.ofMinutes(5), "(?m)^" + FOUR_RETRIES);
+
   private static final int EXIT_INCOMPLETE = 3;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
@@ -61,9 +80,13 @@ final class Restic {
   private final Consumer<String> steps;
 
   /// An item of `restic snapshots --json`.
+  ///
+  /// @param summary since restic 0.17
   @Json
-  record ResticSnapshot(String id, String time, String hostname, List<String> tags) {
+  record ResticSnapshot(
+      String id, String time, String hostname, List<String> tags, Optional<ResticSummary> summary) {
     ResticSnapshot {
+      summary = Fields.option(summary);
       hostname = Fields.text(hostname);
       tags = Fields.list(tags);
     }
@@ -79,6 +102,10 @@ final class Restic {
     }
   }
 
+  /// The output of `restic stats --json`.
+  @Json
+  record ResticStats(@Json.Property("total_size") long bytes) {}
+
   /// @param steps hears what it is waiting for
   Restic(VolumeCopier copier, RepositoryAccess access, Consumer<String> steps) {
     this.copier = copier;
@@ -89,7 +116,10 @@ final class Restic {
 
   /// Checks that the repository opens, and removes the locks of processes that have died.
   void prepare(boolean mayCreate) throws IOException {
-    var exit = run(copier::run, OutputStream.nullOutputStream(), List.of("unlock"));
+    var exit = contact();
+    if (exit.code() == 0) {
+      exit = run(copier::run, OutputStream.nullOutputStream(), List.of("unlock"));
+    }
     if (exit.code() == 0) {
       return;
     }
@@ -101,14 +131,29 @@ final class Restic {
           "repository %s had backups, but cannot be opened now; is its disk mounted? %s"
               .formatted(location, Programs.reason(exit)));
     }
-    require("create", run(copier::run, OutputStream.nullOutputStream(), List.of("init")));
+    require("create", limited(List.of("init"), CREATE_LIMIT));
+  }
+
+  /// Finds a wrong address or key within seconds. A directory fails at once anyway.
+  private ProgramExit contact() throws IOException {
+    return commands.access().repository().isDirectory()
+        ? new ProgramExit(0, "")
+        : limited(List.of("cat", "config", "--no-lock"), OPEN_LIMIT);
+  }
+
+  private ProgramExit limited(List<String> words, ProgramLimit limit) throws IOException {
+    return copier.run(
+        commands.of(words).withLimit(limit),
+        InputStream.nullInputStream(),
+        OutputStream.nullOutputStream());
   }
 
   /// restic asks its question after any error, also a passing one.
   private static boolean isMissing(ProgramExit exit) {
     var text = exit.stderr();
-    return text.contains("Is there a repository at the following location?")
-        && (text.contains("no such file") || text.contains("does not exist"));
+    return (text.contains("Is there a repository at the following location?")
+            || text.contains("Stat(<config/>)"))
+        && Pattern.compile(MISSING).matcher(text).find();
   }
 
   /// Makes a snapshot of everything in `directory`.
@@ -161,6 +206,7 @@ final class Restic {
   /// The snapshots that skep made, oldest first. Reading takes no lock, so neither a stale one nor
   /// read-only credentials prevent a restore.
   List<BackupSnapshot> snapshots() throws IOException {
+    require("open", contact());
     var output = new Programs.BoundedOutput();
     var words = List.of("snapshots", "--json", "--no-lock", "--tag=" + OWN_TAG);
     require("open", run(copier::run, output, words));
@@ -186,7 +232,26 @@ final class Restic {
             .toList(),
         found.tags().contains(DUMP_TAG),
         found.tags().stream().anyMatch(tag -> tag.startsWith(PLAN_TAG)),
-        found.hostname());
+        found.hostname(),
+        found.summary().map(ResticSummary::bytes));
+  }
+
+  /// The snapshot with its size. For one without a summary, restic reads all its directories.
+  BackupSnapshot withSize(BackupSnapshot snapshot) throws IOException {
+    if (snapshot.sizeBytes().isPresent()) {
+      return snapshot;
+    }
+    var output = new Programs.BoundedOutput();
+    require(
+        "read", run(copier::run, output, List.of("stats", "--json", "--no-lock", snapshot.id())));
+    var json =
+        output
+            .text()
+            .lines()
+            .filter(line -> line.startsWith("{"))
+            .findFirst()
+            .orElseThrow(() -> new IOException("restic did not report the snapshot's size"));
+    return snapshot.withSizeBytes(ModelJson.read(ResticStats.class, json).bytes());
   }
 
   /// Unpacks a snapshot, and compares the files with it.
@@ -196,6 +261,10 @@ final class Restic {
     boolean keepsHoles = help.text().contains("--sparse");
     var words = new ArrayList<>(List.of("restore", snapshot, "--target=.", "--no-lock"));
     words.addAll(keepsHoles ? List.of("--verify", "--sparse") : List.of("--verify"));
+    // Since 0.17, restic removes attributes that a snapshot lacks, and SELinux refuses that.
+    if (help.text().contains("--exclude-xattr")) {
+      words.add("--exclude-xattr=security.selinux");
+    }
     var exit = run(directory::run, OutputStream.nullOutputStream(), words);
     // Early versions exit with 0 after they have skipped a file.
     if (exit.code() != 0 || exit.stderr().contains("ignoring error")) {

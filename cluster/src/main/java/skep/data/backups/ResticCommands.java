@@ -64,7 +64,7 @@ record ResticCommands(RepositoryAccess access) {
         "ssh -F /dev/null -i " + FILES + "key",
         "-oUserKnownHostsFile=" + FILES + "known_hosts",
         "-oGlobalKnownHostsFile=/dev/null -oStrictHostKeyChecking=yes -oUpdateHostKeys=no",
-        "-oIdentitiesOnly=yes -oBatchMode=yes -oConnectTimeout=30 -oServerAliveInterval=20",
+        "-oIdentitiesOnly=yes -oBatchMode=yes -oConnectTimeout=20 -oServerAliveInterval=20",
         "-p " + server.port() + " -l " + server.user(),
         server.host() + " -s sftp");
   }

@@ -14,10 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.base.Subprocess;
 import skep.data.copier.CopierProgram.ProgramExit;
+import skep.data.copier.CopierProgram.ProgramLimit;
+import skep.text.GoDuration;
 
 /// A program that the copier runs. It is ended with its descendants when its guard fails, and when
 /// this is closed.
@@ -146,6 +149,33 @@ final class ChildProcess implements AutoCloseable {
   void abort(IOException cause) {
     failure.updateAndGet(first -> first.or(() -> Optional.of(cause)));
     close();
+  }
+
+  /// Returns when the program has ended, by itself or at the limit.
+  void enforce(ProgramLimit limit) {
+    var pattern = Pattern.compile(limit.stderrPattern());
+    long deadline = System.nanoTime() + limit.timeout().toNanos();
+    try {
+      while (!process.waitFor(GUARD_PERIOD)) {
+        synchronized (stderr) {
+          if (pattern.matcher(stderr).find()) {
+            break;
+          }
+          if (System.nanoTime() - deadline > 0) {
+            stderr
+                .append("\nno response within ")
+                .append(GoDuration.format(limit.timeout()))
+                .append('\n');
+            break;
+          }
+        }
+      }
+      if (process.isAlive()) {
+        close();
+      }
+    } catch (InterruptedException e) {
+      abort(cancelled());
+    }
   }
 
   private void watch(Guard guard) {

@@ -49,6 +49,9 @@ final class ProgramRunner {
       }
       try (var child = new ChildProcess(command, directory, environment, guard)) {
         var _ = ChildProcess.thread(() -> feed(daemon, child));
+        if (program.limit().isPresent()) {
+          var _ = ChildProcess.thread(() -> child.enforce(program.limit().get()));
+        }
         Chunks.send(child.stdout(), daemon, _ -> {});
         exit = child.await();
       }

@@ -10,6 +10,7 @@ import skep.data.volumes.VolumeGroup;
 import skep.data.volumes.VolumeUser;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.ClusterObject;
+import skep.model.ContainerSpec.Mount;
 import skep.model.CopyLocation;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -63,6 +64,16 @@ final class VolumeGuards {
         .mounts()
         .forEach(mount -> checkLabels(DataMounts.spec(mount)));
     spec.taskTemplate().containerSpec().mounts().forEach(BackupRequests::checkLabels);
+    spec.taskTemplate().containerSpec().mounts().forEach(VolumeGuards::checkName);
+  }
+
+  /// The Engine would reject every task. Plugins have their own rules.
+  private static void checkName(Mount mount) {
+    if (DataMounts.isNamedVolume(mount)
+        && !mount.source().contains("{{")
+        && List.of("", "local").contains(mount.volumeOptions().at("DriverConfig.Name").text())) {
+      VolumeRequests.requireName(mount.source());
+    }
   }
 
   static void checkLabels(VolumeSpec spec) {

@@ -244,6 +244,13 @@ class NodeBackupsTest {
     assertThat(snapshots).hasSize(1);
     assertThat(snapshots.getFirst().id()).startsWith(result.snapshot());
     assertThat(snapshots.getFirst().volumes()).isEqualTo(SOURCE.volumes());
+    var ticket = node.backups.ticket(access("hush"));
+    var sized =
+        Map.of(VolumeBackups.TICKET, ticket, VolumeBackups.SIZE_OF, snapshots.getFirst().id());
+    try (var stream = node.open(VolumeBackups.LIST, sized)) {
+      var listed = ModelJson.readList(BackupSnapshot.class, stream.readText()).getFirst();
+      assertThat(listed.sizeBytes().orElseThrow()).isBetween(4L << 20, result.sizeBytes());
+    }
     node.install(restore(snapshots.getFirst()));
 
     assertThat(sh(data, DESCRIBE)).isEqualTo(original);

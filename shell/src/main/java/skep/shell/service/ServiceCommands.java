@@ -61,7 +61,7 @@ public final class ServiceCommands {
             .examples(
                 "skep service create --name web --replicas 3 nginx",
                 "skep service create --secret password --config site nginx",
-                "skep service create --mode global --mount type=volume,src=l,dst=/logs agent")
+                "skep service create --mode global --mount type=volume,src=logs,dst=/logs agent")
             .dryRun()
             .runs(ServiceCommands::runCreate),
         ServiceEdit.command(),

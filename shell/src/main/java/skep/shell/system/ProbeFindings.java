@@ -286,7 +286,9 @@ final class ProbeFindings {
         "programs",
         "%s, which %s of volumes need, is missing on"
             .formatted(name, name.equals("restic") ? "backups" : "moves, copies and backups"),
-        "there: install the package " + name);
+        "there: install the package "
+            + name
+            + (name.equals("restic") ? " (on Rocky and AlmaLinux, epel-release first)" : ""));
   }
 
   private static String allow(String port, String node) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
@@ -98,18 +99,40 @@ record BackupClient(CommandContext context, String volume) {
 
   /// Opens a transfer for which the leader has given the node the repository's credentials.
   TransferStream open(String kind, Node node, SortedMap<String, String> options) {
+    return open(kind, node, options, Map.of());
+  }
+
+  private TransferStream open(
+      String kind, Node node, SortedMap<String, String> options, Map<String, String> params) {
     var owner = options.isEmpty() ? planOwner() : this;
     var request = ModelJson.write(new BackupRequest(options, node.id()));
     var ticket =
         ModelJson.read(RepositoryTicket.class, context.api().post(owner.path("ticket"), request));
-    return context
-        .api()
-        .transfer(new TransferRequest(node.id(), kind, Map.of(VolumeBackups.TICKET, ticket.id())));
+    var all = new TreeMap<>(params);
+    all.put(VolumeBackups.TICKET, ticket.id());
+    return context.api().transfer(new TransferRequest(node.id(), kind, all));
   }
 
   /// All of the repository, oldest first.
   List<BackupSnapshot> snapshots(Node node, SortedMap<String, String> options) {
-    try (var stream = open(VolumeBackups.LIST, node, options)) {
+    return list(node, options, Map.of());
+  }
+
+  /// Empty if the node's version of skep cannot tell.
+  Optional<Long> sizeBytes(BackupSnapshot snapshot, Node node, SortedMap<String, String> options) {
+    return snapshot
+        .sizeBytes()
+        .or(
+            () ->
+                list(node, options, Map.of(VolumeBackups.SIZE_OF, snapshot.id())).stream()
+                    .filter(each -> each.id().equals(snapshot.id()))
+                    .findFirst()
+                    .flatMap(BackupSnapshot::sizeBytes));
+  }
+
+  private List<BackupSnapshot> list(
+      Node node, SortedMap<String, String> options, Map<String, String> params) {
+    try (var stream = open(VolumeBackups.LIST, node, options, params)) {
       return ModelJson.readList(BackupSnapshot.class, stream.readText());
     } catch (IOException e) {
       throw failed("cannot list the snapshots on " + node.name(), e, "");

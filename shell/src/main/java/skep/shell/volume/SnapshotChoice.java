@@ -13,7 +13,7 @@ import skep.shell.kit.UserError;
 /// volumes' names, so "the newest" is a choice only while one swarm has made all of them.
 ///
 /// @param volume its name in the repository
-/// @param describe a snapshot's time and swarm
+/// @param describe a snapshot's time, size and swarm
 record SnapshotChoice(String volume, Console console, Function<BackupSnapshot, String> describe) {
 
   /// @param all the repository's snapshots, oldest first

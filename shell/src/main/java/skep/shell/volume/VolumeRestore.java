@@ -36,6 +36,7 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.Failure;
 import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
+import skep.text.ByteSize;
 import skep.view.BackupText;
 import skep.view.ScheduleText;
 import skep.view.VolumeText;
@@ -166,7 +167,7 @@ final class VolumeRestore {
           "write it to a file or a pipe with --output FILE|-");
     }
     var sources = sources(snapshot.volumes());
-    confirm(node, sources, Optional.of(describe(snapshot)));
+    confirm(node, sources, Optional.of(describe(snapshot, node, options)));
     String copy;
     try (var stream = client.open(VolumeBackups.RESTORE, node, options)) {
       stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources)));
@@ -189,13 +190,14 @@ final class VolumeRestore {
           "restore it into a new volume: skep volume restore --from %s NEW --repo ..."
               .formatted(source()));
     }
+    var origin = describe(snapshot, node, options);
     try (var stream = client.open(VolumeBackups.DUMP, node, options)) {
       stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), new TreeMap<>())));
       download.write(stream::in, false);
     } catch (IOException e) {
       throw BackupClient.failed("cannot read snapshot " + id, e, "");
     }
-    context.warn("wrote the dump of " + describe(snapshot));
+    context.warn("wrote the dump of " + origin);
     return Exit.OK;
   }
 
@@ -206,15 +208,16 @@ final class VolumeRestore {
 
   private BackupSnapshot snapshot(Node node, SortedMap<String, String> options) {
     var wanted = Optional.of(arguments.text("--snapshot")).filter(_ -> arguments.has("--snapshot"));
-    return new SnapshotChoice(source(), context.console(), this::describe)
+    return new SnapshotChoice(source(), context.console(), each -> describe(each, node, options))
         .among(client.snapshots(node, options), wanted);
   }
 
-  private String describe(BackupSnapshot snapshot) {
+  private String describe(BackupSnapshot snapshot, Node node, SortedMap<String, String> options) {
     boolean isOwn = context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm());
-    return "%s, made by %s"
+    return "%s, %s, made by %s"
         .formatted(
             time(snapshot.takenAt()),
+            client.sizeBytes(snapshot, node, options).map(ByteSize::format).orElse("size unknown"),
             isOwn
                 ? "this swarm"
                 : "another swarm (%s)".formatted(BackupSnapshot.shortId(snapshot.swarm())));

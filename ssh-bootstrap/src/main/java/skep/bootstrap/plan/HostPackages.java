@@ -36,14 +36,36 @@ final class HostPackages {
   /// The commands that install the Engine from Docker's repository, on distributions that have
   /// none. Their package `docker` is Podman.
   static Optional<String> repositorySteps(HostFacts.Platform platform) {
-    if (!platform.os().matches("(rhel|rocky|almalinux|centos|ol)\\d*")) {
+    if (!isEnterpriseLinux(platform)) {
       return Optional.empty();
     }
+    // Since release 10, the modules for dockerd's firewall rules are not installed by default.
+    var modules =
+        platform.os().matches("(rhel|rocky|almalinux|centos)[1-9]\\d")
+            ? " kernel-modules-extra-$(uname -r)"
+            : "";
     return Optional.of(
         "sudo dnf -y install dnf-plugins-core && sudo dnf config-manager --add-repo"
             + " https://download.docker.com/linux/"
             + (platform.os().startsWith("centos") ? "centos" : "rhel")
-            + "/docker-ce.repo && sudo dnf -y install docker-ce docker-ce-cli containerd.io");
+            + "/docker-ce.repo && sudo dnf -y install docker-ce docker-ce-cli containerd.io"
+            + modules);
+  }
+
+  private static boolean isEnterpriseLinux(HostFacts.Platform platform) {
+    return platform.os().matches("(rhel|rocky|almalinux|centos|ol)\\d*");
+  }
+
+  /// skep adds no repository to a host by itself.
+  private static String missingText(HostFacts.Platform platform, List<String> programs) {
+    if (!programs.contains("restic") || !isEnterpriseLinux(platform)) {
+      return "$p is still missing";
+    }
+    return "$p is still missing (restic is in EPEL: %s, then sudo dnf install restic)"
+        .formatted(
+            platform.os().matches("(rhel|ol)\\d*")
+                ? "enable that repository"
+                : "sudo dnf install epel-release");
   }
 
   /// The command for people who install the programs themselves.
@@ -64,8 +86,8 @@ final class HostPackages {
               + " --no-install-recommends --no-remove -o DPkg::Lock::Timeout=300";
     }
     var check =
-        "for p in %s; do command -v $p >/dev/null || { echo \"$p is still missing\"; exit 1; }; done"
-            .formatted(String.join(" ", programs));
+        "for p in %s; do command -v $p >/dev/null || { echo \"%s\"; exit 1; }; done"
+            .formatted(String.join(" ", programs), missingText(platform, programs));
     return new Work.Shell(check, action, check, TIMEOUT);
   }
 

@@ -2,6 +2,7 @@ package skep.bootstrap.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ class SoftwareChecksTest {
   @ParameterizedTest
   @CsvSource({
     NO_ENGINE + "os=rocky9 packages=dnf, rhel/docker-ce.repo",
+    NO_ENGINE + "os=almalinux10 packages=dnf, containerd.io kernel-modules-extra-$(uname -r)",
     NO_ENGINE + "docker.unsupported=PODMAN, is Podman",
     NO_ENGINE + "docker.unsupported=SNAP, as a snap",
     NO_ENGINE + "docker.unsupported=ROOTLESS, rootless Docker",
@@ -62,5 +64,19 @@ class SoftwareChecksTest {
     assertThat(SoftwareChecks.problems("h", facts, false))
         .extracting(HostProblem::grade)
         .containsExactly(HostProblem.Grade.NOTE);
+  }
+
+  @Test
+  void a_missing_restic_names_epel_only_where_it_comes_from_there() {
+    var restic = List.of("restic");
+
+    assertThat(
+            HostPackages.attempt(Reports.facts("os=rocky9 packages=dnf").platform(), restic)
+                .verify())
+        .contains("sudo dnf install epel-release");
+    assertThat(
+            HostPackages.attempt(Reports.facts("os=fedora43 packages=dnf").platform(), restic)
+                .verify())
+        .doesNotContain("EPEL");
   }
 }
