@@ -7,14 +7,21 @@ services:
 
   web:
     build: ./web
-    environment:
+    environment: &settings
       DATABASE_URL: postgresql://postgres:${DB_PASSWORD:-example}@db/postgres
       REDIS_URL: redis://cache
     depends_on:
-      db: {condition: service_healthy}
+      migrate: {condition: service_completed_successfully}
       cache: {condition: service_started}
     deploy:
       replicas: 2
+
+  migrate:
+    build: ./web
+    command: python migrate.py
+    environment: *settings
+    depends_on:
+      db: {condition: service_healthy}
 
   db:
     image: postgres:15

@@ -54,9 +54,4 @@ class Guestbook(BaseHTTPRequestHandler):
 
 if __name__ == "__main__":
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-    # The lock keeps two replicas from creating the table at the same time.
-    query(
-        "select pg_advisory_xact_lock(1);"
-        " create table if not exists entries (id serial primary key, text text)"
-    )
     ThreadingHTTPServer(("", 8000), Guestbook).serve_forever()

@@ -14,6 +14,15 @@ record Host(String name, String address) {
   private static final Duration EXEC_LIMIT = Duration.ofSeconds(30);
   private static final Duration POWER_LIMIT = Duration.ofSeconds(90);
 
+  /// Stops all services as a reboot does, without its last step, which the lab's `kill` takes.
+  private static final String SHUT_DOWN =
+      """
+      printf '[Unit]\\nDefaultDependencies=no\\nRequires=shutdown.target\\nAfter=shutdown.target\\n' \
+        >/run/systemd/system/lab-down.target
+      systemctl start lab-down.target
+      sync -f /
+      """;
+
   record Engine(int majorVersion, boolean usesCgroup2WithSystemd, boolean usesContainerdStore) {
     /// As `lab up --new-engine` promises.
     boolean isNew() {
@@ -57,6 +66,12 @@ record Host(String name, String address) {
   /// does not sync an image before its first container, so call {@link #sync} after a mere pull.
   void kill() {
     lab(POWER_LIMIT, "kill").ok();
+  }
+
+  /// An orderly shutdown of a host with systemd.
+  void shutDown() {
+    exec(POWER_LIMIT, "sh", "-ec", SHUT_DOWN).ok();
+    kill();
   }
 
   /// Makes all that has been written so far survive a power cut.

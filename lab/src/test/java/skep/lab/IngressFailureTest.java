@@ -236,8 +236,10 @@ final class IngressFailureTest {
     Load(int host) {
       // Hosts have a /tmp of their own: this build's classes may be out of their sight.
       var classes = "/root/client";
-      var own = "skep/lab/SteadyClient.class";
-      skep().host(1).install(fileOf(SteadyClient.class), classes + "/" + own);
+      for (var type : SteadyClient.class.getNestMembers()) {
+        var file = fileOf(type);
+        skep().host(1).install(file, classes + "/skep/lab/" + file.getFileName());
+      }
       var java = ProcessHandle.current().info().command().orElse("java");
       skep()
           .shell(

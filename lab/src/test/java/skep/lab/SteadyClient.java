@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -35,10 +36,20 @@ final class SteadyClient {
   }
 
   public static void main(String[] args) throws InterruptedException {
-    var client = new SteadyClient(new InetSocketAddress(args[0], Integer.parseInt(args[1])));
-    int asked = client.run(Integer.parseInt(args[2]), Path.of(args[3]));
+    var address = new InetSocketAddress(args[0], Integer.parseInt(args[1]));
+    var report = ask(address, Integer.parseInt(args[2]), Path.of(args[3]));
     System.out.printf(
-        "%d %d %d %s%n",
+        "%d %d %d %s%n", report.asked(), report.failed(), report.slow(), report.firstFailures());
+  }
+
+  record Report(int asked, int failed, int slow, String firstFailures) {}
+
+  /// The same in this JVM.
+  static Report ask(InetSocketAddress address, int perSecond, Path stop)
+      throws InterruptedException {
+    var client = new SteadyClient(address);
+    int asked = client.run(perSecond, stop);
+    return new Report(
         asked, client.failed.get(), client.slow.get(), String.join("; ", client.failures));
   }
 
@@ -82,7 +93,7 @@ final class SteadyClient {
 
   private void fail(String how) {
     if (failed.incrementAndGet() <= 3) {
-      failures.add(how);
+      failures.add(how + " at " + Instant.now());
     }
   }
 }

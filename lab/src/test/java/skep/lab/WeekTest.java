@@ -75,15 +75,6 @@ final class WeekTest {
 
   private static final String ROWS = "skep exec shop_db psql -Atc 'select count(*) from orders'";
 
-  /// Stops all services as a reboot does, without its last step, which the lab's `kill` takes.
-  private static final String SHUT_DOWN =
-      """
-      printf '[Unit]\\nDefaultDependencies=no\\nRequires=shutdown.target\\nAfter=shutdown.target\\n' \
-        >/run/systemd/system/lab-down.target
-      systemctl start lab-down.target
-      sync -f /
-      """;
-
   private static final List<String> NOTICES = new CopyOnWriteArrayList<>();
 
   @TempDir static Path home;
@@ -266,8 +257,7 @@ final class WeekTest {
   void a_reboot_and_a_power_cut_raise_no_false_alarm() {
     NOTICES.clear();
     var host = lab().host(2);
-    host.exec(SOON, "sh", "-ec", SHUT_DOWN).ok();
-    host.kill();
+    host.shutDown();
     try {
       awaitOutput("skep why shop_db", "docker-node02 is down", "shut down");
       assertThat(type("skep why shop_db; skep node ls; skep doctor").stdout())

@@ -1,0 +1,1 @@
+create table migration_runs as select 1 as version;

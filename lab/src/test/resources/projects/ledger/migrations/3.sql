@@ -1,0 +1,2 @@
+insert into migration_runs values (3);
+alter table entries add column author text;
