@@ -40,6 +40,7 @@ public final class ModelJson {
   static final List<Class<? extends Enum<?>>> ENUMS =
       List.of(
           CertificateSource.class,
+          ClientAddress.class,
           DependencyCondition.class,
           HistoryEntry.EntryType.class,
           NodeRole.class,
