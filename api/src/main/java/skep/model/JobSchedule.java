@@ -16,7 +16,8 @@ public record JobSchedule(
   public static final String ZONE_LABEL = "skep.schedule.timezone";
 
   public JobSchedule {
-    cron = Fields.text(cron).strip();
+    // To the managers' parser `sun` is 7, which cannot begin a range. Every version reads 0.
+    cron = Fields.text(cron).strip().replaceAll("(?i)\\bsun-(?!sun|7)", "0-");
     timeZone = Fields.text(timeZone).isBlank() ? "UTC" : timeZone.strip();
   }
 

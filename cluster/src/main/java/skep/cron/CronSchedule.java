@@ -5,21 +5,26 @@ import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import java.time.DateTimeException;
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /// A cron line in a time zone.
 ///
 /// The library sees only local dates and times; daylight saving is handled here, as in Vixie cron.
 /// A line with fixed hours fires once when its time occurs twice, and at the end of the gap when
 /// its time is skipped. A line whose hour field begins with `*` follows the clock, so it also fires
-/// during a repeated hour.
+/// during a repeated hour. A date must match both day fields if one of them begins with `*`, and
+/// else either.
 public final class CronSchedule {
   private static final int LENGTH_MAX = 256;
   private static final int FIELDS = 5;
@@ -31,10 +36,13 @@ public final class CronSchedule {
   private static final LocalDateTime PROBE = LocalDateTime.of(2024, 1, 1, 0, 0);
 
   private final ExecutionTime times;
+  private final Set<DayOfWeek> weekdays;
   private final ZoneId zone;
   private final boolean hasFixedHours;
 
-  private CronSchedule(ExecutionTime times, ZoneId zone, boolean hasFixedHours) {
+  private CronSchedule(
+      ExecutionTime times, Set<DayOfWeek> weekdays, ZoneId zone, boolean hasFixedHours) {
+    this.weekdays = weekdays;
     this.times = times;
     this.zone = zone;
     this.hasFixedHours = hasFixedHours;
@@ -56,10 +64,20 @@ public final class CronSchedule {
     }
     ExecutionTime times;
     boolean fires;
+    var weekdays = EnumSet.allOf(DayOfWeek.class);
     try {
-      var parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
-      times = ExecutionTime.forCron(parser.parse(String.join(" ", fields)).validate());
-      fires = times.nextExecution(PROBE.atZone(ZoneOffset.UTC)).isPresent();
+      var dates = String.join(" ", fields.subList(0, FIELDS - 1));
+      var weekday = fields.getLast();
+      times = times(dates + " " + weekday);
+      if (fields.get(2).startsWith("*") || weekday.startsWith("*")) {
+        var onAnyWeekday = times(dates + " *");
+        // Stored lines such as `0 0 30 2 */2` must stay valid.
+        if (fires(onAnyWeekday)) {
+          times = onAnyWeekday;
+          weekdays = weekdays(weekday);
+        }
+      }
+      fires = fires(times);
     } catch (RuntimeException e) {
       // The library also throws index and null pointer exceptions at malformed fields.
       throw invalid(
@@ -73,7 +91,26 @@ public final class CronSchedule {
     if (!fires) {
       throw invalid(line, "there is no such date");
     }
-    return new CronSchedule(times, zone(timeZone), !fields.get(1).startsWith("*"));
+    return new CronSchedule(times, weekdays, zone(timeZone), !fields.get(1).startsWith("*"));
+  }
+
+  private static ExecutionTime times(String line) {
+    var parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
+    return ExecutionTime.forCron(parser.parse(line).validate());
+  }
+
+  private static boolean fires(ExecutionTime times) {
+    return times.nextExecution(PROBE.atZone(ZoneOffset.UTC)).isPresent();
+  }
+
+  private static EnumSet<DayOfWeek> weekdays(String field) {
+    var midnights = times("0 0 * * " + field);
+    var days = EnumSet.noneOf(DayOfWeek.class);
+    var at = PROBE.atZone(ZoneOffset.UTC);
+    do {
+      at = midnights.nextExecution(at).orElseThrow();
+    } while (days.add(at.getDayOfWeek()));
+    return days;
   }
 
   /// The first time of the schedule that is later than `after`.
@@ -112,6 +149,14 @@ public final class CronSchedule {
   }
 
   private LocalDateTime nextLocal(LocalDateTime after) {
+    var next = nextOnAnyWeekday(after);
+    while (!weekdays.contains(next.getDayOfWeek())) {
+      next = nextOnAnyWeekday(next.with(LocalTime.MAX));
+    }
+    return next;
+  }
+
+  private LocalDateTime nextOnAnyWeekday(LocalDateTime after) {
     return times
         .nextExecution(after.truncatedTo(ChronoUnit.MINUTES).atZone(ZoneOffset.UTC))
         .map(ZonedDateTime::toLocalDateTime)

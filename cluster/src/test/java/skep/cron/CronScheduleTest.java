@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.model.JobSchedule;
 
 class CronScheduleTest {
 
@@ -27,6 +28,13 @@ class CronScheduleTest {
           0 0 * * 5-7      | UTC           | 2026-01-02T00:00 | 2026-01-03T00:00 2026-01-04T00:00 2026-01-09T00:00
           0 9 * * mon-fri  | UTC           | 2026-01-02T00:00 | 2026-01-02T09:00 2026-01-05T09:00
           0 0 13 * 5       | UTC           | 2026-01-08T00:00 | 2026-01-09T00:00 2026-01-13T00:00 2026-01-16T00:00
+          0 3 * * sun-thu  | UTC           | 2026-01-01T04:00 | 2026-01-04T03:00 2026-01-05T03:00
+          0 3 * * SUN-Mon,fri | UTC        | 2026-01-01T04:00 | 2026-01-02T03:00 2026-01-04T03:00 2026-01-05T03:00 2026-01-09T03:00
+          0 3 * * sat-sun  | UTC           | 2026-01-01T04:00 | 2026-01-03T03:00 2026-01-04T03:00 2026-01-10T03:00
+          0 3 */2 * 1-5    | UTC           | 2026-01-01T04:00 | 2026-01-05T03:00 2026-01-07T03:00 2026-01-09T03:00 2026-01-13T03:00
+          0 3 1-31/2 * 1-5 | UTC           | 2026-01-01T04:00 | 2026-01-02T03:00 2026-01-03T03:00 2026-01-05T03:00 2026-01-06T03:00
+          0 3 1-7 * */7    | UTC           | 2026-01-01T04:00 | 2026-01-04T03:00 2026-02-01T03:00 2026-03-01T03:00
+          0 3 * * */2      | UTC           | 2026-01-01T04:00 | 2026-01-03T03:00 2026-01-04T03:00 2026-01-06T03:00
           0 0 31 * *       | UTC           | 2026-01-31T00:00 | 2026-03-31T00:00 2026-05-31T00:00
           0 0 29 FEB *     | UTC           | 2026-01-01T00:00 | 2028-02-29T00:00 2032-02-29T00:00
           5,35 1-5/4 * * * | UTC           | 2026-01-01T01:10 | 2026-01-01T01:35 2026-01-01T05:05
@@ -38,7 +46,7 @@ class CronScheduleTest {
           @hourly          | Europe/Berlin | 2026-03-28T23:30 | 2026-03-29T00:00 2026-03-29T01:00 2026-03-29T02:00
           """)
   void next_times(String line, String zone, String after, String expected) {
-    var cron = CronSchedule.parse(line, zone);
+    var cron = CronSchedule.parse(new JobSchedule(line, zone).cron(), zone);
     var wanted = Stream.of(expected.split(" ")).map(CronScheduleTest::utc).toList();
 
     assertThat(Stream.iterate(cron.next(utc(after)), cron::next).limit(wanted.size()))
