@@ -52,6 +52,8 @@ public final class AcmeWorker implements CertificateWorker {
   /// An order that the log has missed is among the last ones. Each costs a request.
   private static final int RECENT_ORDERS = 20;
 
+  private static final String NO_ACCOUNT = "accountDoesNotExist";
+
   private final NameProbe check;
   private final SecureRandom random;
   private final WebKey keys;
@@ -114,7 +116,7 @@ public final class AcmeWorker implements CertificateWorker {
             advance(orNew(known, CertificateSource.ACME), this::ordered);
         case CertificateStep.Ask(var certificate) -> advance(certificate, this::asked);
         case CertificateStep.Advise(var certificate) -> advance(certificate, this::advised);
-        case CertificateStep.UpdateAccount(var account) -> results.add(updated(account));
+        case CertificateStep.UpdateAccount(var account) -> update(account);
       }
       return List.copyOf(results);
     }
@@ -124,7 +126,10 @@ public final class AcmeWorker implements CertificateWorker {
       try {
         after = progress.of(before);
       } catch (AcmeException refused) {
-        after = refused(before, refused);
+        after =
+            refused.is(NO_ACCOUNT)
+                ? failed(before.withOrder(Optional.empty()), replaceAccount())
+                : refused(before, refused);
       } catch (IOException | CaException e) {
         after = failed(before, reason(e));
       }
@@ -133,13 +138,40 @@ public final class AcmeWorker implements CertificateWorker {
       }
     }
 
-    private AcmeAccount updated(AcmeAccount account) throws InterruptedException {
+    private void update(AcmeAccount account) throws InterruptedException {
       try (var client = client()) {
         client.changeEmail(config.email());
-        return account.withEmail(config.email(), clock.instant());
+        results.add(account.withEmail(config.email(), clock.instant()));
       } catch (IOException | CaException e) {
-        LOG.log(Level.WARNING, () -> "the CA did not accept --acme-email: " + reason(e));
-        return account.withNextTry(clock.instant().plus(ACCOUNT_PAUSE));
+        var why =
+            e instanceof AcmeException refused && refused.is(NO_ACCOUNT)
+                ? replaceAccount()
+                : reason(e);
+        LOG.log(Level.WARNING, () -> "the CA did not accept --acme-email: " + why);
+        if (results.isEmpty()) {
+          results.add(account.withNextTry(clock.instant().plus(ACCOUNT_PAUSE)));
+        }
+      }
+    }
+
+    /// Registers again at a CA that has lost the account, as after a reset. With the same key, so
+    /// that steps for several hosts get one account.
+    ///
+    /// @return what happened, for the operator
+    private String replaceAccount() throws InterruptedException {
+      var lost = "the CA no longer knows the swarm's account";
+      var known = CertificateReconciler.usableAccount(state);
+      if (known.isEmpty()) {
+        return lost;
+      }
+      try {
+        var key = keys.pair(known.get().keyPem());
+        try (var client = new AcmeClient(config.directory(), config.caPem(), key)) {
+          register(client, key);
+        }
+        return lost + "; a new one was registered";
+      } catch (IOException | CaException e) {
+        return lost + ", and registers no new one: " + reason(e);
       }
     }
 

@@ -43,6 +43,7 @@ import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ClusterSpec.ExternalAccount;
 import skep.model.ModelJson;
+import skep.pem.Pem;
 import skep.reconcile.World;
 import skep.text.Value;
 
@@ -376,5 +377,30 @@ class AcmeWorkerTest {
   private void bind(Pebble ca, String keyId, String hmacKey) {
     configure(ca.config().withExternalAccount(Optional.of(new ExternalAccount(keyId, ""))));
     world.put(new AcmeBinding(AcmeBinding.ID, Version.NONE, world.now(), hmacKey));
+  }
+
+  private void loseAccount() {
+    var key = Pem.write(new WebKey(new SecureRandom()).generate().getPrivate());
+    var lost = account().url().replaceFirst("[^/]+$", "fffffff");
+    world.put(
+        AcmeAccount.of(account().id(), world.now(), lost, key).withVersion(account().version()));
+  }
+
+  @Test
+  void an_account_that_the_ca_has_lost_is_registered_again() throws Exception {
+    var host = "reset.example.com";
+    var begun = step(new CertificateStep.PlaceOrder(host, Optional.empty()));
+    loseAccount();
+
+    var failed = step(new CertificateStep.Ask(begun));
+    assertThat(failed.problem()).endsWith("a new one was registered");
+    assertThat(failed.order()).isEmpty();
+    var ordered = step(new CertificateStep.PlaceOrder(host, Optional.of(failed)));
+    assertThat(step(new CertificateStep.Ask(ordered)).covers(host, Instant.now())).isTrue();
+
+    loseAccount();
+    store(carryOut(new CertificateStep.UpdateAccount(account())));
+    assertThat(account().url()).doesNotEndWith("fffffff");
+    assertThat(account().email()).contains("admin@example.com");
   }
 }
