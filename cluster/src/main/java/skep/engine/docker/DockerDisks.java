@@ -110,19 +110,46 @@ final class DockerDisks implements EngineDisks {
   private EngineUsage usage() {
     long start = System.nanoTime();
     var df = http.get("/system/df", SystemDf.class);
+    var logs = root.flatMap(DockerDisks::logBytes);
+    if (df.layers().isEmpty() && df.imageUsage().isEmpty()) {
+      throw new IllegalStateException("the response has an unknown form; upgrade skep");
+    }
     var usage =
-        new EngineUsage(
-            df.layers(),
-            sum(
-                df.volumes().stream()
-                    .flatMap(volume -> volume.usage().stream())
-                    .map(DockerVolume.DiskUsage::size)),
-            sum(df.containers().stream().map(DfContainer::size)),
-            sum(df.buildCache().stream().filter(cache -> !cache.isShared()).map(DfCache::size)),
-            root.flatMap(DockerDisks::logBytes));
+        df.layers().isPresent()
+            ? new EngineUsage(
+                df.layers().get(),
+                sum(
+                    df.volumes().stream()
+                        .flatMap(volume -> volume.usage().stream())
+                        .map(DockerVolume.DiskUsage::size)),
+                sum(df.containers().stream().map(DfContainer::size)),
+                sum(df.buildCache().stream().filter(cache -> !cache.isShared()).map(DfCache::size)),
+                logs)
+            : new EngineUsage(
+                total(df.imageUsage()),
+                total(df.volumeUsage()),
+                total(df.containerUsage()),
+                total(df.buildCacheUsage()),
+                logs);
     long end = System.nanoTime();
     expiresNanos = end + (end - start) * REUSE_FACTOR;
     return usage;
+  }
+
+  /// The volumes with their sizes. From API 1.53 on, they are listed only on request.
+  static List<DockerVolume> volumes(EngineHttp http) {
+    var df = http.get("/system/df?type=volume", SystemDf.class);
+    if (!df.volumes().isEmpty() || df.volumeUsage().isEmpty()) {
+      return df.volumes();
+    }
+    return http.get("/system/df?type=volume&verbose=1", VerboseDf.class)
+        .volumeUsage()
+        .map(DfVolumes::items)
+        .orElse(List.of());
+  }
+
+  private static long total(Optional<DfTotal> usage) {
+    return sum(usage.stream().map(DfTotal::size));
   }
 
   /// Docker gives -1 for a size that it does not know.
@@ -147,16 +174,43 @@ final class DockerDisks implements EngineDisks {
                         .map(File::length)));
   }
 
+  /// API 1.52 adds the totals, and 1.53 drops the first four fields.
   @Json
   record SystemDf(
-      @Json.Property("LayersSize") long layers,
+      @Json.Property("LayersSize") Optional<Long> layers,
       @Json.Property("Volumes") List<DockerVolume> volumes,
       @Json.Property("Containers") List<DfContainer> containers,
-      @Json.Property("BuildCache") List<DfCache> buildCache) {
+      @Json.Property("BuildCache") List<DfCache> buildCache,
+      @Json.Property("ImageUsage") Optional<DfTotal> imageUsage,
+      @Json.Property("VolumeUsage") Optional<DfTotal> volumeUsage,
+      @Json.Property("ContainerUsage") Optional<DfTotal> containerUsage,
+      @Json.Property("BuildCacheUsage") Optional<DfTotal> buildCacheUsage) {
     SystemDf {
+      layers = Fields.option(layers);
+      imageUsage = Fields.option(imageUsage);
+      volumeUsage = Fields.option(volumeUsage);
+      containerUsage = Fields.option(containerUsage);
+      buildCacheUsage = Fields.option(buildCacheUsage);
       volumes = Fields.list(volumes);
       containers = Fields.list(containers);
       buildCache = Fields.list(buildCache);
+    }
+  }
+
+  @Json
+  record DfTotal(@Json.Property("TotalSize") long size) {}
+
+  @Json
+  record VerboseDf(@Json.Property("VolumeUsage") Optional<DfVolumes> volumeUsage) {
+    VerboseDf {
+      volumeUsage = Fields.option(volumeUsage);
+    }
+  }
+
+  @Json
+  record DfVolumes(@Json.Property("Items") List<DockerVolume> items) {
+    DfVolumes {
+      items = Fields.list(items);
     }
   }
 

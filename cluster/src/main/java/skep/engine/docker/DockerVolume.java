@@ -59,7 +59,7 @@ record DockerVolume(
   @Json
   record DiskUsage(@Json.Property("Size") long size) {}
 
-  /// The response of `/volumes` or `/system/df`.
+  /// The response of `/volumes`.
   @Json
   record Listing(@Json.Property("Volumes") List<DockerVolume> volumes) {
     Listing {

@@ -65,9 +65,7 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
     this.files = new MarkerFiles(root);
     this.companions = new MarkerVolumes(client);
     var slow = new EngineHttp(config, Optional.of(FILES_TIMEOUT));
-    this.sizes =
-        new VolumeSizes(
-            root, () -> slow.get("/system/df?type=volume", DockerVolume.Listing.class).volumes());
+    this.sizes = new VolumeSizes(root, () -> DockerDisks.volumes(slow));
   }
 
   private <T> CompletableFuture<T> async(Supplier<T> call) {
