@@ -107,7 +107,11 @@ public final class NodeApi {
     }
     return switch (segments.getFirst()) {
       case "_ping" -> ping(request);
-      case "version" -> both(request, NodeApi::version);
+      // Without the client's version, which the engine may refuse instead of naming its oldest.
+      case "version" ->
+          both(
+              request.with(request.method(), ApiVersion.stripped(request.path()), request.body()),
+              NodeApi::version);
       case "info" -> both(request, NodeApi::info);
       case DISTRIBUTION -> images.distribution(request, segments);
       case "services" -> images.withDigest(request, segments, swarm::handle);

@@ -174,6 +174,15 @@ class NodeApiTest {
   }
 
   @Test
+  void a_client_that_is_too_old_for_the_engine_learns_the_engines_minimum() throws IOException {
+    engine
+        .on("GET /v1.24/version", 400, "{\"message\":\"client version 1.24 is too old\"}")
+        .on("GET /version", 200, "{\"ApiVersion\":\"1.52\",\"MinAPIVersion\":\"1.44\"}");
+
+    assertThat(ask("GET /v1.24/version")).contains("200 OK", "\"MinAPIVersion\":\"1.44\"");
+  }
+
+  @Test
   void the_bridges_of_the_swarms_networks_are_not_shown_and_not_pruned() throws IOException {
     api.manager.write(d -> d.put(SampleSwarm.network("net1", "app")));
     engine
