@@ -1,6 +1,9 @@
 package skep.node.agent;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.server.SwarmApi;
@@ -10,6 +13,7 @@ import skep.client.PushedImages.ImageSources;
 import skep.client.TransferGrant;
 import skep.client.TransferRequest;
 import skep.delivery.NodeImages.ImageLeader;
+import skep.manager.requests.ControlException.Kind;
 import skep.model.ImageSync.ImageOrders;
 import skep.model.ImageSync.ImageReport;
 import skep.model.ModelJson;
@@ -17,10 +21,33 @@ import skep.transfer.Transfers;
 
 /// This node's own requests to the leader. They block, and throw {@link ApiException}.
 record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {
+  private static final int GRANT_TRIES = 5;
+  private static final Duration GRANT_PAUSE = Duration.ofMillis(200);
 
   @Override
   public TransferGrant ask(TransferRequest request) {
-    return call("POST", TransferGrant.PATH, ModelJson.write(request), TransferGrant.class);
+    return retried(
+        () -> call("POST", TransferGrant.PATH, ModelJson.write(request), TransferGrant.class));
+  }
+
+  /// A worker gives up on managers that take 700 ms to report, as busy ones may. The request was
+  /// not sent then, so it can be repeated.
+  static <T> T retried(Supplier<T> call) {
+    for (int tries = 1; ; tries++) {
+      try {
+        return call.get();
+      } catch (ApiException e) {
+        if (tries == GRANT_TRIES || !e.kind().equals(Optional.of(Kind.NO_MANAGER.name()))) {
+          throw e;
+        }
+        try {
+          Thread.sleep(GRANT_PAUSE.multipliedBy(tries));
+        } catch (InterruptedException _) {
+          Thread.currentThread().interrupt();
+          throw e;
+        }
+      }
+    }
   }
 
   @Override
