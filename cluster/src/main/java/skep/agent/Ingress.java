@@ -1,5 +1,6 @@
 package skep.agent;
 
+import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -18,7 +19,7 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
 import skep.model.Certificate;
-import skep.seal.SealKey;
+import skep.seal.DataKeys;
 
 /// The agent's port to the node's ingress.
 public interface Ingress {
@@ -53,7 +54,10 @@ public interface Ingress {
   }
 
   /// Gives the key that seals secrets on this node's disk, before anything else.
-  default void sealWith(SealKey key) {}
+  default void sealWith(DataKeys keys) {}
+
+  /// Seals the kept certificates with the current key. Blocks; any thread may call it.
+  default void reseal() throws IOException {}
 
   /// @param owner called when a bug has ended the ingress: close it and create another
   default void onFailure(Consumer<Throwable> owner) {}

@@ -20,6 +20,7 @@ import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
 import skep.pem.CaException;
 import skep.pem.Pem;
+import skep.seal.DataKeys;
 import skep.seal.SealKey;
 import skep.seal.SealKey.SealException;
 
@@ -77,12 +78,12 @@ public final class NodeIdentity {
   /// Reads what {@link #save} wrote, even if the save was interrupted.
   ///
   /// @throws CaException naming the missing, unreadable or damaged file, and what to do
-  public static NodeIdentity load(Path dir, SealKey dataKey) throws CaException {
+  public static NodeIdentity load(Path dir, DataKeys dataKeys) throws CaException {
     var rootsFile = dir.resolve(ROOTS_FILE);
     var chainFile = dir.resolve(CHAIN_FILE);
     var roots = certificates(rootsFile);
     var certificate = new NodeCertificate(certificates(chainFile), roots);
-    var key = keyOf(certificate.leaf(), dir, dataKey);
+    var key = keyOf(certificate.leaf(), dir, dataKeys);
     try {
       return of(key, certificate);
     } catch (CaException e) {
@@ -95,14 +96,40 @@ public final class NodeIdentity {
   /// writer at a time.
   ///
   /// @throws IOException naming the directory or file that cannot be written
-  public void save(Path dir, SealKey dataKey) throws IOException {
+  public void save(Path dir, DataKeys dataKeys) throws IOException {
     Directories.createPrivate(dir);
     AtomicFile.at(dir.resolve(ROOTS_FILE)).write(certificate.rootsPem());
     // Two renames are not atomic together. The key is first written under another name, so either
     // certificate finds its key after a crash.
-    AtomicFile.at(dir.resolve(NEXT_KEY_FILE)).write(sealed(key, dataKey));
-    AtomicFile.at(dir.resolve(CHAIN_FILE)).write(certificate.chainPem());
-    AtomicFile.rename(dir.resolve(NEXT_KEY_FILE), dir.resolve(KEY_FILE));
+    dataKeys.write(
+        current -> {
+          AtomicFile.at(dir.resolve(NEXT_KEY_FILE)).write(sealed(key, current));
+          AtomicFile.at(dir.resolve(CHAIN_FILE)).write(certificate.chainPem());
+          AtomicFile.rename(dir.resolve(NEXT_KEY_FILE), dir.resolve(KEY_FILE));
+        });
+  }
+
+  /// Seals the saved key with the current data key, also that of an interrupted save.
+  public static void reseal(Path dir, DataKeys dataKeys) throws IOException {
+    dataKeys.write(
+        _ -> {
+          for (var file : List.of(dir.resolve(KEY_FILE), dir.resolve(NEXT_KEY_FILE))) {
+            if (Files.exists(file)) {
+              resealKey(file, dataKeys);
+            }
+          }
+        });
+  }
+
+  private static void resealKey(Path file, DataKeys dataKeys) throws IOException {
+    try {
+      var sealed = dataKeys.resealed(Pem.single(SEALED_KEY, read(file)), KEY_CONTEXT);
+      if (sealed.isPresent()) {
+        AtomicFile.at(file).write(Pem.block(SEALED_KEY, sealed.get()));
+      }
+    } catch (CaException e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
+    }
   }
 
   /// This node's identity as its peers see it.
@@ -205,11 +232,12 @@ public final class NodeIdentity {
     return Pem.block(SEALED_KEY, dataKey.seal(key.toPem().getBytes(US_ASCII), KEY_CONTEXT));
   }
 
-  private static NodeKey keyOf(X509Certificate leaf, Path dir, SealKey dataKey) throws CaException {
+  private static NodeKey keyOf(X509Certificate leaf, Path dir, DataKeys dataKeys)
+      throws CaException {
     var next = dir.resolve(NEXT_KEY_FILE);
     if (Files.exists(next)) {
       try {
-        return opened(read(next), leaf, dataKey);
+        return opened(read(next), leaf, dataKeys);
       } catch (CaException _) {
         // The save was interrupted before it replaced the certificate, so the old key is valid.
       }
@@ -217,16 +245,16 @@ public final class NodeIdentity {
     var file = dir.resolve(KEY_FILE);
     var pem = read(file);
     try {
-      return opened(pem, leaf, dataKey);
+      return opened(pem, leaf, dataKeys);
     } catch (CaException e) {
       throw damaged(file, e);
     }
   }
 
-  private static NodeKey opened(String pem, X509Certificate leaf, SealKey dataKey)
+  private static NodeKey opened(String pem, X509Certificate leaf, DataKeys dataKeys)
       throws CaException {
     try {
-      var opened = dataKey.open(Pem.single(SEALED_KEY, pem), KEY_CONTEXT);
+      var opened = dataKeys.openWithAny(Pem.single(SEALED_KEY, pem), KEY_CONTEXT);
       return NodeKey.fromPem(new String(opened, US_ASCII), leaf);
     } catch (SealException e) {
       throw new CaException(String.valueOf(e.getMessage()), e);

@@ -245,7 +245,7 @@ final class Membership {
   void startUnlocked() throws IOException {
     NodeIdentity identity;
     try {
-      identity = NodeIdentity.load(directory.certificates(), keys().dataKey());
+      identity = NodeIdentity.load(directory.certificates(), keys());
     } catch (CaException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -272,7 +272,7 @@ final class Membership {
       epochs = EpochFile.open(directory.path());
       epochs().saw(epoch);
       keys = directory.newKeys();
-      identity.save(directory.certificates(), keys().dataKey());
+      identity.save(directory.certificates(), keys());
       saved.save(directory.path());
       preparation.run();
       start(identity, saved);
@@ -335,7 +335,10 @@ final class Membership {
     var trust =
         new TrustKeeper(
             removedNodes,
+            directory,
             keys(),
+            () ->
+                parts.orElseThrow(() -> new IOException("this node is starting")).agent().reseal(),
             () -> tls.identity().role(),
             _ -> onUnstoppable.accept("the keeper of this node's trust has failed"));
     var use = directory.isUnfinished() ? LogUse.BEGIN : LogUse.RESUME;
@@ -351,6 +354,7 @@ final class Membership {
       run(withAgent(tls, means, saved, manager, trust));
     } catch (IOException | RuntimeException e) {
       manager.ifPresent(ManagerRuntime::close);
+      trust.close();
       means.close();
       throw e;
     }
@@ -374,7 +378,7 @@ final class Membership {
         new Renewal(
             tls,
             directory.certificates(),
-            keys().dataKey(),
+            keys(),
             Renewal.managers(tls, () -> parts.map(Parts::saved).orElse(saved), () -> lostRaftId),
             messages,
             cause -> failed(agentPause, cause));
@@ -386,7 +390,7 @@ final class Membership {
             means,
             new NodeFiles.Settings(
                 directory.path().resolve("files"),
-                keys().dataKey(),
+                keys(),
                 tls.identity().nodeId(),
                 () -> tls.identity().role() == NodeRole.MANAGER,
                 () -> manager().map(ManagerRuntime::state)),
@@ -839,7 +843,7 @@ final class Membership {
 
   private AgentRuntime.Means means(NodeIdentity identity) {
     var ingress = settings.ingress().apply(identity.nodeId());
-    ingress.sealWith(keys().dataKey());
+    ingress.sealWith(keys());
     var engine = settings.engine().apply(identity.clusterId());
     return new AgentRuntime.Means(
         engine, ingress, settings.overlay().apply(engine, identity.nodeId()), settings.copier());

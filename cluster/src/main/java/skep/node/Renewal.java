@@ -26,7 +26,7 @@ import skep.model.Node.NodeRole;
 import skep.node.state.SavedNode;
 import skep.pem.CaException;
 import skep.pem.Pem;
-import skep.seal.SealKey;
+import skep.seal.DataKeys;
 
 /// Gets the node its next certificate before the one it has expires. When no manager gives one it
 /// asks again, more often as the end comes near.
@@ -53,7 +53,7 @@ final class Renewal implements AutoCloseable {
 
   private final SwarmTls tls;
   private final Path directory;
-  private final SealKey dataKey;
+  private final DataKeys dataKeys;
   private final Signer signer;
   private final Listener listener;
   private EventLoop.Timer timer = () -> {};
@@ -81,19 +81,19 @@ final class Renewal implements AutoCloseable {
   /// @param response the leader's response that carried it
   record Issued(NodeIdentity identity, JoinResponse response) {}
 
-  /// @param directory where the identity is kept, its key sealed with `dataKey`
+  /// @param directory where the identity is kept, its key sealed with `dataKeys`
   /// @param onFailure called when a bug has stopped this; then call `close`
   Renewal(
       SwarmTls tls,
       Path directory,
-      SealKey dataKey,
+      DataKeys dataKeys,
       Signer signer,
       Listener listener,
       Consumer<Throwable> onFailure) {
     this.loop = new ThreadLoop("skep-certificate", LONGEST_ASK, onFailure);
     this.tls = tls;
     this.directory = directory;
-    this.dataKey = dataKey;
+    this.dataKeys = dataKeys;
     this.signer = signer;
     this.listener = listener;
     loop.execute(() -> planned(tls.identity().renewAfter(RANDOM)));
@@ -183,7 +183,7 @@ final class Renewal implements AutoCloseable {
 
   private synchronized void use(NodeIdentity next) throws IOException {
     // Kept before it is used: a daemon that starts again has what its peers have seen.
-    next.save(directory, dataKey);
+    next.save(directory, dataKeys);
     boolean hasNewKey = !next.key().equals(tls.identity().key());
     tls.update(next);
     listener.certified(next, hasNewKey);

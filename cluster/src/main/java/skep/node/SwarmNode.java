@@ -308,7 +308,13 @@ final class SwarmNode implements NodeControl, AutoCloseable {
 
   @Override
   public List<String> failingJobs() {
-    return member.parts().map(now -> now.agent().failingJobs()).orElse(List.of());
+    return member
+        .parts()
+        .map(
+            now ->
+                Stream.concat(now.agent().failingJobs().stream(), now.trust().problems().stream())
+                    .toList())
+        .orElse(List.of());
   }
 
   private NodeInfo info(Membership.Parts now, LocalState local, String error) {

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -19,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import skep.raft.LogStorage.CorruptLogException;
+import skep.seal.DataKeys;
 import skep.seal.SealKey;
 
 /// A log directory with `raft.log`, temporarily `raft.log.new`, and `raft.ack`, the record of what
@@ -31,13 +33,13 @@ public final class DirectoryStorage implements LogStorage {
   private static final String ACKS = "raft.ack";
 
   private final Path directory;
-  private final SealKey key;
+  private final DataKeys keys;
   private volatile @Nullable AckFile acks;
 
   /// Creates `directory` if it is missing.
-  public DirectoryStorage(Path directory, SealKey key) throws IOException {
+  public DirectoryStorage(Path directory, DataKeys keys) throws IOException {
     this.directory = directory;
-    this.key = key;
+    this.keys = keys;
     var existing = directory.toAbsolutePath();
     while (existing != null && !Files.exists(existing)) {
       existing = existing.getParent();
@@ -183,8 +185,18 @@ public final class DirectoryStorage implements LogStorage {
   }
 
   @Override
-  public SealKey key() {
-    return key;
+  public DataKeys keys() {
+    return keys;
+  }
+
+  /// Whether the log in `directory` needs no other key. Changes nothing, so it may be in use.
+  public static boolean isSealedWith(Path directory, SealKey key) throws IOException {
+    var path = directory.resolve(LIVE);
+    try (var file = new ChannelFile(path, FileChannel.open(path, READ))) {
+      return LogRecords.isSealedWith(file, key);
+    } catch (NoSuchFileException _) {
+      return true;
+    }
   }
 
   private LogFile openFile(String name, Set<? extends OpenOption> options) throws IOException {

@@ -17,6 +17,7 @@ import skep.raft.LogStorage.LogEnd;
 import skep.raft.LogStorage.LogFile;
 import skep.raft.LogStorage.NewerLogException;
 import skep.raft.WireReader.MalformedException;
+import skep.seal.DataKeys;
 import skep.seal.SealKey;
 import skep.seal.SealKey.SealException;
 
@@ -56,6 +57,7 @@ final class LogRecords {
 
   private final LogFile file;
   private final int level;
+  private final SealKey dataKey;
   private final SealKey key;
   private final UUID id;
   private long size;
@@ -67,6 +69,7 @@ final class LogRecords {
   private LogRecords(LogFile file, int level, SealKey dataKey, byte[] salt) {
     this.file = file;
     this.level = level;
+    this.dataKey = dataKey;
     this.key = dataKey.derived(salt, RECORDS);
     this.id = idOf(salt);
   }
@@ -245,6 +248,32 @@ final class LogRecords {
   /// Highest feature level that the records may need.
   int level() {
     return level;
+  }
+
+  SealKey dataKey() {
+    return dataKey;
+  }
+
+  /// The key that sealed `file`; the current one if none did.
+  static SealKey keyOf(LogFile file, DataKeys keys) throws IOException {
+    var all = keys.all();
+    for (var earlier : all.subList(1, all.size())) {
+      if (isSealedWith(file, earlier)) {
+        return earlier;
+      }
+    }
+    return all.getFirst();
+  }
+
+  static boolean isSealedWith(LogFile file, SealKey dataKey) throws IOException {
+    try {
+      var _ = checkedSalt(file, "", dataKey);
+      return true;
+    } catch (NewerLogException _) {
+      return true;
+    } catch (CorruptLogException _) {
+      return false;
+    }
   }
 
   LogFile file() {

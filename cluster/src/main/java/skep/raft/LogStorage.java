@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import skep.model.Feature;
-import skep.seal.SealKey;
+import skep.seal.DataKeys;
 
 /// Access to the log file and to the record of what was acknowledged ({@link AckRecord}). A port,
 /// so that a simulation can lose data that was not forced.
@@ -43,8 +43,8 @@ public interface LogStorage extends Closeable {
   /// Name for messages.
   String name();
 
-  /// Key that seals the records.
-  SealKey key();
+  /// Keys that seal the records.
+  DataKeys keys();
 
   /// An open file. Not thread-safe.
   interface LogFile extends Closeable {

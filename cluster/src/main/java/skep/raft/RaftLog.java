@@ -63,7 +63,8 @@ public final class RaftLog implements RaftStore, Closeable {
     var file = storage.open();
     try {
       var found = AckRecord.read(storage);
-      var opened = LogRecords.open(file, storage.name(), storage.key(), found, state::read);
+      var key = LogRecords.keyOf(file, storage.keys());
+      var opened = LogRecords.open(file, storage.name(), key, found, state::read);
       if (opened.tornBytes() > 0) {
         LOG.log(
             Level.WARNING,
@@ -92,7 +93,8 @@ public final class RaftLog implements RaftStore, Closeable {
   public static RaftLog readable(LogStorage storage) throws IOException {
     var state = new LogState();
     var file = storage.open();
-    var records = LogRecords.read(file, storage.name(), storage.key(), state::read);
+    var key = LogRecords.keyOf(file, storage.keys());
+    var records = LogRecords.read(file, storage.name(), key, state::read);
     var log = new RaftLog(storage, state, records, new AckRecord(storage, AckRecord.read(storage)));
     log.failure = Optional.of(new IOException("it is damaged"));
     return log;
@@ -395,8 +397,14 @@ public final class RaftLog implements RaftStore, Closeable {
     return isSettled;
   }
 
-  /// Updates the {@link AckRecord}; call it regularly.
+  /// Updates the {@link AckRecord}, and rewrites the log when there is a new data key; call it
+  /// regularly.
   void settle() throws IOException {
+    if (failure.isEmpty() && !records.dataKey().equals(storage.keys().current())) {
+      rewrite();
+      // Its pages have copies of records that the earlier key sealed.
+      guarded(() -> acks.fill(records.ack(state.end())));
+    }
     if (!isSettled && records.isForced()) {
       guarded(() -> acks.settleSoon(records.ack(state.end())));
       isSettled = true;
@@ -421,7 +429,7 @@ public final class RaftLog implements RaftStore, Closeable {
     guarded(
         () -> {
           LogFile created = storage.create();
-          var rewritten = LogRecords.begin(created, level, storage.key());
+          var rewritten = LogRecords.begin(created, level, storage.keys().current());
           try {
             state.writeAll(record -> appendUnchecked(rewritten, record));
           } catch (UncheckedIOException e) {

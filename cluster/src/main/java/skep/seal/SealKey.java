@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.List;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
@@ -17,7 +18,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// A 256-bit key for AES-GCM. Sealed data opens only with the same key, unchanged, and in the same
 /// context. Format: nonce (12 bytes, random), ciphertext, tag (16). `toString` prints `***`.
 /// Thread-safe.
-public final class SealKey {
+public final class SealKey implements DataKeys {
   public static final int BYTES = 32;
 
   /// Length that sealing adds.
@@ -101,6 +102,12 @@ public final class SealKey {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has " + CIPHER, e);
     }
+  }
+
+  /// A key that never changes.
+  @Override
+  public List<SealKey> all() {
+    return List.of(this);
   }
 
   /// The raw key, to be stored sealed with another key.

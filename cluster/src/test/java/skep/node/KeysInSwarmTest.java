@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,8 @@ import skep.api.SampleSwarm;
 import skep.api.http.ForwardClient;
 import skep.api.http.GroupClient;
 import skep.api.http.JoinClient;
+import skep.base.Directories;
+import skep.ca.NodeIdentity;
 import skep.ca.SwarmTls;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -60,6 +63,11 @@ import skep.model.RootKey;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.node.state.NodeSettings;
+import skep.node.state.StateDirectory;
+import skep.pem.CaException;
+import skep.raft.DirectoryStorage;
+import skep.seal.DataKeys;
+import skep.seal.KeyFile;
 import skep.seal.UnlockKey;
 import skep.store.ClusterState;
 import skep.transfer.Transfers;
@@ -205,6 +213,146 @@ final class KeysInSwarmTest {
     update(cluster().spec().withEncryption(new EncryptionConfig(false)), "");
     await("none is locked", () -> !isLocked(1) && !isLocked(2));
     assertThat(rootKey().unlockKey()).isEmpty();
+  }
+
+  @Test
+  void no_earlier_key_opens_a_locked_manager_also_one_that_was_away() throws Exception {
+    form(ClusterSpec.defaults(), false);
+    join(2, "manager");
+    join(3, "manager");
+    await("all vote", () -> manager(1).group().quorum().voters() == 3);
+    stop(3);
+    var kept = new StateDirectory(stateOf(3)).copy(Instant.EPOCH);
+    var plain = KeyFile.load(kept.resolve("data.key"));
+
+    update(cluster().spec().withEncryption(new EncryptionConfig(true)), "");
+    awaitNewKey(2);
+    var first = opened(stateOf(2)).orElseThrow();
+    update(cluster().spec(), "&rotateManagerUnlockKey=true");
+    start(3);
+
+    for (int number : List.of(1, 2, 3)) {
+      awaitNewKey(number);
+      assertOpensWhole(stateOf(number), opened(stateOf(number)).orElseThrow());
+      assertThat(daemon(number).node().failingJobs()).isEmpty();
+    }
+    assertOpensNothing(stateOf(2), first);
+    assertOpensNothing(stateOf(3), plain);
+    assertThat(KeyFile.load(kept.resolve("data.key")).isLocked()).isTrue();
+    assertOpensWhole(kept, opened(kept).orElseThrow());
+
+    var locked = opened(stateOf(3)).orElseThrow();
+    setRole(3, NodeRole.WORKER);
+    await("its key is new", () -> !isLocked(3) && keysOf(stateOf(3)).all().size() == 1);
+    assertOpensNothing(stateOf(3), locked);
+    assertOpensNothing(kept, keysOf(stateOf(3)));
+    assertOpensWhole(kept, opened(kept).orElseThrow());
+    restart(3);
+    await("all are ready", () -> localState(3) == LocalState.ACTIVE && ready() == 3);
+  }
+
+  @Test
+  void a_manager_that_died_during_a_key_change_completes_it() throws Exception {
+    form(ClusterSpec.defaults(), true);
+    var key = rootKey().unlockKey();
+    awaitNewKey(1);
+    createAt(1, "web", 0);
+    stop(1);
+    var state = new StateDirectory(stateOf(1));
+    var keys = state.keys();
+    assertThat(keys.unlock(UnlockKey.parse(key))).isTrue();
+    keys.follow(Optional.of(UnlockKey.random()), 1000, List.of());
+    keys.follow(Optional.of(UnlockKey.parse(key)), 1001, List.of());
+    var ring = keyFile(1);
+    var before = Files.move(state.copy(Instant.EPOCH), directory.resolve("before"));
+
+    // After the first round, the parts that are not named are already under the new key.
+    for (var old : List.of("raft certificates", "raft", "certificates", "data.key")) {
+      for (var part : old.split(" ", -1)) {
+        Directories.deleteTree(stateOf(1).resolve(part));
+        try (var files = Files.walk(before.resolve(part))) {
+          for (var file : files.toList()) {
+            Files.copy(file, stateOf(1).resolve(before.relativize(file)));
+          }
+        }
+      }
+      Files.writeString(stateOf(1).resolve("data.key"), ring);
+      start(1);
+      unlock(1, key);
+
+      await(
+          "it leads",
+          () -> manager(1).group().isLeader() && state().serviceIds().containsKey("web"));
+      awaitNewKey(1);
+      stop(1);
+      assertOpensWhole(stateOf(1), keys.current());
+    }
+  }
+
+  @Test
+  void what_a_recovery_kept_is_locked_and_stays_so_after_leaving() throws Exception {
+    form(ClusterSpec.defaults(), false);
+    var again =
+        new InitRequest(address(1), address(1), true, false, Optional.empty(), Optional.empty());
+    daemon(1).node().init(again).get(LIMIT_SECONDS, TimeUnit.SECONDS);
+    update(cluster().spec().withEncryption(new EncryptionConfig(true)), "");
+    awaitNewKey(1);
+    var kept =
+        Directories.list(stateOf(1)).stream()
+            .filter(each -> each.toString().contains("/kept-"))
+            .findAny()
+            .orElseThrow();
+    assertOpensNothing(stateOf(1), opened(kept).orElseThrow());
+    var key = UnlockKey.parse(rootKey().unlockKey());
+
+    api(1).post("/swarm/leave?force=true", "", "leave");
+
+    var keys = keysOf(kept);
+    assertThat(keys.isLocked()).isTrue();
+    assertThat(keys.unlock(key)).isTrue();
+    assertOpensWhole(kept, keys);
+    assertThat(stateOf(1).resolve("data.key")).doesNotExist();
+  }
+
+  private Path stateOf(int number) {
+    return directory.resolve("node" + number);
+  }
+
+  private static KeyFile keysOf(Path state) {
+    try {
+      return KeyFile.load(state.resolve("data.key"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Empty unless the file is locked with the swarm's current unlock key.
+  private Optional<KeyFile> opened(Path state) {
+    var key = rootKey().unlockKey();
+    return Optional.of(keysOf(state))
+        .filter(keys -> !key.isEmpty() && keys.isLocked() && keys.unlock(UnlockKey.parse(key)));
+  }
+
+  private void awaitNewKey(int number) throws Exception {
+    await(
+        "node" + number + " has only a new key",
+        () -> opened(stateOf(number)).filter(keys -> !keys.hasEarlierKeys()).isPresent());
+  }
+
+  private static void assertOpensWhole(Path state, DataKeys keys) throws Exception {
+    assertThat(keys.all()).hasSize(1);
+    assertThat(NodeIdentity.load(state.resolve("certificates"), keys).role())
+        .isEqualTo(NodeRole.MANAGER);
+    assertThat(state.resolve("raft/raft.log")).exists();
+    assertThat(DirectoryStorage.isSealedWith(state.resolve("raft"), keys.current())).isTrue();
+  }
+
+  private static void assertOpensNothing(Path state, DataKeys keys) throws IOException {
+    assertThatExceptionOfType(CaException.class)
+        .isThrownBy(() -> NodeIdentity.load(state.resolve("certificates"), keys));
+    if (Files.exists(state.resolve("raft"))) {
+      assertThat(DirectoryStorage.isSealedWith(state.resolve("raft"), keys.current())).isFalse();
+    }
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.model.Epoch;
-import skep.seal.SealKey;
+import skep.seal.DataKeys;
 
 /// Prints how long a write takes in a group of three managers that keep an {@link AckRecord}, and
 /// in one that keeps none, in turns.
@@ -126,8 +126,8 @@ final class AckRecordBenchmark {
     }
 
     @Override
-    public SealKey key() {
-      return disk.key();
+    public DataKeys keys() {
+      return disk.keys();
     }
   }
 }

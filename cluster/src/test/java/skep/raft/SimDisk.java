@@ -190,7 +190,7 @@ final class SimDisk implements LogStorage {
   public void close() {}
 
   @Override
-  public SealKey key() {
+  public SealKey keys() {
     return KEY;
   }
 

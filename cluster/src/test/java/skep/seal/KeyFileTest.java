@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,12 +28,12 @@ class KeyFileTest {
 
   @Test
   void an_unlocked_key_is_there_after_a_restart_for_its_owner_only() throws IOException {
-    var sealed = KeyFile.create(file).dataKey().seal(PLACE, PLACE);
+    var sealed = KeyFile.create(file).current().seal(PLACE, PLACE);
 
     var again = KeyFile.load(file);
 
     assertThat(again.isLocked()).isFalse();
-    assertThat(again.dataKey().open(sealed, PLACE)).isEqualTo(PLACE);
+    assertThat(again.openWithAny(sealed, PLACE)).isEqualTo(PLACE);
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
   }
@@ -39,30 +41,30 @@ class KeyFileTest {
   @Test
   void a_locked_key_needs_the_operators() throws IOException {
     var created = KeyFile.create(file);
-    var sealed = created.dataKey().seal(PLACE, PLACE);
-    created.lock(FIRST, 4);
+    var sealed = created.current().seal(PLACE, PLACE);
+    created.follow(Optional.of(FIRST), 4, List.of());
 
     var locked = KeyFile.load(file);
 
     assertThat(locked.isLocked()).isTrue();
-    assertThatThrownBy(locked::dataKey).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(locked::current).isInstanceOf(IllegalStateException.class);
     assertThat(locked.unlock(SECOND)).isFalse();
     assertThat(locked.isLocked()).isTrue();
     assertThat(locked.unlock(FIRST)).isTrue();
-    assertThat(locked.dataKey().open(sealed, PLACE)).isEqualTo(PLACE);
+    assertThat(locked.openWithAny(sealed, PLACE)).isEqualTo(PLACE);
   }
 
   @Test
   void the_lock_follows_the_newest_wish_and_a_replayed_log_cannot_undo_it() throws IOException {
     var keys = KeyFile.create(file);
-    keys.lock(FIRST, 4);
-    keys.lock(SECOND, 8);
-    keys.keepUnlocked(1);
-    keys.lock(FIRST, 4);
+    keys.follow(Optional.of(FIRST), 4, List.of());
+    keys.follow(Optional.of(SECOND), 8, List.of());
+    keys.follow(Optional.empty(), 1, List.of());
+    keys.follow(Optional.of(FIRST), 4, List.of());
 
     assertThat(KeyFile.load(file).unlock(FIRST)).isFalse();
     assertThat(KeyFile.load(file).unlock(SECOND)).isTrue();
-    keys.keepUnlocked(9);
+    keys.follow(Optional.empty(), 9, List.of());
     assertThat(KeyFile.load(file).isLocked()).isFalse();
   }
 
@@ -77,5 +79,74 @@ class KeyFileTest {
     Files.writeString(file, text.replaceFirst("\"Wrapped\":\"...", "\"Wrapped\":\"AAA"));
     assertThatThrownBy(() -> KeyFile.load(file))
         .hasMessageContaining("sealed with another key, or changed since; restore it");
+  }
+
+  private static KeyFile opened(Path path, UnlockKey key) throws IOException {
+    var keys = KeyFile.load(path);
+    assertThat(keys.isLocked()).isTrue();
+    assertThat(keys.unlock(key)).isTrue();
+    return keys;
+  }
+
+  @Test
+  void each_lock_and_a_demotion_bring_a_key_that_no_earlier_file_has() throws IOException {
+    var keys = KeyFile.create(file);
+    var plain = KeyFile.load(file);
+    keys.follow(Optional.of(FIRST), 1, List.of());
+    var first = opened(file, FIRST);
+    var stale = keys.current();
+    keys.follow(Optional.of(SECOND), 2, List.of());
+    var sealed = keys.current().seal(PLACE, PLACE);
+
+    for (var earlier : List.of(plain, first)) {
+      assertThatThrownBy(() -> earlier.openWithAny(sealed, PLACE)).isInstanceOf(IOException.class);
+    }
+    keys.dropEarlier(stale, List.of());
+    assertThat(opened(file, SECOND).all()).hasSize(3);
+    keys.dropEarlier(keys.current(), List.of());
+    assertThat(opened(file, SECOND).all()).hasSize(1);
+    keys.forgetLock();
+    assertThatThrownBy(() -> KeyFile.load(file).current().open(sealed, PLACE))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void copies_keep_their_data_and_follow_the_lock() throws IOException {
+    var keys = KeyFile.create(file);
+    var sealed = keys.current().seal(PLACE, PLACE);
+    var copies = List.of(Files.copy(file, directory.resolve("kept")), directory.resolve("absent"));
+    var damaged = Files.writeString(directory.resolve("damaged"), "{");
+
+    keys.follow(Optional.of(FIRST), 1, List.of(damaged, copies.get(0), copies.get(1)));
+    keys.dropEarlier(keys.current(), copies);
+    // A crash after the copies have the second key, and before this file has it.
+    var before = Files.readString(file);
+    keys.follow(Optional.of(SECOND), 2, copies);
+    Files.writeString(file, before);
+    keys = opened(file, FIRST);
+    keys.follow(Optional.empty(), 0, copies);
+    keys.follow(Optional.of(SECOND), 2, copies);
+
+    for (var copy : copies) {
+      assertThat(opened(copy, SECOND).openWithAny(sealed, PLACE)).isEqualTo(PLACE);
+    }
+    keys.follow(Optional.empty(), 3, copies);
+    for (var copy : copies) {
+      assertThat(KeyFile.load(copy).openWithAny(sealed, PLACE)).isEqualTo(PLACE);
+    }
+  }
+
+  @Test
+  void a_copy_that_cannot_be_written_keeps_the_old_key_but_does_not_prevent_the_lock()
+      throws IOException {
+    var keys = KeyFile.create(file);
+    var copies = List.of(directory.resolve("no/such/data.key"));
+
+    assertThatThrownBy(() -> keys.follow(Optional.of(FIRST), 1, copies))
+        .isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> keys.dropEarlier(keys.current(), copies))
+        .isInstanceOf(IOException.class);
+
+    assertThat(opened(file, FIRST).hasEarlierKeys()).isTrue();
   }
 }

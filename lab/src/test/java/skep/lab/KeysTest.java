@@ -82,6 +82,7 @@ final class KeysTest {
   @Test
   @Order(4)
   void a_locked_manager_comes_back_with_its_key_only() {
+    var nodeKey = skep.shell(2, "cat /var/lib/skep/certificates/node.key").ok();
     var output = skep.ok(1, "swarm", "update", "--autolock");
     var key = skep.ok(1, "swarm", "unlock-key", "-q");
     assertThat(output).startsWith("Swarm updated.").contains(key);
@@ -89,6 +90,13 @@ final class KeysTest {
         BACK,
         "the key is on no disk",
         () -> skep.shell(2, "grep -c '\"Wrapping\":\"\"' /var/lib/skep/data.key").exit() == 0);
+    Await.within(
+        BACK,
+        "the file wraps one key again",
+        () ->
+            skep.shell(2, "grep -E '\"Wrapped\":\"[^\"]{80}\"' /var/lib/skep/data.key").exit()
+                == 0);
+    assertThat(skep.shell(2, "cat /var/lib/skep/certificates/node.key").ok()).isNotEqualTo(nodeKey);
     skep.killDaemon(2);
     skep.startDaemon(2);
 

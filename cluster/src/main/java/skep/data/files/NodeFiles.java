@@ -35,7 +35,7 @@ import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
 import skep.model.Task;
-import skep.seal.SealKey;
+import skep.seal.DataKeys;
 import skep.spec.SelinuxRelabel;
 import skep.store.ClusterState;
 import skep.transfer.Transfers;
@@ -79,7 +79,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   /// @param state empty unless this node's manager runs
   public record Settings(
       Path directory,
-      SealKey dataKey,
+      DataKeys dataKeys,
       String nodeId,
       BooleanSupplier isManager,
       Supplier<Optional<ClusterState>> state) {}
@@ -90,8 +90,8 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     this.engine = engine;
     var memory =
         engine.map(EngineMounts::memoryDirectory).orElse(settings.directory().resolve("secrets"));
-    this.secrets = new TreeStore(memory, settings.dataKey(), InstantSource.system());
-    this.store = new TreeStore(settings.directory(), settings.dataKey(), InstantSource.system());
+    this.secrets = new TreeStore(memory, settings.dataKeys(), InstantSource.system());
+    this.store = new TreeStore(settings.directory(), settings.dataKeys(), InstantSource.system());
     this.keeper = new TreeKeeper(store, transfers, settings.nodeId(), settings.state());
     this.jobs =
         List.of(
@@ -116,6 +116,12 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
             Thread.currentThread().interrupt();
           }
         });
+  }
+
+  /// Seals all trees with the current data key. Blocks.
+  public void reseal() throws IOException {
+    store.reseal();
+    secrets.reseal();
   }
 
   public List<BackgroundJob> jobs() {

@@ -25,11 +25,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.model.ProjectMount;
+import skep.seal.DataKeys;
 import skep.seal.SealKey;
 import skep.seal.SealKey.SealException;
 import skep.text.ByteSize;
@@ -46,11 +49,12 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   private static final int CHUNK_BYTES = 64 << 10;
   private static final String SEALED = "sealed-";
+  private static final String RESEALING = "resealing";
 
   private final Path root;
-  private final Path directory;
   private final Path unpacked;
-  private final SealKey key;
+  private final DataKeys dataKeys;
+  private final Map<SealKey, Sealed> byKey = new ConcurrentHashMap<>();
   private final InstantSource clock;
 
   /// Last use, by tree id. A tree that is not listed counts as used now.
@@ -65,16 +69,114 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   /// Read: a tree is being stored or unpacked. Write: unused files are being removed.
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
+  /// The directory of the files that one data key seals.
+  private record Sealed(Path directory, SealKey key) {}
+
   /// @param root is created with the first tree
-  TreeStore(Path root, SealKey dataKey, InstantSource clock) {
-    var salt = new byte[] {1};
+  TreeStore(Path root, DataKeys dataKeys, InstantSource clock) {
     this.root = root;
-    this.key = dataKey.derived(salt, "project files");
-    this.directory =
-        root.resolve(SEALED + HexFormat.of().formatHex(key.derivedBytes(salt, "name", 8)));
+    this.dataKeys = dataKeys;
     this.unpacked = root.resolve("trees");
     this.clock = clock;
     this.strayBlobsSince = Optional.of(clock.instant());
+  }
+
+  private Sealed sealedWith(SealKey dataKey) {
+    return byKey.computeIfAbsent(
+        dataKey,
+        _ -> {
+          var salt = new byte[] {1};
+          var key = dataKey.derived(salt, "project files");
+          var name = SEALED + HexFormat.of().formatHex(key.derivedBytes(salt, "name", 8));
+          return new Sealed(root.resolve(name), key);
+        });
+  }
+
+  /// The newest directory that exists. That of a new key appears only when it is complete.
+  private Sealed sealed() {
+    var all = dataKeys.all().stream().map(this::sealedWith).toList();
+    return all.stream()
+        .filter(each -> all.size() == 1 || Files.exists(each.directory()))
+        .findFirst()
+        .orElse(all.getFirst());
+  }
+
+  private Path directory() {
+    return sealed().directory();
+  }
+
+  /// Moves all trees under the current data key. They stay usable meanwhile, and after a crash.
+  void reseal() throws IOException {
+    var to = sealedWith(dataKeys.current());
+    var draft = new Sealed(root.resolve(RESEALING), to.key());
+    Directories.deleteTree(draft.directory());
+    // Most of the work needs no lock.
+    resealMissing(to, draft);
+    try {
+      if (!lock.writeLock().tryLock(1, TimeUnit.SECONDS)) {
+        throw new IOException("project files are being transferred");
+      }
+    } catch (InterruptedException e) {
+      throw Failures.interrupted("the node's daemon is stopping");
+    }
+    try {
+      resealMissing(to, draft);
+      if (Files.exists(draft.directory())) {
+        AtomicFile.rename(draft.directory(), to.directory());
+      }
+      deleteOthers();
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
+  private void resealMissing(Sealed to, Sealed draft) throws IOException {
+    var from = sealed();
+    if (Files.exists(to.directory()) || Files.notExists(from.directory())) {
+      return;
+    }
+    var written = new ArrayList<Path>();
+    Directories.createPrivate(draft.directory());
+    for (var file : Directories.list(from.directory())) {
+      var copy = draft.directory().resolve(name(file));
+      try {
+        if (Files.notExists(copy)) {
+          written.add(
+              AtomicFile.at(copy).unsynced().fill(part -> resealFile(file, from, draft, part)));
+        }
+      } catch (NoSuchFileException | SealException e) {
+        // It was removed meanwhile, is still being received, or is damaged.
+        if (Files.notExists(draft.directory())) {
+          throw e;
+        }
+      }
+    }
+    written.add(draft.directory());
+    TreeWriter.force(written);
+  }
+
+  private static void resealFile(Path file, Sealed from, Sealed to, Path copy) throws IOException {
+    try (var in = Files.newInputStream(file);
+        var out = Files.newOutputStream(copy)) {
+      int length = CHUNK_BYTES;
+      for (long index = 0; length == CHUNK_BYTES; index++) {
+        var context = context(name(file), index);
+        var chunk = from.key().open(in.readNBytes(CHUNK_BYTES + SealKey.OVERHEAD_BYTES), context);
+        out.write(to.key().seal(chunk, context));
+        length = chunk.length;
+      }
+    }
+  }
+
+  /// Deletes the directories of earlier keys and memberships.
+  private void deleteOthers() throws IOException {
+    var all = Directories.list(root);
+    var used = directory();
+    for (var other : all) {
+      if (name(other).startsWith(SEALED) && !other.equals(used)) {
+        Directories.deleteTree(other);
+      }
+    }
   }
 
   /// Where {@link #unpack} puts trees.
@@ -98,7 +200,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   /// Cheaper than {@link #has}, and blind to lost blobs.
   boolean hasManifest(String id) {
-    return ProjectMount.isTreeId(id) && Files.exists(directory.resolve(id));
+    return ProjectMount.isTreeId(id) && Files.exists(directory().resolve(id));
   }
 
   @Override
@@ -115,7 +217,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
         return tree;
       }
       if (!missing(tree.get()).isEmpty()) {
-        Files.deleteIfExists(directory.resolve(id));
+        Files.deleteIfExists(directory().resolve(id));
         return Optional.empty();
       }
       lastUse.put(id, clock.instant());
@@ -135,7 +237,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
       return Optional.of(
           FileTree.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))));
     } catch (NoSuchFileException | EOFException damaged) {
-      Files.deleteIfExists(directory.resolve(id));
+      Files.deleteIfExists(directory().resolve(id));
       return Optional.empty();
     }
   }
@@ -149,7 +251,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   private boolean hasBlob(String digest, long size) {
     long sealed = size + (size / CHUNK_BYTES + 1) * SealKey.OVERHEAD_BYTES;
-    return directory.resolve(digest).toFile().length() == sealed;
+    return directory().resolve(digest).toFile().length() == sealed;
   }
 
   @Override
@@ -158,11 +260,12 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
     lock.readLock().lock();
     try {
       Directories.createPrivate(root);
-      Directories.createPrivate(directory);
+      var to = sealed();
+      Directories.createPrivate(to.directory());
       requireRoom(missing.values().stream().mapToLong(Long::longValue).sum());
       var written = new ArrayList<Path>();
       for (var blob : missing.entrySet()) {
-        written.add(seal(blob.getKey(), blob.getValue(), blobs));
+        written.add(seal(to, blob.getKey(), blob.getValue(), blobs));
       }
       TreeWriter.force(written);
       if (!missing(tree).isEmpty()) {
@@ -170,8 +273,9 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
       }
       var bytes = new ByteArrayOutputStream();
       FileTree.write(tree.entries(), new DataOutputStream(bytes));
-      var manifest = seal(tree.id(), bytes.size(), new ByteArrayInputStream(bytes.toByteArray()));
-      TreeWriter.force(List.of(manifest, directory));
+      var manifest =
+          seal(to, tree.id(), bytes.size(), new ByteArrayInputStream(bytes.toByteArray()));
+      TreeWriter.force(List.of(manifest, to.directory()));
       lastUse.put(tree.id(), clock.instant());
     } finally {
       strayBlobsSince = Optional.of(clock.instant());
@@ -190,9 +294,9 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   }
 
   /// Writes chunks that are sealed one by one; the last is shorter than the others, or empty.
-  private Path seal(String name, long size, InputStream in) throws IOException {
+  private static Path seal(Sealed to, String name, long size, InputStream in) throws IOException {
     // The caller syncs all files in one go.
-    var file = AtomicFile.at(directory.resolve(name)).concurrent().unsynced();
+    var file = AtomicFile.at(to.directory().resolve(name)).concurrent().unsynced();
     return file.fill(
         draft -> {
           var digest = FileTree.sha256();
@@ -204,7 +308,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
                 throw new EOFException("the transfer ended early");
               }
               digest.update(chunk);
-              out.write(key.seal(chunk, context(name, index)));
+              out.write(to.key().seal(chunk, context(name, index)));
             }
           }
           if (!ProjectMount.isTreeId(name)
@@ -220,12 +324,14 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   }
 
   private void open(String name, OutputStream out) throws IOException {
-    var file = directory.resolve(name);
+    var from = sealed();
+    var file = from.directory().resolve(name);
     try (var in = Files.newInputStream(file)) {
       int length = CHUNK_BYTES;
       for (long index = 0; length == CHUNK_BYTES; index++) {
         var chunk =
-            key.open(in.readNBytes(CHUNK_BYTES + SealKey.OVERHEAD_BYTES), context(name, index));
+            from.key()
+                .open(in.readNBytes(CHUNK_BYTES + SealKey.OVERHEAD_BYTES), context(name, index));
         out.write(chunk);
         length = chunk.length;
       }
@@ -297,11 +403,8 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   }
 
   private void sweepSealed(Set<String> kept, Instant now) throws IOException {
-    for (var other : Directories.list(root)) {
-      if (name(other).startsWith(SEALED) && !other.equals(directory)) {
-        Directories.deleteTree(other); // of an earlier membership, whose key is gone
-      }
-    }
+    deleteOthers();
+    var directory = directory();
     kept.forEach(id -> lastKept.put(id, now));
     lastKept.values().removeIf(time -> time.plus(GRACE).isBefore(now));
     boolean hasStrayBlobs = strayBlobsSince.filter(t -> t.plus(GRACE).isBefore(now)).isPresent();

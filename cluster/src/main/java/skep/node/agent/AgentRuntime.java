@@ -1,5 +1,6 @@
 package skep.node.agent;
 
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -269,6 +270,12 @@ public final class AgentRuntime implements AutoCloseable {
   /// Why there is no session, for the operator; empty: nothing is known to be wrong.
   public String trouble() {
     return dialer.reason();
+  }
+
+  /// Seals project files and web certificates with the current data key. Blocks.
+  public void reseal() throws IOException {
+    files.reseal();
+    means.ingress().reseal();
   }
 
   /// Why background jobs fail, for the operator.

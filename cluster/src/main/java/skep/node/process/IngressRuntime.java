@@ -38,7 +38,7 @@ import skep.loop.EventLoop;
 import skep.loop.ThreadLoop;
 import skep.model.Certificate;
 import skep.model.ModelJson;
-import skep.seal.SealKey;
+import skep.seal.DataKeys;
 
 /// This node's ingress: the proxy process with the host's firewall rules around it, or, in the demo
 /// and on other systems than Linux, a portable data path in this process.
@@ -70,7 +70,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private final Optional<RemoteRequestLog> proxyLog;
   private volatile boolean hasProxyChanged;
 
-  private Optional<SealKey> sealKey = Optional.empty();
+  private volatile Optional<DataKeys> dataKeys = Optional.empty();
 
   private final Optional<HostFirewall> firewall;
 
@@ -125,13 +125,21 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   @Override
-  public void sealWith(SealKey key) {
-    sealKey = Optional.of(key);
+  public void sealWith(DataKeys keys) {
+    dataKeys = Optional.of(keys);
     loop.execute(
         () -> {
           certificateFile().ifPresent(file -> file.read(this::useCertificates));
           serveKept();
         });
+  }
+
+  @Override
+  public void reseal() throws IOException {
+    var file = certificateFile();
+    if (file.isPresent()) {
+      file.get().reseal();
+    }
   }
 
   @Override
@@ -179,8 +187,8 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private Optional<CertificateFile> certificateFile() {
     return kept.flatMap(
         table ->
-            sealKey.map(
-                key -> new CertificateFile(table.resolveSibling(CertificateFile.NAME), key)));
+            dataKeys.map(
+                keys -> new CertificateFile(table.resolveSibling(CertificateFile.NAME), keys)));
   }
 
   @Override

@@ -16,11 +16,13 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.ca.NodeIdentity;
 import skep.raft.DirectoryStorage;
 import skep.raft.LogStorage;
 import skep.seal.KeyFile;
+import skep.seal.SealKey;
 
 /// Directory with the files of a node's membership: all of them are there, or none.
 ///
@@ -32,6 +34,8 @@ public record StateDirectory(Path path) {
   private static final String MARK = "unfinished";
   private static final String LOCK = "lock";
   private static final String KEYS = "data.key";
+  private static final String KEPT = "kept-";
+  private static final String ASIDE = "aside-";
 
   /// Sorts by time, holds nothing a file name cannot; milliseconds, so that two do not meet.
   private static final DateTimeFormatter STAMP =
@@ -87,7 +91,7 @@ public record StateDirectory(Path path) {
   ///
   /// @return that directory
   public Path setAside(Instant now) throws IOException {
-    var aside = made("aside-", now);
+    var aside = made(ASIDE, now);
     for (var part : parts()) {
       if (Files.exists(part)) {
         Files.move(part, aside.resolve(part.getFileName()));
@@ -100,7 +104,7 @@ public record StateDirectory(Path path) {
   ///
   /// @return the copy's directory
   public Path copy(Instant now) throws IOException {
-    var copy = made("kept-", now);
+    var copy = made(KEPT, now);
     for (var part : parts()) {
       if (Files.exists(part)) {
         copy(part, copy.resolve(part.getFileName()));
@@ -146,8 +150,10 @@ public record StateDirectory(Path path) {
   ///
   /// @return that directory
   public Path setLogAside(Instant now) throws IOException {
-    var aside = made("aside-", now);
+    var aside = made(ASIDE, now);
     if (Files.exists(raft())) {
+      // This node's own key may be replaced or deleted later.
+      AtomicFile.at(aside.resolve(KEYS)).write(Files.readAllBytes(keyFile()));
       Files.move(raft(), aside.resolve(raft().getFileName()));
     }
     return aside;
@@ -157,7 +163,23 @@ public record StateDirectory(Path path) {
   ///
   /// @param keys unlocked
   public LogStorage logStorage(KeyFile keys) throws IOException {
-    return new DirectoryStorage(raft(), keys.dataKey());
+    return new DirectoryStorage(raft(), keys);
+  }
+
+  boolean isLogSealedWith(SealKey key) throws IOException {
+    return DirectoryStorage.isSealedWith(raft(), key);
+  }
+
+  /// The key files of the directories that were kept or set aside, also of earlier memberships. One
+  /// is missing beside a log that an earlier version set aside.
+  List<Path> keptKeyFiles() throws IOException {
+    return Directories.list(path).stream()
+        .filter(
+            each -> String.valueOf(each.getFileName()).matches("(%s|%s).*".formatted(KEPT, ASIDE)))
+        .map(StateDirectory::new)
+        .filter(kept -> Files.exists(kept.keyFile()) || Files.exists(kept.raft()))
+        .map(StateDirectory::keyFile)
+        .toList();
   }
 
   /// Ids of nodes that were shut out.

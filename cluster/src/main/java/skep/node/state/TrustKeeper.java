@@ -2,10 +2,15 @@ package skep.node.state;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import skep.loop.EventLoop;
 import skep.loop.ThreadLoop;
 import skep.model.Node.NodeRole;
 import skep.model.RootKey;
@@ -18,19 +23,33 @@ import skep.session.AgentMessage;
 /// follows on a thread of its own.
 public final class TrustKeeper implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(TrustKeeper.class.getName());
+  private static final Duration RETRY = Duration.ofSeconds(5);
 
   private final ThreadLoop loop;
   private final RemovedNodes removed;
+  private final StateDirectory directory;
   private final KeyFile keys;
+  private final KeyChange change;
   private final Supplier<NodeRole> role;
+  private volatile Optional<String> lockProblem = Optional.empty();
+
+  /// On the loop only.
+  private Optional<EventLoop.Timer> retry = Optional.empty();
 
   /// @param keys unlocked
   /// @param onFailure called when the files can no longer be updated
   public TrustKeeper(
-      RemovedNodes removed, KeyFile keys, Supplier<NodeRole> role, Consumer<Throwable> onFailure) {
+      RemovedNodes removed,
+      StateDirectory directory,
+      KeyFile keys,
+      KeyChange.AgentFiles agentFiles,
+      Supplier<NodeRole> role,
+      Consumer<Throwable> onFailure) {
     this.loop = new ThreadLoop("skep-trust", onFailure);
     this.removed = removed;
+    this.directory = directory;
     this.keys = keys;
+    this.change = KeyChange.start(directory, keys, agentFiles);
     this.role = role;
   }
 
@@ -53,8 +72,11 @@ public final class TrustKeeper implements AutoCloseable {
   public void becameWorker() {
     loop.execute(
         () -> {
+          retry.ifPresent(EventLoop.Timer::cancel);
+          lockProblem = Optional.empty();
           try {
             keys.forgetLock();
+            change.wake();
           } catch (IOException e) {
             LOG.log(Level.ERROR, "this node's disk could not be unlocked", e);
           }
@@ -70,19 +92,28 @@ public final class TrustKeeper implements AutoCloseable {
   }
 
   private void lock(String unlockKey, long revision) {
+    retry.ifPresent(EventLoop.Timer::cancel);
     try {
-      if (unlockKey.isEmpty()) {
-        keys.keepUnlocked(revision);
-      } else {
-        keys.lock(UnlockKey.parse(unlockKey), revision);
-      }
+      var wanted = Optional.of(unlockKey).filter(text -> !text.isEmpty()).map(UnlockKey::parse);
+      keys.follow(wanted, revision, directory.keptKeyFiles());
+      lockProblem = Optional.empty();
     } catch (IOException e) {
-      LOG.log(Level.ERROR, "the lock of this manager's disk could not be changed", e);
+      var text = "the lock of this manager's disk could not be changed: " + e.getMessage();
+      LOG.log(lockProblem.isEmpty() ? Level.ERROR : Level.DEBUG, text, e);
+      lockProblem = Optional.of(text);
+      retry = Optional.of(loop.schedule(RETRY, () -> lock(unlockKey, revision)));
     }
+    change.wake();
+  }
+
+  /// Why the disk is not locked as the swarm asks, for the operator.
+  public List<String> problems() {
+    return Stream.concat(lockProblem.stream(), change.problem().stream()).toList();
   }
 
   @Override
   public void close() {
     loop.close();
+    change.close();
   }
 }

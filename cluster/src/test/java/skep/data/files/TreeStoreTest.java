@@ -10,12 +10,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.Directories;
 import skep.seal.SealKey;
 import skep.tree.FileTree;
 
@@ -124,5 +128,34 @@ final class TreeStoreTest {
 
     assertThatThrownBy(secrets::requireMemory).hasMessageContaining("in memory only");
     Files.delete(disk);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no crash", "in the draft", "before the old files are deleted"})
+  void trees_move_under_a_new_key(String crash) throws IOException {
+    var root = directory.resolve("files");
+    var keys = new ArrayList<>(List.of(SealKey.random()));
+    store = new TreeStore(root, () -> keys, () -> now);
+    var tree = put(trees.of(Map.of("a", "", "b", "x".repeat(131_072))));
+    var old = Directories.list(root).getFirst();
+    keys.addFirst(SealKey.random());
+    var during = put(trees.of("c=three"));
+    if (crash.equals("in the draft")) {
+      Files.writeString(
+          Files.createDirectory(root.resolve("resealing")).resolve(tree.id()), "torn");
+    } else if (!crash.equals("no crash")) {
+      store.reseal();
+      Files.writeString(Files.createDirectory(old).resolve(tree.id()), "left");
+    }
+    store = new TreeStore(root, () -> keys, () -> now);
+    assertThat(store.find(tree.id())).contains(tree);
+
+    store.reseal();
+
+    assertThat(Directories.list(root)).hasSize(1).doesNotContain(old);
+    var after = new TreeStore(root, keys.getFirst(), () -> now);
+    assertThat(after.find(during.id())).contains(during);
+    after.unpack(after.find(tree.id()).orElseThrow(), 0);
+    assertThat(after.unpacked().resolve(tree.id() + "/b")).hasContent("x".repeat(131_072));
   }
 }
