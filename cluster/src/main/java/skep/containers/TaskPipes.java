@@ -225,8 +225,7 @@ public record TaskPipes(
         }
         out.write(buffer, 0, n);
       }
-      containers.extract(
-          taskId, request.param(TaskTransfers.PATH), Channels.newInputStream(file.position(0)));
+      containers.extract(taskId, request.param(TaskTransfers.PATH), file);
     }
     stream.writeText("");
   }

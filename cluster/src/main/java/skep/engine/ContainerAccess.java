@@ -1,9 +1,9 @@
 package skep.engine;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -11,7 +11,8 @@ import skep.client.TaskTransfers.PathStat;
 import skep.engine.TaskStreams.ExecProcess;
 
 /// Output, ports and files of this swarm's containers. Every method blocks, and may also throw
-/// {@link Engine.EngineException}.
+/// {@link Engine.EngineException}. A path whose files the Engine sees differently from the task is
+/// refused.
 public interface ContainerAccess {
   /// The exact output of a container with {@link skep.client.TaskTransfers#ATTACH_LABEL}, from its
   /// first byte. Present once, within a minute of the start.
@@ -35,5 +36,5 @@ public interface ContainerAccess {
   void archive(String taskId, String path, OutputStream to) throws IOException;
 
   /// Unpacks a tar archive in an existing directory.
-  void extract(String taskId, String directory, InputStream archive) throws IOException;
+  void extract(String taskId, String directory, SeekableByteChannel archive) throws IOException;
 }

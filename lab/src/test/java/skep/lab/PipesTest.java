@@ -107,6 +107,30 @@ final class PipesTest {
   }
 
   @Test
+  void cp_refuses_what_the_task_would_not_see() {
+    var printed =
+        sh(
+            """
+            skep service create -q --name mem --mount type=tmpfs,dst=/srv/mem --stop-grace-period 1s \
+              --mount type=volume,dst=/srv/mem/disk --update-monitor 1ms %s > /dev/null
+            skep exec mem sh -c 'echo x > /srv/mem/x; ln -s /srv /link'
+            mkdir -p tree/mem; echo seen > tree/mem/f
+            try() { skep cp "$@" 2>&1 | grep -o '[^ ]* is in the task' || echo "not refused: $*"; }
+            try tree/mem/f mem:/dev/shm/f
+            try tree/mem/f mem:/link/mem/f
+            try tree/. mem:/link
+            try mem:/srv/mem/x x
+            try mem:/srv srv
+            skep cp tree/mem/f mem:/srv/mem/disk/f; skep exec mem cat /srv/mem/disk/f
+            skep service rm mem > /dev/null
+            """
+                .formatted(skep.image("nginx")));
+
+    assertThat(printed)
+        .isEqualTo("/dev is in the task\n" + "/srv/mem is in the task\n".repeat(4) + "seen");
+  }
+
+  @Test
   void forward_reaches_an_unpublished_port_and_follows_a_new_task() {
     var printed =
         sh(

@@ -5,7 +5,6 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.avaje.jsonb.Json;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -13,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.Socket;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import skep.client.ApiPath;
 import skep.client.TaskTransfers.PathStat;
 import skep.engine.ContainerAccess;
@@ -115,7 +117,20 @@ record DockerAccess(DockerStreams streams, HeldOutputs outputs) implements Conta
 
   @Override
   public PathStat stat(String taskId, String path) throws IOException {
-    try (var response = request("HEAD", archivePath(taskId, path))) {
+    var id = containerOf(taskId);
+    var _ = blindSpots(id).requireVisible(path);
+    return engineStat(id, path);
+  }
+
+  private BlindSpots blindSpots(String id) throws IOException {
+    var path = ApiPath.of("containers", id, "json").toString();
+    return new BlindSpots(
+        typed(() -> http().get(path, BlindSpots.Inspected.class)),
+        link -> engineStat(id, link).linkTarget());
+  }
+
+  private PathStat engineStat(String id, String path) throws IOException {
+    try (var response = request("HEAD", archivePath(id, path))) {
       if (response.getStatusCode() == 404) {
         return PathStat.ABSENT;
       }
@@ -135,7 +150,9 @@ record DockerAccess(DockerStreams streams, HeldOutputs outputs) implements Conta
 
   @Override
   public void archive(String taskId, String path, OutputStream to) throws IOException {
-    try (var response = request("GET", archivePath(taskId, path))) {
+    var id = containerOf(taskId);
+    blindSpots(id).requireWhole(path);
+    try (var response = request("GET", archivePath(id, path))) {
       if (response.getStatusCode() != 200) {
         throw new IOException(EngineHttp.message(response.getBody()));
       }
@@ -144,13 +161,23 @@ record DockerAccess(DockerStreams streams, HeldOutputs outputs) implements Conta
   }
 
   @Override
-  public void extract(String taskId, String directory, InputStream archive) throws IOException {
-    var path = archivePath(taskId, directory).with("noOverwriteDirNonDir", "true");
-    var _ = http().upload("PUT", path.toString(), archive::transferTo, EXTRACT_TIMEOUT);
+  public void extract(String taskId, String directory, SeekableByteChannel archive)
+      throws IOException {
+    var id = containerOf(taskId);
+    var spots = blindSpots(id);
+    var real = spots.resolved(directory);
+    // Not closed, because that would close the caller's channel.
+    var tar = new TarArchiveInputStream(Channels.newInputStream(archive.position(0)), "UTF-8");
+    for (var entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+      spots.requireEntry(real, entry.getName(), entry.isDirectory());
+    }
+    var path = archivePath(id, directory).with("noOverwriteDirNonDir", "true");
+    var whole = Channels.newInputStream(archive.position(0));
+    var _ = http().upload("PUT", path.toString(), whole::transferTo, EXTRACT_TIMEOUT);
   }
 
-  private ApiPath archivePath(String taskId, String path) {
-    return ApiPath.of("containers", containerOf(taskId), "archive").with("path", path);
+  private static ApiPath archivePath(String id, String path) {
+    return ApiPath.of("containers", id, "archive").with("path", path);
   }
 
   private Response request(String method, ApiPath path) throws IOException {
