@@ -694,7 +694,7 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --send --timeout --wait --with-registry-auth --yes -y --help'
+    flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --keep-data --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --send --start-empty --timeout --wait --with-registry-auth --yes -y --help'
     takes=' --env-file --file -f --profile --project-directory --project-name -p --pull --send --timeout --scale '
     ;;
   'version')

@@ -3,6 +3,7 @@ package skep.compose;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -111,6 +112,20 @@ public record ComposeApp(
     checkName(location, faults);
     faults.check();
     return location.name();
+  }
+
+  /// The project's directory, if the project is named after it.
+  public static Optional<String> namingDirectory(ProjectOptions options) {
+    var faults = new ComposeFaults();
+    var files = new SourceFiles(options.source(), faults);
+    var location = ProjectLocation.find(options, Dialect.COMPOSE, files, faults);
+    return Optional.of(location.directory())
+        .filter(_ -> !location.files().isEmpty() && location.isNamedAfterDirectory());
+  }
+
+  /// The name that a project in a directory with this name gets.
+  public static String normalized(String name) {
+    return ProjectLocation.normalized(name);
   }
 
   private static void checkLengths(ComposeProject project) {

@@ -12,7 +12,12 @@ import java.util.regex.Pattern;
 /// The files, directory, name and variables of a project, found as Docker Compose finds them.
 ///
 /// @param files absolute, or `-`; none after a fault
-record ProjectLocation(List<String> files, String directory, String name, Variables variables) {
+record ProjectLocation(
+    List<String> files,
+    String directory,
+    String name,
+    boolean isNamedAfterDirectory,
+    Variables variables) {
   private static final List<String> DEFAULT_FILES =
       List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
   private static final List<String> OVERRIDE_FILES =
@@ -43,8 +48,13 @@ record ProjectLocation(List<String> files, String directory, String name, Variab
       directory = directory(options, paths);
       variables = envFiles.isEmpty() ? files.withDotEnv(variables, directory) : variables;
     }
-    var name = name(options.name(), paths, directory, variables, files, faults);
-    return new ProjectLocation(paths, directory, name, variables.inProject(name));
+    var given = name(options.name(), paths, variables, files, faults);
+    // A stack is not named after its directory.
+    boolean isOfDirectory = given.isEmpty() && dialect != Dialect.STACK;
+    var name =
+        given.orElse(
+            isOfDirectory ? normalized(directory.substring(directory.lastIndexOf('/') + 1)) : "");
+    return new ProjectLocation(paths, directory, name, isOfDirectory, variables.inProject(name));
   }
 
   private static List<String> absolute(String directory, List<String> paths) {
@@ -104,20 +114,17 @@ record ProjectLocation(List<String> files, String directory, String name, Variab
     return found.stream().findFirst();
   }
 
-  private static String name(
+  /// The name that a flag, a variable or a file gives.
+  private static Optional<String> name(
       String given,
       List<String> paths,
-      String directory,
       Variables variables,
       SourceFiles files,
       ComposeFaults faults) {
     var name = given.isEmpty() ? variables.value(Variables.PROJECT_NAME).orElse("") : given;
     if (!name.isEmpty()) {
-      return name;
+      return Optional.of(name);
     }
-    // A stack is not named after its directory.
-    boolean isStack = variables.dialect() == Dialect.STACK;
-    name = isStack ? "" : directory.substring(directory.lastIndexOf('/') + 1);
     for (var path : paths) {
       var written =
           files
@@ -127,7 +134,7 @@ record ProjectLocation(List<String> files, String directory, String name, Variab
               .orElse("");
       name = written.isEmpty() ? name : written;
     }
-    return normalized(name);
+    return name.isEmpty() ? Optional.empty() : Optional.of(normalized(name));
   }
 
   /// Compose's form of a project name: lower case, without other signs than `_` and `-`.

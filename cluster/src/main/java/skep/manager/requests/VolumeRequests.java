@@ -13,6 +13,7 @@ import skep.data.volumes.CopyFacts;
 import skep.data.volumes.HomeSearch;
 import skep.data.volumes.VolumeFacts;
 import skep.manager.requests.ControlException.Kind;
+import skep.model.ComposeLabels;
 import skep.model.Limits;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -93,7 +94,14 @@ final class VolumeRequests {
     return put(volume);
   }
 
-  private static boolean isSame(VolumeSpec one, VolumeSpec other) {
+  /// The labels in which `skep up` keeps a volume's history are no settings.
+  private static boolean isSame(VolumeSpec stored, VolumeSpec other) {
+    var labels = new TreeMap<>(stored.labels());
+    labels
+        .keySet()
+        .removeIf(
+            key -> key.startsWith(ComposeLabels.MARK + ".") && !other.labels().containsKey(key));
+    var one = new VolumeSpec(stored.driver(), stored.options(), labels);
     return one.equals(other)
         || (!one.hasDriverConfig()
             && !other.hasDriverConfig()

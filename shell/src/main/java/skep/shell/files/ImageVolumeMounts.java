@@ -82,7 +82,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
   /// While the image is unknown, the service keeps the volumes that it has.
   private List<String> deployed(ServiceMounts service) {
     return facts.mountsOf(service.name()).stream()
-        .filter(mount -> mount.source().equals(name(service, mount.target())))
+        .filter(mount -> facts.mounts(mount, name(service, mount.target())))
         .map(Mount::target)
         .toList();
   }

@@ -60,7 +60,7 @@ final class InheritedVolumes {
     for (var mount : facts.mountsOf(service)) {
       var target = Utf8Paths.of(mount.target());
       var own = ImageVolumeMounts.mount(facts.stack(), service, target);
-      if (own.get("Source").text().equals(mount.source())) {
+      if (facts.mounts(mount, own.get("Source").text())) {
         found.put(target, own);
       }
     }

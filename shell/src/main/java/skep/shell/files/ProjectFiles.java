@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.VolumeChanges.VolumeCreation;
-import skep.compose.ComposeApp;
 import skep.compose.ComposeMounts;
 import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
@@ -30,7 +29,8 @@ import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.Task;
-import skep.model.VolumeInfo;
+import skep.shell.data.DataGuard;
+import skep.shell.data.DataMount;
 import skep.shell.files.MountLayout.VolumePart;
 import skep.shell.files.ServiceMounts.BindMount;
 import skep.shell.format.TextTable;
@@ -52,6 +52,7 @@ public final class ProjectFiles {
   private static final int MAC_STAFF = 20;
 
   private final CommandContext context;
+  private final DataGuard data;
   private final StackSpecs given;
   private final Path directory;
   private final LocalFiles local;
@@ -77,10 +78,12 @@ public final class ProjectFiles {
 
   private ProjectFiles(
       CommandContext context,
-      ComposeApp app,
+      DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
       FileOptions options) {
+    var app = data.app();
+    this.data = data;
     this.context = context;
     this.given = specs;
     this.directory = Path.of(app.directory());
@@ -93,16 +96,16 @@ public final class ProjectFiles {
     this.users = new ContainerUsers(context, facts);
   }
 
-  /// @param specs those of `app`, with their images
+  /// @param specs those of the project, with their images
   /// @param deployed the services that the stack has now
   /// @throws UserError if a file cannot be sent, or would replace what a service wrote
   public static ProjectFiles plan(
       CommandContext context,
-      ComposeApp app,
+      DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
       FileOptions options) {
-    var files = new ProjectFiles(context, app, specs, deployed, options);
+    var files = new ProjectFiles(context, data, specs, deployed, options);
     files.rewrite(options.isDry());
     return files;
   }
@@ -146,9 +149,7 @@ public final class ProjectFiles {
         binds.isEmpty()
             ? List.of()
             : context.list(Task.class, ApiPath.of("tasks").filter("label", label)),
-        binds.isEmpty() && mounts.volumesFrom().isEmpty()
-            ? List.of()
-            : context.list(VolumeInfo.class, ApiPath.of("skep", "volumes")),
+        data.readVolumes(),
         sources);
   }
 
@@ -279,7 +280,11 @@ public final class ProjectFiles {
                 .parts(bind, source)
                 .forEach(
                     part -> parts.computeIfAbsent(part.root(), _ -> new ArrayList<>()).add(part)));
-    var tools = new WritableVolume.Tools(context.api(), local, facts, plan, size, users, untracked);
+    var aliases = data.check(dataMounts(parts, existing));
+    services.forEach(service -> service.resolve(aliases));
+    var tools =
+        new WritableVolume.Tools(
+            context.api(), local, facts, aliases, plan, size, users, untracked);
     parts.forEach(
         (root, own) -> {
           boolean isFile = existing.getOrDefault(root, Files.isRegularFile(root));
@@ -300,6 +305,26 @@ public final class ProjectFiles {
     var readOnly = new ReadOnlyMounts(local, facts, plan, users);
     copies.forEach((bind, copy) -> readOnly.ship(bind, copy));
     secrets.ship();
+  }
+
+  /// The volumes of this run, with those that its directories become.
+  private List<DataMount> dataMounts(
+      Map<Path, List<VolumePart>> parts, Map<Path, Boolean> existing) {
+    var all = new ArrayList<DataMount>();
+    services.forEach(service -> all.addAll(service.dataMounts()));
+    parts.forEach(
+        (root, own) -> {
+          boolean isFile = existing.getOrDefault(root, Files.isRegularFile(root));
+          var name = new ProjectVolume(local.relative(root), isFile).name(given.stack());
+          for (var part : own) {
+            var service = part.bind().service();
+            var subpath = Utf8Paths.text(root.relativize(part.source()));
+            all.add(
+                new DataMount(
+                    service.name(), Utf8Paths.text(part.target()), name, subpath, service.image()));
+          }
+        });
+    return all;
   }
 
   /// One question for all mounts, which are listed by now.

@@ -6,12 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.model.ClusterObject;
 import skep.model.Constraint;
+import skep.model.ContainerSpec.Mount;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.model.StoredFile.FileTarget;
+import skep.shell.data.DataMount;
+import skep.shell.data.VolumeAliases;
+import skep.text.JsonText;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
 
@@ -115,6 +121,27 @@ final class ServiceMounts {
         .filter(mount -> mount.get("Type").text().equals("bind"))
         .map(mount -> new BindMount(this, mount))
         .toList();
+  }
+
+  List<DataMount> dataMounts() {
+    return mounts.stream()
+        .map(mount -> ModelJson.read(Mount.class, JsonText.write(mount)))
+        .flatMap(mount -> DataMount.of(name, image(), mount).stream())
+        .toList();
+  }
+
+  /// Mounts the volumes that were kept under their earlier names.
+  void resolve(VolumeAliases aliases) {
+    UnaryOperator<Value> resolved =
+        mount -> {
+          var source = mount.get("Source").text();
+          var kept = aliases.resolve(source);
+          return kept.equals(source) || !mount.get("Type").text().equals("volume")
+              ? mount
+              : mount.with("Source", kept);
+        };
+    mounts.replaceAll(resolved);
+    earlierMounts.replaceAll((_, mount) -> mount.map(resolved));
   }
 
   /// The paths in the container at which something is mounted.

@@ -18,6 +18,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.VolumeInfo;
+import skep.shell.data.VolumeAliases;
 import skep.shell.kit.CommandContext;
 import skep.spec.ProjectVolume;
 
@@ -102,8 +103,9 @@ record SwarmFacts(
 
   /// The volumes that stand for paths of this project, or for host directories.
   List<ProjectVolume> projectVolumes() {
-    return volumes.stream()
-        .flatMap(volume -> ProjectVolume.parse(stack, volume.name()).stream())
+    var aliases = VolumeAliases.of(stack, volumes).sources().keySet();
+    return Stream.concat(volumes.stream().map(VolumeInfo::name), aliases.stream())
+        .flatMap(name -> ProjectVolume.parse(stack, name).stream())
         .toList();
   }
 
@@ -118,8 +120,13 @@ record SwarmFacts(
     return deployed.stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
+  /// Whether the mount has the volume that this name means.
+  boolean mounts(Mount mount, String source) {
+    return mount.source().equals(VolumeAliases.of(stack, volumes).resolve(source));
+  }
+
   boolean isMounted(String service, String source) {
-    return mountsOf(service).stream().anyMatch(mount -> mount.source().equals(source));
+    return mountsOf(service).stream().anyMatch(mount -> mounts(mount, source));
   }
 
   List<Mount> mountsOf(String service) {

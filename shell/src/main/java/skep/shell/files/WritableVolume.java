@@ -22,6 +22,7 @@ import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
+import skep.shell.data.VolumeAliases;
 import skep.shell.files.FileAccess.Owner;
 import skep.shell.files.LocalFiles.LocalFile;
 import skep.shell.files.LocalFiles.LocalListing;
@@ -66,6 +67,7 @@ final class WritableVolume {
       Api api,
       LocalFiles local,
       SwarmFacts facts,
+      VolumeAliases aliases,
       FilePlan plan,
       SizeQuestion size,
       ContainerUsers users,
@@ -80,7 +82,7 @@ final class WritableVolume {
     this.tools = tools;
     this.parts = parts;
     this.volume = new ProjectVolume(tools.local().relative(root), isFile);
-    this.name = volume.name(tools.facts().stack());
+    this.name = tools.aliases().resolve(volume.name(tools.facts().stack()));
     if (name.length() > NAME_CHARS_MAX) {
       throw new UserError(
           Exit.FAILED,

@@ -4,9 +4,11 @@ import static skep.shell.kit.Command.Option.flag;
 
 import java.util.List;
 import java.util.TreeSet;
-import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.Service;
+import skep.shell.data.MountRecorder;
+import skep.shell.data.ProjectName;
+import skep.shell.data.VolumeCensus;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
@@ -47,13 +49,18 @@ public final class DownCommand {
           "skep down never deletes data",
           "run it without --volumes; it names the volumes for `skep volume rm`");
     }
-    var name = StackCommands.checked(name(context, arguments));
+    var project = project(context, arguments);
+    StackCommands.checked(project.stack());
+    var swarm = VolumeCensus.read(context);
+    project.follow(swarm);
+    var name = project.stack();
     var volumes = volumes(context, name);
     if (arguments.isOn("--dry-run")) {
       var plan = StackDeploy.send(context, name, Value.noFields(), true, true);
       StackDeploy.show(context, plan, "WOULD");
       return Exit.OK;
     }
+    new MountRecorder(context, swarm, name).beforeRemoval(project);
     if (!StackRemoval.remove(context, name)) {
       context.warn("%s is not deployed; see `skep stack ls`".formatted(name));
       return Exit.OK;
@@ -67,9 +74,9 @@ public final class DownCommand {
     return exit;
   }
 
-  private static String name(CommandContext context, Arguments arguments) {
+  private static ProjectName project(CommandContext context, Arguments arguments) {
     try {
-      return ComposeApp.name(ProjectFlags.options(context, arguments, List.of()));
+      return new ProjectName(context, ProjectFlags.options(context, arguments, List.of()));
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);
     }

@@ -3,17 +3,22 @@ package skep.shell.project;
 import static skep.shell.kit.Command.Option.flag;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import skep.client.ApiPath;
+import skep.client.StackDocument.StackChange;
+import skep.client.StackDocument.StackChanges;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
+import skep.shell.data.DataChoice;
+import skep.shell.data.DataGuard;
 import skep.shell.files.ProjectFiles;
 import skep.shell.files.ProjectFiles.FileOptions;
 import skep.shell.image.ProjectImages;
@@ -42,6 +47,7 @@ public final class UpCommand {
 
   private final CommandContext context;
   private final Arguments arguments;
+  private final DataGuard data;
   private final ComposeApp app;
   private final boolean isDry;
   private final boolean prunes;
@@ -56,10 +62,9 @@ public final class UpCommand {
     this.prunes = arguments.isOn("--remove-orphans");
     this.answerLimit = arguments.duration("--timeout").orElse(ANSWER_LIMIT);
     try {
-      this.app =
-          ComposeApp.read(
-              ProjectFlags.options(context, arguments, arguments.positionals()),
-              !arguments.isOn("--no-deps"));
+      var options = ProjectFlags.options(context, arguments, arguments.positionals());
+      this.data = DataGuard.open(context, this.arguments, options);
+      this.app = data.app();
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);
     }
@@ -75,6 +80,7 @@ public final class UpCommand {
             ComposeFlags.ENV_FILE,
             ProjectFlags.FILE,
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
+            DataChoice.KEEP,
             flag("--no-build", "", "Use the images that were built or pulled before"),
             flag("--no-deps", "", "Leave out the dependencies of the named services"),
             flag("--no-wait", "", "Exit without waiting for the services"),
@@ -88,6 +94,7 @@ public final class UpCommand {
             ConvergenceWait.QUIET,
             flag("--remove-orphans", "", "Remove services that are no longer in the files"),
             Option.many("--send", "Also send the files at this path that git does not track"),
+            DataChoice.EMPTY,
             Option.value(
                 "--timeout",
                 "duration",
@@ -111,17 +118,18 @@ public final class UpCommand {
     var resolve = resolve();
     ComposeFlags.warn(context, app.specs().warnings());
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
-    var spared = checkOrphans(deployed, checkManagers());
+    boolean canSpare = checkManagers();
+    var spared = checkOrphans(deployed, canSpare);
     UpPlacement.requireSharedNetworks(context, app.specs());
     var specs = UpPlacement.fitted(context, withImages(resolve), deployed);
     var options = new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send"));
-    var files = ProjectFiles.plan(context, app, specs, deployed, options);
+    var files = ProjectFiles.plan(context, data, specs, deployed, options);
     files.keepEarlierForms(
         name -> arguments.isOn("--force-recreate") && isNamed(name),
         earlier ->
             StackDeploy.changedServices(StackDeploy.send(context, earlier, false, true)).keySet());
     specs = files.specs();
-    var plan = StackDeploy.send(context, specs, prunes, spared, true);
+    var plan = plan(specs, deployed, spared, canSpare);
     files.showPlan();
     var shown = new UpPlan(app.name(), plan, deployed);
     shown.show(context, isDry, files.upToDate());
@@ -130,11 +138,13 @@ public final class UpCommand {
       StackDeploy.warn(context, plan);
       return Exit.OK;
     }
+    data.handOver();
     boolean isForced = arguments.isOn("--force-recreate");
     var restarts =
         UpRestarts.of(
             context, specs, deployed, name -> isForced && isNamed(name), shown.onlyAddsLabels());
     var changes = StackDeploy.send(context, restarts.addedTo(specs), prunes, spared, false);
+    data.finish();
     StackDeploy.warn(context, changes);
     var restarted = restarts.finish(plan);
     FirewallWarnings.print(context, specs.services().keySet());
@@ -149,6 +159,24 @@ public final class UpCommand {
     }
     files.verify();
     return ProjectUrls.print(context, arguments, specs, answerLimit);
+  }
+
+  /// A service that hands its data to a renamed one goes also without `--remove-orphans`.
+  private StackChanges plan(
+      StackSpecs specs, List<Service> deployed, List<String> spared, boolean canSpare) {
+    if (prunes || data.replaced().isEmpty()) {
+      return StackDeploy.send(context, specs, prunes, spared, true);
+    }
+    var others = new TreeSet<String>();
+    deployed.forEach(service -> others.add(service.name()));
+    others.removeAll(specs.services().keySet());
+    others.removeAll(data.replaced());
+    var plan =
+        StackDeploy.send(context, specs, canSpare || others.isEmpty(), List.copyOf(others), true);
+    var changes = new ArrayList<>(plan.changes());
+    changes.removeIf(
+        change -> change.action().equals(StackChange.REMOVE) && !change.kind().equals("service"));
+    return new StackChanges(changes, plan.unchanged(), plan.warnings());
   }
 
   /// As in Compose, a tag that has moved does not change a running service unless that is asked

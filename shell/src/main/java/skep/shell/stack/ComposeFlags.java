@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -108,8 +109,15 @@ public final class ComposeFlags {
     /// More than any file that is read whole may have.
     private static final int LENGTH_MAX = 8 << 20;
 
+    /// A project is read more than once, and a pipe gives its content only once.
+    private final Map<String, Optional<byte[]>> contents = new TreeMap<>();
+
     @Override
     public Optional<byte[]> read(String path) {
+      return contents.computeIfAbsent(path, this::content);
+    }
+
+    private Optional<byte[]> content(String path) {
       try {
         if (path.equals("-")) {
           return Optional.of(bounded(System.in));
