@@ -553,8 +553,8 @@ _skep() {
     takes=' --advertise-addr --key-file --listen-addr --passphrase-file '
     ;;
   'volume backup')
-    flags='--cancel --command --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
-    takes=' --command --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
+    flags='--cancel --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
+    takes=' --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
     ;;
   'volume create')
     flags='--driver -d --dry-run --label --node --opt -o --scratch --help'
@@ -581,7 +581,7 @@ _skep() {
     takes=' --confirm --copy --format --from --timeout '
     ;;
   'volume prune')
-    flags='--dry-run --force -f --yes --help'
+    flags='--diverged --dry-run --force -f --yes --help'
     takes=' --filter '
     ;;
   'volume restore')

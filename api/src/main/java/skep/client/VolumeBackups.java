@@ -64,14 +64,22 @@ public final class VolumeBackups {
   public record RepositoryTicket(@Json.Property("ID") String id) {}
 
   /// @param command empty: export the files
+  /// @param copy id of replaced data in the node's store; empty: the volumes themselves
   @Json
   public record ExportSpec(
       @Json.Property("Source") BackupSource source,
       @Json.Property("MaxPauseMillis") long maxPauseMillis,
-      @Json.Property("Command") String command) {
+      @Json.Property("Command") String command,
+      @Json.Property("Copy") String copy) {
+    @Json.Creator
     public ExportSpec {
+      copy = Fields.text(copy);
       source = Fields.need(source, "Source");
       command = Fields.text(command);
+    }
+
+    public ExportSpec(BackupSource source, long maxPauseMillis, String command) {
+      this(source, maxPauseMillis, command, "");
     }
   }
 

@@ -56,9 +56,10 @@ public record Feature(String name, int level) {
   public static final Feature CLIENT_ADDRESSES = new Feature("the address of clients", 26);
   public static final Feature NODE_DEVICES = new Feature("a node's list of devices", 27);
   public static final Feature SHARED_NETWORKS = new Feature("network_mode: service:NAME", 28);
+  public static final Feature DIVERGED_DATA = new Feature("a diverged copy of a volume", 29);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 28;
+  public static final int LEVEL = 29;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

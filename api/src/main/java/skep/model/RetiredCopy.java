@@ -3,6 +3,7 @@ package skep.model;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
@@ -14,6 +15,7 @@ import skep.model.ClusterObject.Version;
 /// @param id of the copy
 /// @param volumes names of the volumes whose replaced data it has
 /// @param isObsolete whether the node has to delete it
+/// @param divergedAt as that of the {@link Volume.SetAside} copy that it was
 @Json
 public record RetiredCopy(
     @Json.Property("ID") String id,
@@ -22,11 +24,13 @@ public record RetiredCopy(
     @Json.Property("NodeID") String nodeId,
     @Json.Property("NodeName") String nodeName,
     @Json.Property("Volumes") List<String> volumes,
-    @Json.Property("Obsolete") boolean isObsolete)
+    @Json.Property("Obsolete") boolean isObsolete,
+    @Json.Property("DivergedAt") Optional<Instant> divergedAt)
     implements ClusterObject {
   public static final ObjectKind<RetiredCopy> KIND =
       new ObjectKind<>("RetiredCopy", "RETIRED_COPY", RetiredCopy.class, Access.HIDDEN);
 
+  @Json.Creator
   public RetiredCopy {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -34,6 +38,19 @@ public record RetiredCopy(
     nodeId = Fields.need(nodeId, "NodeID");
     nodeName = Fields.text(nodeName);
     volumes = Fields.list(volumes);
+    divergedAt = Fields.option(divergedAt);
+  }
+
+  /// One that has not diverged.
+  public RetiredCopy(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String nodeId,
+      String nodeName,
+      List<String> volumes,
+      boolean isObsolete) {
+    this(id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, Optional.empty());
   }
 
   public static RetiredCopy obsolete(CopyLocation copy, Instant now) {
@@ -57,11 +74,12 @@ public record RetiredCopy(
 
   @Override
   public Feature feature() {
-    return Feature.VOLUME_COPIES;
+    return divergedAt.isPresent() ? Feature.DIVERGED_DATA : Feature.VOLUME_COPIES;
   }
 
   @Override
   public RetiredCopy withVersion(Version version) {
-    return new RetiredCopy(id, version, updatedAt, nodeId, nodeName, volumes, isObsolete);
+    return new RetiredCopy(
+        id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, divergedAt);
   }
 }

@@ -84,6 +84,14 @@ public record Volume(
     return setAside.stream().anyMatch(copy -> copy.nodeId().equals(nodeId));
   }
 
+  /// When the copy on this node has diverged; empty if it has not.
+  public Optional<Instant> divergedOn(String nodeId) {
+    return setAside.stream()
+        .filter(copy -> copy.nodeId().equals(nodeId))
+        .findFirst()
+        .flatMap(SetAside::divergedAt);
+  }
+
   public Volume plusSetAside(SetAside copy) {
     return isSetAsideOn(copy.nodeId())
         ? this
@@ -114,7 +122,9 @@ public record Volume(
 
   @Override
   public Feature feature() {
-    return Feature.VOLUMES;
+    return setAside.stream().anyMatch(copy -> copy.divergedAt().isPresent())
+        ? Feature.DIVERGED_DATA
+        : Feature.VOLUMES;
   }
 
   /// Without the values of driver options, which may hold the password of a file server.
@@ -253,15 +263,24 @@ public record Volume(
   }
 
   /// A copy that is no longer the volume's data.
+  ///
+  /// @param divergedAt the time of a promotion that left it with writes that the home may lack
   @Json
   public record SetAside(
       @Json.Property("NodeID") String nodeId,
       @Json.Property("NodeName") String nodeName,
-      @Json.Property("Since") Instant since) {
+      @Json.Property("Since") Instant since,
+      @Json.Property("DivergedAt") Optional<Instant> divergedAt) {
+    @Json.Creator
     public SetAside {
+      divergedAt = Fields.option(divergedAt);
       nodeId = Fields.need(nodeId, "NodeID");
       nodeName = Fields.text(nodeName);
       since = Fields.or(since, Instant.EPOCH);
+    }
+
+    public SetAside(String nodeId, String nodeName, Instant since) {
+      this(nodeId, nodeName, since, Optional.empty());
     }
   }
 }

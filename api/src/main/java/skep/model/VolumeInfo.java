@@ -157,6 +157,7 @@ public record VolumeInfo(
   /// @param isPrunable whether `skep volume prune` may delete it
   /// @param tasks names of the tasks that use this copy or wait for it
   /// @param sizeBytes empty if it was not measured; likewise `changedAt`
+  /// @param divergedAt the time of a promotion that left it with writes that the home may lack
   @Json
   public record CopyInfo(
       @Json.Property("NodeID") String nodeId,
@@ -168,15 +169,44 @@ public record VolumeInfo(
       @Json.Property("Generation") Optional<Long> generation,
       @Json.Property("Tasks") List<String> tasks,
       @Json.Property("SizeBytes") Optional<Long> sizeBytes,
-      @Json.Property("ChangedAt") Optional<Instant> changedAt) {
+      @Json.Property("ChangedAt") Optional<Instant> changedAt,
+      @Json.Property("DivergedAt") Optional<Instant> divergedAt) {
     public static final String READY = "ready";
     public static final String REMOVED = "removed";
 
+    @Json.Creator
     public CopyInfo {
       generation = Fields.option(generation);
       tasks = Fields.list(tasks);
       sizeBytes = Fields.option(sizeBytes);
       changedAt = Fields.option(changedAt);
+      divergedAt = Fields.option(divergedAt);
+    }
+
+    /// One that has not diverged.
+    public CopyInfo(
+        String nodeId,
+        String node,
+        String nodeState,
+        CopyRole role,
+        boolean exists,
+        boolean isPrunable,
+        Optional<Long> generation,
+        List<String> tasks,
+        Optional<Long> sizeBytes,
+        Optional<Instant> changedAt) {
+      this(
+          nodeId,
+          node,
+          nodeState,
+          role,
+          exists,
+          isPrunable,
+          generation,
+          tasks,
+          sizeBytes,
+          changedAt,
+          Optional.empty());
     }
 
     private CopyInfo withSize(List<CopySize> sizes) {
@@ -191,7 +221,8 @@ public record VolumeInfo(
           generation,
           tasks,
           size.flatMap(CopySize::sizeBytes),
-          size.flatMap(CopySize::changedAt));
+          size.flatMap(CopySize::changedAt),
+          divergedAt);
     }
   }
 

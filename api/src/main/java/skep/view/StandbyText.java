@@ -157,8 +157,12 @@ public final class StandbyText {
 
   /// `n2: replaced 3m ago, kept as aside-1234`
   public static String replaced(RetiredCopy copy, Instant now) {
-    return "%s: replaced %s ago, kept as %s"
-        .formatted(copy.nodeName(), age(copy.updatedAt(), now), copy.id());
+    return "%s: %sreplaced %s ago, kept as %s"
+        .formatted(
+            copy.nodeName(),
+            copy.divergedAt().isPresent() ? "diverged, " : "",
+            age(copy.updatedAt(), now),
+            copy.id());
   }
 
   public static String age(Instant at, Instant now) {

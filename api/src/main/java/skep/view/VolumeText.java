@@ -30,7 +30,10 @@ public final class VolumeText {
 
   public static Tone tone(VolumeInfo volume) {
     return switch (volume.state()) {
-      case OK -> volume.copies(CopyRole.LEFTOVER).isEmpty() ? Tone.GOOD : Tone.WARNING;
+      case OK ->
+          volume.copies(CopyRole.LEFTOVER).isEmpty() && DivergedText.trouble(volume).isEmpty()
+              ? Tone.GOOD
+              : Tone.WARNING;
       case UNUSED -> Tone.FAINT;
       case WAITING -> Tone.WARNING;
       case UNAVAILABLE, MISSING -> volume.services().isEmpty() ? Tone.WARNING : Tone.BAD;
@@ -46,14 +49,20 @@ public final class VolumeText {
   public static String otherCopies(VolumeInfo volume) {
     var parts = new ArrayList<String>();
     for (var role : List.of(CopyRole.COPY, CopyRole.LEFTOVER, CopyRole.SET_ASIDE)) {
-      var copies = volume.copies(role);
+      var copies =
+          volume.copies(role).stream().filter(copy -> copy.divergedAt().isEmpty()).toList();
       if (!copies.isEmpty()) {
         var nodes = copies.size() > NODES_SHOWN ? copies.size() + " nodes" : nodes(copies);
         parts.add(role == CopyRole.COPY ? nodes : "%s (%s)".formatted(nodes, role.wire()));
       }
     }
+    volume.copies().stream()
+        .filter(copy -> copy.divergedAt().isPresent())
+        .forEach(copy -> parts.add(copy.node() + " (diverged)"));
     volume.replaced().stream()
-        .map(copy -> copy.nodeName() + " (replaced)")
+        .map(
+            copy ->
+                copy.nodeName() + (copy.divergedAt().isPresent() ? " (diverged)" : " (replaced)"))
         .distinct()
         .forEach(parts::add);
     return String.join(", ", parts);
@@ -97,7 +106,7 @@ public final class VolumeText {
   /// `n1: home, 41MiB, changed 3m ago`
   public static String copy(CopyInfo copy, Instant now) {
     var parts = new ArrayList<String>();
-    parts.add(copy.role().wire());
+    parts.add(copy.divergedAt().isPresent() ? "diverged" : copy.role().wire());
     if (!copy.nodeState().equals(CopyInfo.READY)) {
       parts.add("node " + copy.nodeState());
     } else if (!copy.exists()) {
@@ -123,9 +132,11 @@ public final class VolumeText {
                 .formatted(volume.name(), homes(volume), nodes(copies)));
   }
 
-  /// The volume's problem or its leftover copies, with the command that says more.
+  /// The volume's problem, or its leftover or diverged copies, with the command that says more.
   public static Optional<String> warning(VolumeInfo volume) {
-    return (volume.problem().isEmpty() ? leftovers(volume) : Optional.of(volume.problem()))
+    return (volume.problem().isEmpty()
+            ? leftovers(volume).or(() -> DivergedText.trouble(volume))
+            : Optional.of(volume.problem()))
         .map(text -> "%s; see `skep volume inspect --pretty %s`".formatted(text, volume.name()));
   }
 
@@ -143,7 +154,7 @@ public final class VolumeText {
     fields.put("Home:", homes(volume));
     fields.put("State:", state(volume));
     fields.put("Problem:", volume.problem());
-    fields.put("Warning:", leftovers(volume).orElse(""));
+    fields.put("Warning:", leftovers(volume).or(() -> DivergedText.trouble(volume)).orElse(""));
     fields.put("Standby:", StandbyText.full(volume, now));
     fields.put("Overdue:", StandbyText.trouble(volume, now).orElse(""));
     fields.put("Move:", volume.move().map(move -> StandbyText.move(move, now)).orElse(""));
@@ -171,6 +182,7 @@ public final class VolumeText {
         lines.add(
             "choose the right copy, which sets the others aside: " + command + "NODE" + service);
       }
+      lines.addAll(DivergedText.remedies(volume));
       return lines;
     }
     for (var home : homes) {

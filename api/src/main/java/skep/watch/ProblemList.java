@@ -22,6 +22,7 @@ import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
 import skep.view.BackupText;
 import skep.view.CauseText;
+import skep.view.DivergedText;
 import skep.view.NaturalOrder;
 import skep.view.NodeHealth;
 import skep.view.Problem;
@@ -339,6 +340,9 @@ public final class ProblemList {
         late.or(() -> VolumeText.leftovers(volume))
             .ifPresent(text -> volume(volume, Tone.WARNING, text));
       }
+      if (obstacle.isEmpty()) {
+        diverged(volume);
+      }
     }
     for (var warning : reports.data().warnings()) {
       problems.add(
@@ -352,6 +356,23 @@ public final class ProblemList {
               "skep service why " + warning.service(),
               List.of(warning.service())));
     }
+  }
+
+  private void diverged(VolumeInfo volume) {
+    var name = volume.name();
+    DivergedText.trouble(volume)
+        .map(
+            text ->
+                new Problem(
+                    Subject.VOLUME,
+                    name,
+                    name,
+                    Tone.BAD,
+                    text,
+                    text,
+                    DivergedText.fix(volume),
+                    List.of()))
+        .ifPresent(problems::add);
   }
 
   /// Not covered by the problem of the volume's home: backups are missing, whatever the cause.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import skep.data.volumes.CopyFacts;
 import skep.data.volumes.MoveRules;
 import skep.data.volumes.MoveRules.NodeFit;
+import skep.model.Feature;
 import skep.model.RetiredCopy;
 import skep.model.Task;
 import skep.model.Volume;
@@ -172,9 +173,24 @@ public final class MoveReconciler implements Reconciler {
               left ->
                   volume
                       .minusHome(left.nodeId())
-                      .plusSetAside(new SetAside(left.nodeId(), left.nodeName(), now)))
+                      .plusSetAside(
+                          new SetAside(
+                              left.nodeId(),
+                              left.nodeName(),
+                              now,
+                              divergedAt(volume.name(), left))))
           .orElse(volume)
           .plusHome(home);
+    }
+
+    /// The old home of a promotion has what was written after the last standby round, unless it has
+    /// lost the volume. A node that is cut off cannot tell whether it wrote anything.
+    private Optional<Instant> divergedAt(String name, Home left) {
+      boolean isDiverged =
+          move.cause() == MoveCause.PROMOTION
+              && (!facts.isReady(left.nodeId()) || facts.isIntact(name, left))
+              && facts.state().managersWithout(Feature.DIVERGED_DATA).isEmpty();
+      return isDiverged ? Optional.of(now) : Optional.empty();
     }
 
     /// The target may have `installed`, or get it later, and the highest generation wins.

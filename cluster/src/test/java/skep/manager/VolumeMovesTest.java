@@ -330,7 +330,7 @@ class VolumeMovesTest {
     assertThat(swarm.places("db")).isEqualTo("n2");
     assertThat(setAside("data")).isEmpty();
     var replaced = nodes.facts().replaced("data").getFirst();
-    swarm.ask(new ControlRequest.PruneCopy(replaced.id()));
+    swarm.ask(new ControlRequest.PruneCopy(replaced.id(), false));
     nodes.finishAll();
     assertThat(swarm.world.state().all(RetiredCopy.KIND)).isEmpty();
   }

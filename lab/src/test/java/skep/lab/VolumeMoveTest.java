@@ -46,7 +46,7 @@ final class VolumeMoveTest {
           () -> skep.running("db", 3) + skep.running("lite", 3) == 0);
       swarm.assertHas(standby, before, "a promotion");
       assertThat(swarm.typed(1, "volume inspect --pretty pgdata").ok())
-          .contains(node(3) + ": set-aside");
+          .contains(node(3) + ": diverged");
     }
   }
 }

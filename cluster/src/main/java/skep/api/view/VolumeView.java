@@ -216,6 +216,7 @@ public final class VolumeView {
                         || state.node(id).filter(facts::hasReported).isEmpty(),
                     isAvailable
                         && prunable.contains(id)
+                        && volume.divergedOn(id).isEmpty()
                         && state.node(id).filter(VolumeFacts::isReady).isPresent(),
                     facts.marker(id, name).map(Marker::generation),
                     tasks.stream()
@@ -225,7 +226,8 @@ public final class VolumeView {
                         .sorted(NaturalOrder.ORDER)
                         .toList(),
                     Optional.empty(),
-                    Optional.empty())));
+                    Optional.empty(),
+                    volume.divergedOn(id))));
     copies.sort(
         Comparator.comparing(CopyInfo::role).thenComparing(CopyInfo::node, NaturalOrder.ORDER));
     return copies;

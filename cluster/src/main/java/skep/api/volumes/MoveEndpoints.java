@@ -46,7 +46,9 @@ public final class MoveEndpoints {
             "/skep/replaced-data/{id}",
             (writes, call) ->
                 writes.submit(
-                    call, new ControlRequest.PruneCopy(call.id()), _ -> ApiResponse.empty(200))));
+                    call,
+                    new ControlRequest.PruneCopy(call.id(), call.flag("diverged")),
+                    _ -> ApiResponse.empty(200))));
   }
 
   private static ControlRequest move(String name, MoveOrder order) {

@@ -30,7 +30,8 @@ import skep.store.ClusterState;
 import skep.view.VolumeText;
 
 /// `DELETE /skep/volumes/{name}`: deletes a volume's data on the nodes, then its record. With
-/// `node` it deletes one copy, and with `setAside=1` only if that copy may be pruned.
+/// `node` it deletes one copy, and with `setAside=1` only if that copy may be pruned; a diverged
+/// one needs `diverged=1` too.
 ///
 /// Homes go last, so a failure leaves the current data. After 202 a node is still deleting, and the
 /// client repeats the request.
@@ -93,7 +94,12 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
       throw new ControlException(
           Kind.PRECONDITION, "volume %s is in use by a task on %s".formatted(name, node.name()));
     }
-    if (call.flag("setAside") && !copy.isPrunable()) {
+    boolean isNamed =
+        call.flag("diverged")
+            && volume.problem().isEmpty()
+            && new VolumeFacts(state)
+                .prunable(name).stream().anyMatch(each -> each.nodeId().equals(node.id()));
+    if (call.flag("setAside") && !copy.isPrunable() && !isNamed) {
       throw new ControlException(
           Kind.PRECONDITION,
           "the copy of volume %s on %s cannot be pruned now".formatted(name, node.name()),

@@ -46,6 +46,14 @@ record BackupTransfers(
     var spec = ModelJson.read(ExportSpec.class, stream.readText());
     var source = spec.source();
     var out = new BufferedOutputStream(stream.out(), BUFFER_BYTES);
+    if (!spec.copy().isEmpty()) {
+      try (var held = copier.hold(spec.copy())) {
+        var manifest = new BackupManifest(source.volumes(), held.copy().instant());
+        stream.writeText(ModelJson.write(manifest));
+        VolumeArchive.write(manifest, to -> pack(held, to), out);
+      }
+      return;
+    }
     if (spec.command().isEmpty()) {
       copies.withFrozen(
           TemporaryCopies.EXPORT,

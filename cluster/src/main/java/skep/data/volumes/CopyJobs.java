@@ -16,6 +16,7 @@ import skep.model.RetiredCopy;
 import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
 import skep.model.StandbyPolicy;
+import skep.model.Volume;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
 import skep.store.ClusterState;
@@ -133,7 +134,11 @@ public final class CopyJobs {
                 on.nodeId(),
                 on.nodeName(),
                 data.volumes(),
-                false));
+                false,
+                data.volumes().stream()
+                    .flatMap(name -> draft.state().object(Volume.KIND, name).stream())
+                    .flatMap(volume -> volume.divergedOn(on.nodeId()).stream())
+                    .findFirst()));
       }
     }
   }

@@ -38,7 +38,11 @@ public final class HomeUpdates {
   }
 
   private Volume updated(Volume before) {
-    var volume = before.withSetAside(before.setAside().stream().filter(this::isLeftOver).toList());
+    var volume =
+        before.withSetAside(
+            before.setAside().stream()
+                .filter(copy -> isLeftOver(copy) || isBeingReplaced(copy))
+                .toList());
     if (facts.ownStorage(name) != Storage.LOCAL) {
       return volume.withHomes(List.of());
     }
@@ -56,6 +60,15 @@ public final class HomeUpdates {
               : volume.plusHome(refreshed(home));
     }
     return volume;
+  }
+
+  /// During an installation its node may report no volume. The mark must pass to the replaced data.
+  private boolean isBeingReplaced(SetAside copy) {
+    return copy.divergedAt().isPresent()
+        && new CopyFacts(facts)
+            .runningMove(name)
+            .filter(move -> move.target().nodeId().equals(copy.nodeId()))
+            .isPresent();
   }
 
   /// A copy that a replica uses again is its data now, and must not be pruned later.

@@ -102,7 +102,7 @@ public final class ControlHandler {
       case ControlRequest.PromoteVolume promote -> moves().promote(promote);
       case ControlRequest.InstallVolumes install -> moves().install(install);
       case ControlRequest.CancelMove(var name) -> moves().cancel(name);
-      case ControlRequest.PruneCopy(var id) -> moves().prune(id);
+      case ControlRequest.PruneCopy(var id, var mayBeDiverged) -> moves().prune(id, mayBeDiverged);
       case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
       case ControlRequest.ChangeBackup(var name, var change) -> backups().handle(name, change);
       case ControlRequest.PushImage(var image) -> pushImage(image);

@@ -171,7 +171,7 @@ public sealed interface ControlRequest {
   record CancelMove(String name) implements ControlRequest {}
 
   /// Deletes data that an installed copy has replaced.
-  record PruneCopy(String copyId) implements ControlRequest {}
+  record PruneCopy(String copyId, boolean mayBeDiverged) implements ControlRequest {}
 
   /// Forgets an unused volume and its home. Deletes no data.
   record RemoveVolume(String name) implements ControlRequest {}

@@ -249,7 +249,9 @@ final class MoveRequests {
   }
 
   /// Makes the node delete data that an installed copy replaced.
-  String prune(String copyId) {
+  ///
+  /// @param mayBeDiverged whether the user has asked for diverged data to be deleted
+  String prune(String copyId, boolean mayBeDiverged) {
     var copy =
         state
             .object(RetiredCopy.KIND, copyId)
@@ -257,6 +259,11 @@ final class MoveRequests {
                 () ->
                     new ControlException(
                         Kind.NOT_FOUND, "copy %s not found".formatted(Limits.shortened(copyId))));
+    if (copy.divergedAt().isPresent() && !mayBeDiverged) {
+      throw refusal(
+          "copy %s has diverged data; `skep volume prune --diverged %s` deletes it"
+              .formatted(copyId, String.join(" ", copy.volumes())));
+    }
     for (var name : copy.volumes()) {
       VolumeGuards.checkNotMoving(state, name);
       for (var home : facts.volumes().homes(name)) {

@@ -34,6 +34,7 @@ import skep.shell.kit.Exit;
 import skep.shell.system.ProblemReader;
 import skep.shell.volume.VolumeClient;
 import skep.text.JsonText;
+import skep.view.DivergedText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.RunningImages;
@@ -177,7 +178,7 @@ public final class ServiceWhy {
         warnings.remove(warning.get());
         line(
             volume.problem().isEmpty()
-                ? VolumeText.leftovers(volume).orElseThrow()
+                ? VolumeText.leftovers(volume).or(() -> DivergedText.trouble(volume)).orElseThrow()
                 : volume.problem());
         VolumeText.details(client.withSizes(List.of(volume)).getFirst(), now).forEach(this::line);
       }

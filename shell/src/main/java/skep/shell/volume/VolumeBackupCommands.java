@@ -56,6 +56,7 @@ public final class VolumeBackupCommands {
             .flags(
                 BackupFlags.with(
                     flag("--cancel", "", "End the running backup to a repository"),
+                    OldCopyExport.COPY,
                     value(
                         "--command",
                         "string",
@@ -115,6 +116,9 @@ public final class VolumeBackupCommands {
   }
 
   private static Exit runBackup(CommandContext context, Arguments arguments) {
+    if (arguments.has(OldCopyExport.COPY.name())) {
+      return new OldCopyExport(context, arguments).run();
+    }
     var client = new BackupClient(context, arguments.positional(0));
     var options = BackupFlags.given(arguments, BackupOptions.NAMES);
     if (arguments.positionals().size() > 1) {

@@ -89,7 +89,13 @@ public final class VolumeCommands {
         MoveCommands.promote(),
         Command.of("volume prune", "Delete the copies that were set aside; asks first")
             .takes(Positionals.any("[VOLUME...]"))
-            .flags(flag("--force", "-f", "The same as --yes"), Confirmation.YES)
+            .flags(
+                flag(
+                    "--diverged",
+                    "",
+                    "Also what a promotion left on the old home of the named volumes"),
+                flag("--force", "-f", "The same as --yes"),
+                Confirmation.YES)
             .lacks("--all! --filter")
             .examples("skep volume prune --dry-run", "skep volume prune pgdata")
             .dryRun()
@@ -278,7 +284,10 @@ public final class VolumeCommands {
     }
     context.api().post(homePath(name), choice);
     context.line("%s has its home on %s".formatted(name, node.name()));
-    var setAside = client.get(name).copies(CopyRole.SET_ASIDE);
+    var setAside =
+        client.get(name).copies(CopyRole.SET_ASIDE).stream()
+            .filter(each -> each.divergedAt().isEmpty())
+            .toList();
     if (!setAside.isEmpty()) {
       context.warn(
           "The data on %s is set aside; `skep volume prune %s` deletes it."

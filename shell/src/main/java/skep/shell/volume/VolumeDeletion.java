@@ -81,6 +81,10 @@ final class VolumeDeletion {
 
   static Exit prune(CommandContext context, Arguments arguments) {
     var client = new VolumeClient(context);
+    boolean takesDiverged = arguments.isOn("--diverged");
+    if (takesDiverged && arguments.positionals().isEmpty()) {
+      throw UserError.usage("--diverged needs the names of volumes", "see `skep volume ls`");
+    }
     var named =
         arguments.positionals().isEmpty()
             ? client.all()
@@ -92,10 +96,16 @@ final class VolumeDeletion {
     for (var volume : client.withSizes(volumes)) {
       for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
         var text = volume.name() + " on " + VolumeText.copy(copy, context.pacer().now());
-        if (copy.isPrunable()) {
-          deletions.put(
-              text,
-              VolumeClient.path(volume.name()).with("node", copy.nodeId()).with("setAside", "1"));
+        var path =
+            VolumeClient.path(volume.name()).with("node", copy.nodeId()).with("setAside", "1");
+        if (copy.divergedAt().isPresent() && takesDiverged) {
+          // A refusal comes before the question.
+          context.api().delete(path.with("diverged", "1").with("dryRun", "1"));
+          deletions.put(text, path.with("dryRun", "0"));
+        } else if (copy.divergedAt().isPresent()) {
+          keepDiverged(context, volume, text);
+        } else if (copy.isPrunable()) {
+          deletions.put(text, path);
         } else {
           context.warn(
               "kept until its node and the home's data are available and no task uses it: " + text);
@@ -105,8 +115,11 @@ final class VolumeDeletion {
     for (var volume : named) {
       for (var copy : volume.replaced()) {
         var text = String.join(", ", copy.volumes()) + " on " + StandbyText.replaced(copy, now);
-        if (volume.problem().isEmpty()) {
-          deletions.put(text, ApiPath.of("skep", "replaced-data", copy.id()));
+        var path = ApiPath.of("skep", "replaced-data", copy.id());
+        if (copy.divergedAt().isPresent() && !takesDiverged) {
+          keepDiverged(context, volume, text);
+        } else if (volume.problem().isEmpty()) {
+          deletions.put(text, takesDiverged ? path.with("diverged", "1") : path);
         } else {
           context.warn("kept until the home's data is available: " + text);
         }
@@ -130,6 +143,12 @@ final class VolumeDeletion {
           delete(context, Objects.requireNonNull(deletions.get(text)));
           context.line("deleted " + text);
         });
+  }
+
+  private static void keepDiverged(CommandContext context, VolumeInfo volume, String text) {
+    context.warn(
+        "kept, because it may have writes that exist nowhere else: %s; see `skep volume inspect --pretty %s`"
+            .formatted(text, volume.name()));
   }
 
   /// Repeats the request while nodes are deleting.

@@ -1,0 +1,104 @@
+package skep.shell.volume;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.VolumeBackups;
+import skep.client.VolumeBackups.ExportSpec;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.VolumeBackup.BackupSource;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.spec.BackupOptions;
+import skep.text.ByteSize;
+
+/// `skep volume backup --copy`: writes a copy that is not the volume's data to a file. That does
+/// not count as a backup of the volume.
+record OldCopyExport(CommandContext context, Arguments arguments) {
+  static final Option COPY =
+      Option.value("--copy", "NODE|ID", "Write this diverged, set-aside or replaced copy to FILE");
+
+  Exit run() {
+    if (arguments.positionals().size() < 2) {
+      throw UserError.usage("--copy needs a FILE", "name one, or - for stdout");
+    }
+    BackupFlags.refuse(arguments, BackupOptions.NAMES, "with --copy");
+    BackupFlags.refuse(arguments, List.of("cancel"), "with --copy");
+    var download = new BackupDownload(context, arguments.positional(1));
+    var volume = new VolumeClient(context).get(arguments.positional(0));
+    var spec = spec(volume, arguments.text(COPY.name()));
+    var request = new TransferRequest(spec.source().nodeId(), VolumeBackups.EXPORT, Map.of());
+    var what = "the copy of volume %s on %s".formatted(volume.name(), spec.source().node());
+    try (var stream = context.api().transfer(request)) {
+      long size =
+          download.write(
+              () -> {
+                stream.writeText(ModelJson.write(spec));
+                var _ = stream.readText(); // The manifest, which the archive has too.
+                return stream.in();
+              },
+              true);
+      if (!download.isPipe()) {
+        context.line(
+            "wrote %s to %s (%s)".formatted(what, download.target(), ByteSize.format(size)));
+      }
+      return Exit.OK;
+    } catch (IOException e) {
+      throw BackupClient.failed(
+          "cannot read " + what,
+          e,
+          download.isPipe() ? "discard the output: it is incomplete" : "no file was written");
+    }
+  }
+
+  private ExportSpec spec(VolumeInfo volume, String reference) {
+    long pause = BackupFlags.read(new TreeMap<>(), BackupOptions::maxPause).toMillis();
+    for (var copy : volume.replaced()) {
+      if (copy.id().equals(reference)) {
+        // An older node would ignore the name, and send the current data.
+        return new ExportSpec(
+            source(copy.nodeId(), copy.volumes(), Feature.DIVERGED_DATA), pause, "", copy.id());
+      }
+    }
+    for (var copy : volume.copies()) {
+      if (List.of(copy.node(), copy.nodeId()).contains(reference)
+          && copy.role() != CopyRole.HOME
+          && copy.exists()) {
+        return new ExportSpec(
+            source(copy.nodeId(), List.of(volume.name()), Feature.VOLUME_BACKUPS), pause, "");
+      }
+    }
+    throw new UserError(
+        Exit.NOT_FOUND,
+        "volume %s has no copy \"%s\" besides its home".formatted(volume.name(), reference),
+        "see `skep volume inspect --pretty %s`".formatted(volume.name()));
+  }
+
+  private BackupSource source(String nodeId, List<String> volumes, Feature needed) {
+    var node = context.get(Node.class, ApiPath.of("nodes", nodeId));
+    if (node.status().state() != NodeState.READY) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "node %s is %s".formatted(node.name(), node.status().state().wire()),
+          "try again when it is back");
+    }
+    if (node.description().level() < needed.level()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "node %s needs a newer version of skep".formatted(node.name()),
+          "`skep bootstrap apply` upgrades it");
+    }
+    return new BackupSource(node.id(), node.name(), volumes, new TreeMap<>(), "");
+  }
+}
