@@ -1,0 +1,26 @@
+services:
+  db:
+    image: ${REGISTRY}/apps/mariadb
+    restart: always
+    environment:
+      MARIADB_DATABASE: wordpress
+      MARIADB_USER: wordpress
+      MARIADB_PASSWORD: example
+      TZ: ${TZ:-UTC}
+    volumes: ["db:/var/lib/mysql"]
+
+  wordpress:
+    image: ${REGISTRY}/apps/wordpress
+    restart: always
+    ports: ["8080:80"]
+    environment:
+      WORDPRESS_DB_HOST: db
+      WORDPRESS_DB_NAME: wordpress
+      WORDPRESS_DB_USER: wordpress
+      WORDPRESS_DB_PASSWORD: example
+      TZ: ${TZ:-UTC}
+    volumes: ["wordpress:/var/www/html"]
+
+volumes:
+  db:
+  wordpress:
