@@ -30,9 +30,14 @@ final class PlacementRules {
           "docker-volume-backup.",
           "com.centurylinklabs.watchtower.");
 
-  /// Options of Traefik that make it read the swarm's services, not its node's containers.
+  /// Options of Traefik and Dozzle that make them read the swarm, not their node's containers.
   private static final Pattern READS_SWARM =
-      Pattern.compile("(?i)(?:providers[._]swarm|swarmmode)(?!=false)");
+      Pattern.compile("(?i)(?:providers[._]swarm|swarmmode|dozzle_mode=swarm)(?!=false)");
+
+  /// Images of programs that always do.
+  private static final Pattern SWARM_TOOLS =
+      Pattern.compile(
+          "(?:.*/)?(?:portainer(?:-[ce]e)?|swarmpit|visualizer|swarm-cronjob|shepherd)(?:[:@][^/]*)?");
 
   private PlacementRules() {}
 
@@ -56,8 +61,12 @@ final class PlacementRules {
                   variables.entrySet().stream()
                       .map(each -> each.getKey() + "=" + each.getValue().toValue().text()))
               .flatMap(texts -> texts);
-      return Optional.of(DiscoveryRole.WATCHER)
-          .filter(_ -> settings.noneMatch(READS_SWARM.asPredicate()));
+      if (settings.anyMatch(READS_SWARM.asPredicate())) {
+        return Optional.empty();
+      }
+      if (!SWARM_TOOLS.matcher(service.text("image")).matches()) {
+        return Optional.of(DiscoveryRole.WATCHER);
+      }
     }
     var labels = new LinkedHashMap<>(service.fields("labels"));
     if (service

@@ -123,6 +123,25 @@ class PlacementKeysTest {
         .isEqualTo(role == null ? "" : role);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+                  | image: portainer/portainer-ce:2.21
+                  | image: r.test/dockersamples/visualizer
+                  | image: amir20/dozzle, environment: [DOZZLE_MODE=swarm]
+          watcher | image: amir20/dozzle
+          target  | image: portainer/portainer-ce, labels: [traefik.enable=true]
+          """)
+  void a_program_that_reads_the_swarm_watches_no_node(String role, String keys)
+      throws ComposeException {
+    var spec = app(up("app: {%s, %s}".formatted(keys, SOCKET)));
+
+    assertThat(spec.get("Labels").get(DiscoveryRole.LABEL).text())
+        .isEqualTo(role == null ? "" : role);
+  }
+
   @Test
   void only_a_reservation_under_deploy_is_one_for_the_scheduler() throws ComposeException {
     var path = "TaskTemplate.Resources.Reservations.MemoryBytes";
