@@ -70,7 +70,7 @@ final class AnswerWait {
       boolean isFinal =
           switch (reply) {
             case ProbeReply.Status _ -> reply.isGood();
-            case ProbeReply.NotHttp _ -> !isRoute;
+            case ProbeReply.NotHttp _, ProbeReply.NoSite _ -> !isRoute;
             case ProbeReply.Closed _ -> !isRoute && (isLate || waited.compareTo(SHORT) >= 0);
             case ProbeReply.Silent _ -> target.expected().compareTo(Expectation.STANDARD) < 0;
             case ProbeReply.NoConnection _ ->
@@ -116,6 +116,7 @@ final class AnswerWait {
       case ProbeReply.NotHttp _ -> "its response is not HTTP";
       case ProbeReply.Closed _ -> "it closes the connection without a response";
       case ProbeReply.Silent _ -> "it accepts a connection and does not respond";
+      case ProbeReply.NoSite _ -> "it is a proxy, and has no site for its bare address";
       case ProbeReply.NoConnection(var why) -> why;
     };
   }

@@ -5,11 +5,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
+import skep.model.ComposeOrder;
 import skep.model.PortConfig;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
@@ -36,28 +45,55 @@ final class CheckedAddresses {
       return ProjectAddresses.of(service.name(), port, host);
     }
 
-    ProjectAddress after(ProbeReply reply) {
-      var scheme =
-          reply instanceof ProbeReply.Status status && reply.isGood()
-              ? (status.isTls() ? "https" : "http")
-              : "";
-      return ProjectAddresses.of(service.name(), port, host, scheme);
+    /// @param site the host name for which it has answered, if not for its address
+    ProjectAddress after(ProbeReply reply, Optional<String> site) {
+      if (!(reply instanceof ProbeReply.Status status) || !reply.isGood()) {
+        return ProjectAddresses.of(service.name(), port, host, "");
+      }
+      var scheme = status.isTls() ? "https" : "http";
+      return site.map(name -> ProjectAddresses.ofSite(service.name(), port, name, scheme))
+          .orElse(ProjectAddresses.of(service.name(), port, host, scheme));
     }
   }
 
-  private final CommandContext context;
   private final AnswerWait wait;
-  private final TreeMap<String, Boolean> isRunning = new TreeMap<>();
+  private final Consumer<String> warn;
+  private final Predicate<Service> hasTasks;
+  private final BiFunction<Service, Integer, HttpProbe.Dialer> dialers;
   private final List<ProjectAddress> addresses = new ArrayList<>();
+  private final Set<String> dependencies = new TreeSet<>();
+  private final Map<Published, Optional<String>> answeredSites = new ConcurrentHashMap<>();
+  private ProxiedSites sites = new ProxiedSites(List.of());
 
   CheckedAddresses(CommandContext context, Duration limit) {
-    this.context = context;
-    this.wait = new AnswerWait(context.pacer(), limit, context::line);
+    this(
+        new AnswerWait(context.pacer(), limit, context::line),
+        context::warn,
+        service ->
+            context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+                .anyMatch(Task::isLive),
+        (service, port) -> new PublishedPortDialer(context, service.id(), port));
+  }
+
+  /// @param hasTasks false for a service without replicas, or one that has completed
+  /// @param dialers for a port inside a service's containers
+  CheckedAddresses(
+      AnswerWait wait,
+      Consumer<String> warn,
+      Predicate<Service> hasTasks,
+      BiFunction<Service, Integer, HttpProbe.Dialer> dialers) {
+    this.wait = wait;
+    this.warn = warn;
+    this.hasTasks = hasTasks;
+    this.dialers = dialers;
   }
 
   /// @param routes those that the proxies serve
   /// @throws skep.shell.kit.UserError when the application does not answer
   List<ProjectAddress> of(List<Service> services, List<RouteInfo> routes, List<Published> ports) {
+    sites = ProxiedSites.of(services);
+    services.forEach(
+        service -> dependencies.addAll(ComposeOrder.of(service.spec()).dependencies().keySet()));
     for (var route : routes) {
       services.stream()
           .filter(service -> service.id().equals(route.serviceId()))
@@ -65,7 +101,7 @@ final class CheckedAddresses {
     }
     var open = new ArrayList<>(ports);
     open.sort(
-        Comparator.comparingInt((Published each) -> -each.guess().rank())
+        Comparator.comparingInt((Published each) -> -ranked(each.guess()).rank())
             .thenComparing(each -> each.guess().address()));
     while (!open.isEmpty()
         && open.getFirst().guess().isUrl()
@@ -76,14 +112,33 @@ final class CheckedAddresses {
     return addresses;
   }
 
+  /// Where the ports' numbers say nothing, a service that others depend on is not the application.
+  private ProjectAddress ranked(ProjectAddress address) {
+    return address.rank() == ProjectAddresses.UNUSUAL && !dependencies.contains(address.service())
+        ? new ProjectAddress(address.service(), address.address(), address.rank() + 1)
+        : address;
+  }
+
+  private void add(Published published, ProbeReply reply) {
+    var site = answeredSites.getOrDefault(published, Optional.empty());
+    addresses.add(ranked(published.after(reply, site)));
+  }
+
+  private void warnOfNoUrl(Published published, ProbeReply reply) {
+    warn.accept(
+        "warning: no URL for port %d of %s: %s"
+            .formatted(
+                published.port().targetPort(), published.service().name(), AnswerWait.text(reply)));
+  }
+
   private void add(Service service, RouteInfo route) {
     var address = ProjectAddresses.of(route);
-    if (route.targetPort() != 0 && !hasTasks(service)) {
+    if (route.targetPort() != 0 && !hasTasks.test(service)) {
       addresses.add(new ProjectAddress(service.name(), route.route() + " (no task runs)", 0));
       return;
     }
     if (route.targetPort() != 0) {
-      var dialer = new PublishedPortDialer(context, service.id(), route.targetPort());
+      var dialer = dialers.apply(service, route.targetPort());
       var request = request(service, route);
       var _ =
           wait.await(
@@ -123,8 +178,8 @@ final class CheckedAddresses {
   }
 
   private void addAwaited(Published published, List<Published> all) {
-    if (!hasTasks(published.service())) {
-      addresses.add(published.after(new ProbeReply.NotHttp()));
+    if (!hasTasks.test(published.service())) {
+      add(published, new ProbeReply.NotHttp());
       return;
     }
     var siblings =
@@ -137,69 +192,67 @@ final class CheckedAddresses {
     var target = target(published);
     var reply = wait.await(target, siblings);
     if (!reply.isGood() && target.expected() != Expectation.UNKNOWN) {
-      context.warn(
-          "warning: no URL for port %d of %s: %s"
-              .formatted(target.port(), target.service(), AnswerWait.text(reply)));
+      warnOfNoUrl(published, reply);
     }
-    addresses.add(published.after(reply));
+    add(published, reply);
   }
 
   private void addOthers(List<Published> others) {
-    var replies = new ArrayList<CompletableFuture<ProjectAddress>>();
+    var replies = new ArrayList<CompletableFuture<ProbeReply>>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (var other : others) {
         boolean isAsked = replies.size() < ASKED_MAX && ProjectAddresses.rank(other.port()) > 0;
         replies.add(
             CompletableFuture.supplyAsync(
                 () ->
-                    other.after(
-                        isAsked
-                            ? target(other).probe().apply(AnswerWait.SHORT)
-                            : new ProbeReply.NotHttp()),
+                    isAsked
+                        ? target(other).probe().apply(AnswerWait.SHORT)
+                        : new ProbeReply.NotHttp(),
                 threads));
       }
     }
-    replies.forEach(reply -> addresses.add(reply.join()));
+    for (int i = 0; i < others.size(); i++) {
+      var reply = replies.get(i).join();
+      if (reply instanceof ProbeReply.Status && !reply.isGood()) {
+        warnOfNoUrl(others.get(i), reply);
+      }
+      add(others.get(i), reply);
+    }
   }
 
   /// A port of a known other protocol gets a connection, but no request.
   private ProbeTarget target(Published published) {
     var port = published.port();
     var url = published.guess().address();
-    var dialer = new PublishedPortDialer(context, published.service().id(), port.targetPort());
-    var request =
-        new ProbeRequest(
-            url.replaceFirst("^https?://", "").replaceFirst("[ /].*", ""),
-            "/",
-            "",
-            ProjectAddresses.isHttps(port)
-                ? ProbeProtocol.PROBABLY_TLS
-                : ProbeProtocol.PROBABLY_PLAIN);
+    var dialer = dialers.apply(published.service(), port.targetPort());
     return new ProbeTarget(
         published.service().name(),
         url,
         port.targetPort(),
         ProjectAddresses.expectation(port),
         timeout ->
-            ProjectAddresses.rank(port) > 0
-                ? HttpProbe.ask(dialer, request, timeout)
-                : connect(dialer));
+            ProjectAddresses.rank(port) > 0 ? ask(published, dialer, timeout) : connect(dialer));
   }
 
-  private static ProbeReply connect(PublishedPortDialer dialer) {
+  private ProbeReply ask(Published published, HttpProbe.Dialer dialer, Duration timeout) {
+    var protocol =
+        ProjectAddresses.isHttps(published.port())
+            ? ProbeProtocol.PROBABLY_TLS
+            : ProbeProtocol.PROBABLY_PLAIN;
+    var answer =
+        sites.ask(
+            published.service(),
+            published.guess().address().replaceFirst("^https?://", "").replaceFirst("[ /].*", ""),
+            host -> HttpProbe.ask(dialer, new ProbeRequest(host, "/", "", protocol), timeout));
+    answeredSites.put(published, answer.site());
+    return answer.reply();
+  }
+
+  private static ProbeReply connect(HttpProbe.Dialer dialer) {
     try (var _ = dialer.dial()) {
       return new ProbeReply.NotHttp();
     } catch (IOException e) {
       return new ProbeReply.NoConnection(String.valueOf(e.getMessage()));
     }
-  }
-
-  /// False for a service without replicas, or one that has completed.
-  private boolean hasTasks(Service service) {
-    return isRunning.computeIfAbsent(
-        service.id(),
-        id ->
-            context.list(Task.class, ApiPath.of("tasks").filter("service", id)).stream()
-                .anyMatch(Task::isLive));
   }
 }

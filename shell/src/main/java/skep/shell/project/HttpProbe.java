@@ -66,6 +66,9 @@ final class HttpProbe {
 
     record Silent() implements ProbeReply {}
 
+    /// A proxy that works, but whose host names are not known; see [ProxiedSites].
+    record NoSite() implements ProbeReply {}
+
     record NoConnection(String why) implements ProbeReply {}
 
     default boolean isGood() {
@@ -82,7 +85,7 @@ final class HttpProbe {
           case ProbeReply.Status status -> !isTls && status.code() == BAD_REQUEST;
           case ProbeReply.NotHttp _, ProbeReply.Closed _ -> true;
           case ProbeReply.Silent _ -> isTls;
-          case ProbeReply.NoConnection _ -> false;
+          case ProbeReply.NoConnection _, ProbeReply.NoSite _ -> false;
         };
     if (!isDoubtful || !(isTls || request.protocol() == ProbeProtocol.PROBABLY_PLAIN)) {
       return first;

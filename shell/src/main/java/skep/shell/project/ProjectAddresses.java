@@ -13,6 +13,9 @@ final class ProjectAddresses {
   /// Ports in containers that browsers usually reach, the most likely first.
   private static final List<Integer> WEB_PORTS = List.of(80, 443, 8080, 3000, 9443, 8000, 5000);
 
+  /// The rank of a port whose number says nothing.
+  static final int UNUSUAL = 1;
+
   private static final Set<Integer> HTTPS_PORTS = Set.of(443, 8443, 9443);
 
   /// Databases, queues, mail, SSH, DNS and debuggers.
@@ -67,6 +70,17 @@ final class ProjectAddresses {
         : new ProjectAddress(service, address, scheme.isEmpty() ? 0 : rank(port));
   }
 
+  /// The URL of a site behind the project's own proxy.
+  static ProjectAddress ofSite(String service, PortConfig port, String site, String scheme) {
+    return port.isLoopback()
+        ? of(service, port, site, scheme)
+        : of(
+            service,
+            PortConfig.of(port.protocol(), port.targetPort(), port.publishedPort(), "ingress"),
+            site,
+            scheme);
+  }
+
   private static String forwardHint(String service, PortConfig port) {
     if (!port.protocol().equals("tcp")) {
       return "";
@@ -81,7 +95,7 @@ final class ProjectAddresses {
     if (!port.protocol().equals("tcp") || OTHER_PROTOCOLS.contains(target)) {
       return 0;
     }
-    return (WEB_PORTS.contains(target) ? 20 - WEB_PORTS.indexOf(target) : 1)
+    return (WEB_PORTS.contains(target) ? 20 - WEB_PORTS.indexOf(target) : UNUSUAL)
         + (isDefault(port) ? 20 : 0);
   }
 
