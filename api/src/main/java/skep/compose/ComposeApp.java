@@ -1,8 +1,10 @@
 package skep.compose;
 
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -16,7 +18,8 @@ import skep.compose.ComposeFaults.ComposeException;
 /// @param directory of the project, absolute
 /// @param files its Compose files, absolute
 /// @param specs a bind mount that a file gives as a relative path is relative to `directory`
-/// @param builds by the name of the service in the swarm
+/// @param builds by the name of the service in the swarm; also of omitted services whose images
+///   others are built on
 /// @param omitted names in the swarm of the services that profiles or the caller's choice leave out
 public record ComposeApp(
     String directory,
@@ -70,17 +73,7 @@ public record ComposeApp(
       project.rewrite(file -> file.with("services", new ComposeNode.Mapping(named, file.place())));
     }
     checkLengths(project);
-    var builds = new TreeMap<String, ComposeBuild>();
-    project
-        .tree()
-        .fields("services")
-        .forEach(
-            (key, service) -> {
-              if (service.has("build")) {
-                builds.put(
-                    StackSpecs.serviceName(name, key), ComposeBuild.of(key, service, project));
-              }
-            });
+    var builds = builds(project, rules);
     project.rewrite(UpRules::withoutBuilds);
     var files = new UpFiles(project);
     project.rewrite(files::withStorable);
@@ -97,6 +90,29 @@ public record ComposeApp(
         builds,
         omitted,
         mounts);
+  }
+
+  private static SortedMap<String, ComposeBuild> builds(ComposeProject project, UpRules rules) {
+    var builds = new TreeMap<String, ComposeBuild>();
+    var chosen = project.tree().fields("services");
+    var open = new ArrayDeque<>(chosen.entrySet());
+    var seen = new TreeSet<>(chosen.keySet());
+    while (!open.isEmpty()) {
+      var service = open.remove();
+      if (service.getValue().has("build")) {
+        var build = ComposeBuild.of(service.getKey(), service.getValue(), project);
+        builds.put(StackSpecs.serviceName(project.location().name(), service.getKey()), build);
+        for (var context : build.additionalContexts().values()) {
+          var key = context.replaceFirst("^service:", "");
+          if (!key.equals(context)
+              && project.complete().fields("services").get(key) instanceof ComposeNode.Mapping base
+              && seen.add(key)) {
+            open.add(Map.entry(key, rules.withImage(key, base)));
+          }
+        }
+      }
+    }
+    return builds;
   }
 
   /// The project's name alone, for which the files need not be complete.

@@ -111,11 +111,6 @@ public final class ComposeProject {
     return complete;
   }
 
-  /// With the services that this run leaves out.
-  Mapping allServices() {
-    return complete;
-  }
-
   void rewrite(UnaryOperator<Mapping> change) {
     tree = change.apply(tree);
   }

@@ -16,7 +16,7 @@ record FixedAddresses(SortedMap<String, String> owners, ComposeFaults faults) {
   static void check(ComposeProject project) {
     var owners = new TreeMap<String, String>();
     project
-        .allServices()
+        .complete()
         .fields("services")
         .forEach(
             (name, service) -> {

@@ -82,7 +82,7 @@ final class UpRules {
     return changed;
   }
 
-  private Mapping withImage(String name, Mapping service) {
+  Mapping withImage(String name, Mapping service) {
     if (!service.has("build")) {
       return service;
     }

@@ -291,6 +291,26 @@ class ComposeAppTest {
   }
 
   @Test
+  void the_bases_of_a_build_are_built_although_the_run_leaves_their_services_out()
+      throws Exception {
+    var text =
+        """
+        services:
+          web: {build: {additional_contexts: {a: "service:base"}}}
+          base: {build: {additional_contexts: ["b=service:root"]}, profiles: [build]}
+          root: {build: ., image: r.test/root, profiles: [build]}
+          other: {build: ., profiles: [build]}
+        """;
+
+    for (var app : List.of(up(text), up(text, "web"))) {
+      assertThat(app.specs().services()).containsOnlyKeys("myshop_web");
+      assertThat(app.builds().values())
+          .extracting(ComposeBuild::image)
+          .containsExactly("myshop-base", "r.test/root", "myshop-web");
+    }
+  }
+
+  @Test
   void an_empty_platform_or_image_of_a_build_is_as_good_as_none() throws Exception {
     var app =
         up(

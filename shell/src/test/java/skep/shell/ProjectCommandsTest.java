@@ -110,6 +110,21 @@ final class ProjectCommandsTest {
   }
 
   @Test
+  void without_its_dependencies_a_service_starts_also_if_they_never_ran() throws IOException {
+    var text =
+        """
+        name: alone
+        services:
+          db: {image: registry.test/db, volumes: ["data:/data"]}
+          web: {image: registry.test/web, volumes_from: [db], depends_on: [db], links: [db]}
+        volumes: {data: {}}
+        """;
+
+    project("up --no-deps --timeout 30s web", text).exits(0);
+    assertThat(skep("stack services alone").out()).doesNotContain("alone_db");
+  }
+
+  @Test
   void orphans_stay_until_asked_for_and_other_profiles_are_not_orphans() throws IOException {
     var start = "name: orphans\nservices:\n  a: {image: registry.test/a}\n";
     var tool = "  tool: {image: registry.test/a, profiles: [tools]}\n";

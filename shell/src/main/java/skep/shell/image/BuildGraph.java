@@ -130,7 +130,7 @@ record BuildGraph(ComposeApp app, SortedMap<String, ComposeBuild> builds) {
       throw new UserError(
           Exit.FAILED,
           "additional_contexts names the service %s, which this run does not build".formatted(key),
-          "it needs `build:`, and its profile must be enabled; nothing was changed");
+          "it needs `build:`, without `pull_policy: always`; nothing was changed");
     }
     return Optional.of(base);
   }

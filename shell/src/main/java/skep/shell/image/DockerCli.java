@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import skep.base.Directories;
 import skep.base.ProcessResult;
@@ -73,12 +74,20 @@ final class DockerCli implements AutoCloseable {
     return Subprocess.of(command).environment(console.environment()).noTimeout();
   }
 
-  private String program() {
+  boolean isInstalled() {
+    return find().isPresent();
+  }
+
+  private Optional<String> find() {
     return Stream.of(console.environment().getOrDefault("PATH", "").split(File.pathSeparator))
         .map(path -> new File(path.isEmpty() ? "." : path, "docker"))
         .filter(file -> file.isFile() && file.canExecute())
         .map(File::getAbsolutePath)
-        .findFirst()
+        .findFirst();
+  }
+
+  private String program() {
+    return find()
         .orElseThrow(
             () ->
                 new UserError(

@@ -7,11 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.StackSpecs;
+import skep.model.Service;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.image.ImagePusher.LocalVariant;
 import skep.shell.kit.CommandContext;
@@ -40,21 +44,77 @@ public final class ProjectImages {
   /// @param isDry whether to describe the builds instead; their services keep the pushed images
   /// @param others pins the images that are not built
   public StackSpecs pinned(StackSpecs specs, boolean isDry, UnaryOperator<StackSpecs> others) {
-    var rest = new TreeMap<>(specs.services());
-    rest.values().removeIf(service -> graph.builds().containsKey(imageOf(service)));
-    var services = new TreeMap<>(specs.services());
-    services.putAll(others.apply(specs.withServices(rest)).services());
+    var services = pinnedExcept(graph.builds().keySet(), specs, others);
     if (isDry) {
       describe();
     } else if (!graph.builds().isEmpty()) {
-      var references = buildAndPush();
-      services.replaceAll(
-          (_, service) ->
-              Optional.ofNullable(references.get(imageOf(service)))
-                  .map(reference -> service.with(IMAGE, reference))
-                  .orElse(service));
+      buildAndPush().forEach((name, reference) -> pin(services, name, reference));
     }
     return specs.withServices(services);
+  }
+
+  /// The same for `--no-build`. An earlier build that the swarm no longer has, as after `down`, is
+  /// sent from this machine, unless its name can mean a registry's image.
+  ///
+  /// @param deployed the services that the stack has now; they keep their images
+  public static StackSpecs withoutBuilding(
+      CommandContext context,
+      ComposeApp app,
+      List<Service> deployed,
+      boolean isDry,
+      UnaryOperator<StackSpecs> others) {
+    var lost = new TreeSet<String>();
+    app.builds().values().stream()
+        .filter(build -> !build.image().contains("/"))
+        .forEach(build -> lost.add(ImageName.complete(build.image())));
+    for (var service : deployed) {
+      var image = service.spec().taskTemplate().containerSpec().image();
+      lost.remove(ImageName.complete(image.replaceFirst("@.*", "")));
+    }
+    if (!lost.isEmpty()) {
+      SwarmImages.read(context).images().forEach(use -> lost.removeIf(use.image()::hasTag));
+    }
+    if (lost.isEmpty()) {
+      return others.apply(app.specs());
+    }
+    try (var docker = new DockerCli(context.console())) {
+      lost.removeIf(name -> !isLocal(docker, name));
+      var services = pinnedExcept(lost, app.specs(), others);
+      var pusher = new ImagePusher(context, docker);
+      for (var name : lost) {
+        if (isDry) {
+          context.line("would send %s from this machine".formatted(name));
+        } else {
+          var variants = pusher.usable(name, pusher.fromEngine(name, true));
+          pin(services, name, pusher.push(name, variants, true).reference());
+        }
+      }
+      return app.specs().withServices(services);
+    } catch (IOException e) {
+      throw ImagePusher.failed(String.join(", ", lost), e);
+    }
+  }
+
+  private static boolean isLocal(DockerCli docker, String name) {
+    try {
+      return docker.isInstalled() && docker.run("image", "inspect", name).isOk();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static SortedMap<String, Value> pinnedExcept(
+      Set<String> images, StackSpecs specs, UnaryOperator<StackSpecs> others) {
+    var rest = new TreeMap<>(specs.services());
+    rest.values().removeIf(service -> images.contains(imageOf(service)));
+    var services = new TreeMap<>(specs.services());
+    services.putAll(others.apply(specs.withServices(rest)).services());
+    return services;
+  }
+
+  private static void pin(Map<String, Value> services, String name, String reference) {
+    services.replaceAll(
+        (_, service) -> imageOf(service).equals(name) ? service.with(IMAGE, reference) : service);
   }
 
   private static String imageOf(Value service) {

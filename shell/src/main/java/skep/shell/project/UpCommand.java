@@ -121,7 +121,7 @@ public final class UpCommand {
     boolean canSpare = checkManagers();
     var spared = checkOrphans(deployed, canSpare);
     UpPlacement.requireSharedNetworks(context, app.specs());
-    var specs = UpPlacement.fitted(context, withImages(resolve), deployed);
+    var specs = UpPlacement.fitted(context, withImages(resolve, deployed), deployed);
     var options = new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send"));
     var files = ProjectFiles.plan(context, data, specs, deployed, options);
     files.keepEarlierForms(
@@ -194,10 +194,10 @@ public final class UpCommand {
   }
 
   /// The specs with pinned images: those of `build:` are built and pushed, the others resolved.
-  private StackSpecs withImages(Resolve resolve) {
+  private StackSpecs withImages(Resolve resolve, List<Service> deployed) {
     UnaryOperator<StackSpecs> resolved = specs -> pinned(specs, resolve);
     return arguments.isOn("--no-build")
-        ? resolved.apply(app.specs())
+        ? ProjectImages.withoutBuilding(context, app, deployed, isDry, resolved)
         : new ProjectImages(context, app, arguments.isOn("--quiet"))
             .pinned(app.specs(), isDry, resolved);
   }

@@ -269,6 +269,26 @@ final class ImageCommandsTest {
   }
 
   @Test
+  void without_a_build_the_earlier_one_of_this_machine_is_sent_if_the_swarm_has_none()
+      throws IOException {
+    Files.writeString(directory.resolve("log"), "");
+    Files.writeString(
+        directory.resolve("again.yaml"),
+        "{name: again, services: {web: {build: .}, api: {build: ., image: r.test/api}}}");
+    SampleImages.write(directory.resolve("built.tar"), "built before down");
+    var up = "up --no-wait --no-build -f DIR/again.yaml";
+
+    assertThat(skep(up + " --dry-run").exits(0).out()).contains("would send again-web:latest");
+    skep(up).exits(0);
+    assertThat(PushedImage.idIn(imageOf("again_web"))).isPresent();
+    assertThat(PushedImage.idIn(imageOf("again_api"))).isEmpty();
+    assertThat(directory.resolve("log")).isEmptyFile();
+
+    SampleImages.write(directory.resolve("built.tar"), "built by hand since");
+    assertThat(skep(up).exits(0).out()).contains("again is up to date");
+  }
+
+  @Test
   void the_names_of_builds_go_with_their_last_revision() throws IOException {
     for (var commit : List.of("one", "two")) {
       Files.writeString(
