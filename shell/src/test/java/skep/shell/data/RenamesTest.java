@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import skep.shell.stack.ComposeFlags;
 
 /// `up` after renames, in a swarm whose containers have no files. Each test has services and paths
 /// of its own, so that its project resembles no other.
+@Tag("lab") // It starts and stops some thirty stacks.
 @Timeout(90)
 final class RenamesTest {
   @AutoClose private static Demo demo;
@@ -171,6 +173,35 @@ final class RenamesTest {
     assertThat(up("anon", compose.formatted("second"), "").exits(0).out()).contains("up to date");
     assertThat(up("anon", mounting("first", "/var/anon"), "").exits(9).err())
         .contains("together with anon_second");
+  }
+
+  @Test
+  void a_kept_volume_has_the_settings_of_its_new_name_and_keeps_its_standby_copy()
+      throws Exception {
+    var compose = named("ledger", "%1$s").replace("{}", "{labels: {skep.standby: %2$s}}");
+    deploy("bank", compose.formatted("one", "1h"), "");
+
+    up("bank", compose.formatted("two", "2h"), "--keep-data").exits(0);
+
+    while (!skep("volume inspect --pretty bank_one").exits(0).out().contains("old; every 2h")) {
+      Thread.sleep(Duration.ofMillis(50));
+    }
+    skep("volume inspect bank_two").exits(3);
+  }
+
+  @Test
+  void each_replica_keeps_its_own_volume_under_a_new_service() throws Exception {
+    var compose = "services: {%s: {image: db, volumes: [/var/shard], deploy: {replicas: 2}}}";
+    deploy("ring", compose.formatted("member"), "");
+    var volumes = sources("ring_member");
+    down("ring");
+
+    assertThat(up("ring", compose.formatted("peer"), "").exits(9).err()).contains("the 2 volumes");
+    up("ring", compose.formatted("peer"), "--keep-data").exits(0);
+    down("ring");
+    up("ring", compose.formatted("peer"), "").exits(0);
+
+    assertThat(sources("ring_peer")).isEqualTo(volumes).endsWith(DataMount.SLOT);
   }
 
   @Test
