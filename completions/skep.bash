@@ -127,7 +127,7 @@ _skep() {
     choices='init join join-token leave readdress status ca unlock unlock-key update recover transfer-leader backup restore'
     ;;
   volume)
-    choices='backup create home inspect ls mv promote prune restore rm snapshots update'
+    choices='backup create home inspect ls mv promote prune restore rm snapshots update verify'
     ;;
   'bootstrap add')
     flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --dry-run --help'
@@ -553,7 +553,7 @@ _skep() {
     takes=' --advertise-addr --key-file --listen-addr --passphrase-file '
     ;;
   'volume backup')
-    flags='--cancel --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
+    flags='--cancel --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
     takes=' --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
     ;;
   'volume create')
@@ -599,6 +599,10 @@ _skep() {
   'volume update')
     flags='--dry-run --label-add --label-rm --max-pause --scratch --standby --help'
     takes=' --label-add --label-rm --max-pause --standby --availability '
+    ;;
+  'volume verify')
+    flags='--command --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --help'
+    takes=' --command --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout '
     ;;
   'changes')
     flags='--format --since --tail -n --help'

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
+import skep.model.BackupRetention;
 import skep.model.Fields;
 import skep.model.VolumeBackup.BackupRun;
 
@@ -44,21 +45,46 @@ public final class BackupCalls {
   /// @param volume whose plan or command the run is for
   /// @param swarm the swarm's id; retention leaves the snapshots of other swarms alone
   /// @param mayCreate whether a missing repository is to be created
+  /// @param previous what a scheduled backup is compared with before retention
   @Json
   public record BackupOrder(
       @Json.Property("Volume") String volume,
       @Json.Property("Run") BackupRun run,
       @Json.Property("Access") RepositoryAccess access,
       @Json.Property("Swarm") String swarm,
-      @Json.Property("MayCreate") boolean mayCreate) {}
+      @Json.Property("MayCreate") boolean mayCreate,
+      @Json.Property("Previous") Optional<BackupRetention> previous) {
+    @Json.Creator
+    public BackupOrder {
+      previous = Fields.option(previous);
+    }
+
+    public BackupOrder(
+        String volume, BackupRun run, RepositoryAccess access, String swarm, boolean mayCreate) {
+      this(volume, run, access, swarm, mayCreate, Optional.empty());
+    }
+  }
 
   /// @param result absent while it runs
+  /// @param retention with the result of a good scheduled backup
   @Json
   public record BackupProgress(
-      @Json.Property("Step") String step, @Json.Property("Result") Optional<BackupResult> result) {
+      @Json.Property("Step") String step,
+      @Json.Property("Result") Optional<BackupResult> result,
+      @Json.Property("Retention") Optional<BackupRetention> retention) {
+    @Json.Creator
     public BackupProgress {
       step = Fields.text(step);
       result = Fields.option(result);
+      retention = Fields.option(retention);
+    }
+
+    public BackupProgress(String step, Optional<BackupResult> result) {
+      this(step, result, Optional.empty());
+    }
+
+    public static BackupProgress of(BackupResult result) {
+      return new BackupProgress("", Optional.of(result));
     }
   }
 }

@@ -17,8 +17,11 @@ public record BackupInfo(
     @Json.Property("Plan") Optional<BackupPlan> plan,
     @Json.Property("NextRun") Optional<Instant> nextRun,
     @Json.Property("RunningSince") Optional<Instant> runningSince,
-    @Json.Property("Failure") String failure) {
+    @Json.Property("Failure") String failure,
+    @Json.Property("Retention") Optional<BackupRetention> retention,
+    @Json.Property("Verification") Optional<BackupVerification> verification) {
 
+  @Json.Creator
   public BackupInfo {
     last = Fields.option(last);
     volume = Fields.text(volume);
@@ -26,5 +29,17 @@ public record BackupInfo(
     nextRun = Fields.option(nextRun);
     runningSince = Fields.option(runningSince);
     failure = Fields.text(failure);
+    retention = Fields.option(retention);
+    verification = Fields.option(verification);
+  }
+
+  public BackupInfo(
+      Optional<BackupResult> last,
+      String volume,
+      Optional<BackupPlan> plan,
+      Optional<Instant> nextRun,
+      Optional<Instant> runningSince,
+      String failure) {
+    this(last, volume, plan, nextRun, runningSince, failure, Optional.empty(), Optional.empty());
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import skep.model.BackupVerification.VerifyPlan;
 
 /// How a volume is backed up to a restic repository.
 ///
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 /// @param keep rules of `restic forget`, such as `daily` with `7`; empty: keep all snapshots
 /// @param command a shell command in the task, whose output is the backup; empty: the files are
 /// @param service whose data and task are meant; empty: the only one
+/// @param verify absent: on request, without a command
 @Json
 @RecordBuilder
 public record BackupPlan(
@@ -23,15 +25,37 @@ public record BackupPlan(
     @Json.Property("MaxPauseMillis") long maxPauseMillis,
     @Json.Property("TimeoutMillis") long timeoutMillis,
     @Json.Property("Command") String command,
-    @Json.Property("Service") String service)
+    @Json.Property("Service") String service,
+    @Json.Property("Verify") Optional<VerifyPlan> verify)
     implements BackupPlanBuilder.With {
 
+  @Json.Creator
   public BackupPlan {
     repository = Fields.need(repository, "Repository");
     schedule = Fields.option(schedule);
     keep = Fields.map(keep);
     command = Fields.text(command);
     service = Fields.text(service);
+    verify = Fields.option(verify);
+  }
+
+  public BackupPlan(
+      BackupRepository repository,
+      Optional<JobSchedule> schedule,
+      SortedMap<String, String> keep,
+      long maxPauseMillis,
+      long timeoutMillis,
+      String command,
+      String service) {
+    this(
+        repository,
+        schedule,
+        keep,
+        maxPauseMillis,
+        timeoutMillis,
+        command,
+        service,
+        Optional.empty());
   }
 
   public Duration maxPause() {

@@ -57,9 +57,10 @@ public record Feature(String name, int level) {
   public static final Feature NODE_DEVICES = new Feature("a node's list of devices", 27);
   public static final Feature SHARED_NETWORKS = new Feature("network_mode: service:NAME", 28);
   public static final Feature DIVERGED_DATA = new Feature("a diverged copy of a volume", 29);
+  public static final Feature BACKUP_CHECKS = new Feature("verifying backups", 30);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 29;
+  public static final int LEVEL = 30;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.model.BackupVerification.VerifyJob;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
@@ -16,12 +17,13 @@ import skep.model.Volume.Marker;
 /// @param id the volume's name
 /// @param isFromLabels whether the volume's labels define the plan
 /// @param nextRun moves forward in the write that begins a run, so no other leader repeats it
-/// @param run the backup in progress
+/// @param run the backup or verification in progress
 /// @param lastResult of the last run, good or not
 /// @param lastBackup the last good backup, to any destination
 /// @param lastPlanned the last good backup of the plan
 /// @param failure why the plan's last backup failed or the next cannot begin; empty: neither
 /// @param failures runs of the plan that have failed in a row
+/// @param retention absent before the first scheduled backup
 @Json
 @RecordBuilder
 public record VolumeBackup(
@@ -36,11 +38,14 @@ public record VolumeBackup(
     @Json.Property("LastBackup") Optional<BackupResult> lastBackup,
     @Json.Property("LastPlanned") Optional<BackupResult> lastPlanned,
     @Json.Property("Failure") String failure,
-    @Json.Property("Failures") int failures)
+    @Json.Property("Failures") int failures,
+    @Json.Property("Retention") Optional<BackupRetention> retention,
+    @Json.Property("Verification") Optional<BackupVerification> verification)
     implements ClusterObject, VolumeBackupBuilder.With {
   public static final ObjectKind<VolumeBackup> KIND =
       new ObjectKind<>("VolumeBackup", "VOLUME_BACKUP", VolumeBackup.class, Access.HIDDEN);
 
+  @Json.Creator
   public VolumeBackup {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -52,6 +57,38 @@ public record VolumeBackup(
     lastBackup = Fields.option(lastBackup);
     lastPlanned = Fields.option(lastPlanned);
     failure = Fields.text(failure);
+    retention = Fields.option(retention);
+    verification = Fields.option(verification);
+  }
+
+  public VolumeBackup(
+      String id,
+      Version version,
+      Instant updatedAt,
+      Optional<BackupPlan> plan,
+      boolean isFromLabels,
+      Optional<Instant> nextRun,
+      Optional<BackupRun> run,
+      Optional<BackupResult> lastResult,
+      Optional<BackupResult> lastBackup,
+      Optional<BackupResult> lastPlanned,
+      String failure,
+      int failures) {
+    this(
+        id,
+        version,
+        updatedAt,
+        plan,
+        isFromLabels,
+        nextRun,
+        run,
+        lastResult,
+        lastBackup,
+        lastPlanned,
+        failure,
+        failures,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// Without a plan and without backups.
@@ -75,7 +112,13 @@ public record VolumeBackup(
 
   @Override
   public Feature feature() {
-    return Feature.VOLUME_BACKUPS;
+    boolean isChecked =
+        retention.isPresent()
+            || verification.isPresent()
+            || plan.flatMap(BackupPlan::verify).isPresent()
+            || run.filter(it -> it.verify().isPresent() || it.plan().verify().isPresent())
+                .isPresent();
+    return isChecked ? Feature.BACKUP_CHECKS : Feature.VOLUME_BACKUPS;
   }
 
   @Override
@@ -109,6 +152,7 @@ public record VolumeBackup(
   /// @param isPlanned whether it follows the stored plan; on request, without schedule and
   ///   retention
   /// @param step what the node is doing, for people
+  /// @param verify present if it makes no backup, but verifies the newest one
   @Json
   @RecordBuilder
   public record BackupRun(
@@ -117,14 +161,32 @@ public record VolumeBackup(
       @Json.Property("Planned") boolean isPlanned,
       @Json.Property("Source") BackupSource source,
       @Json.Property("StartedAt") Instant startedAt,
-      @Json.Property("Step") String step)
+      @Json.Property("Step") String step,
+      @Json.Property("Verify") Optional<VerifyJob> verify)
       implements BackupRunBuilder.With {
+    @Json.Creator
     public BackupRun {
       id = Fields.need(id, "ID");
       plan = Fields.need(plan, "Plan");
       source = Fields.need(source, "Source");
       startedAt = Fields.or(startedAt, Instant.EPOCH);
       step = Fields.text(step);
+      verify = Fields.option(verify);
+    }
+
+    public BackupRun(
+        String id,
+        BackupPlan plan,
+        boolean isPlanned,
+        BackupSource source,
+        Instant startedAt,
+        String step) {
+      this(id, plan, isPlanned, source, startedAt, step, Optional.empty());
+    }
+
+    /// Whether the schedule began it, so that retention applies to its snapshot.
+    public boolean hasSchedule() {
+      return isPlanned && plan.schedule().isPresent();
     }
 
     /// The result of this run if it makes no backup.

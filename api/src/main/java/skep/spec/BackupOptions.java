@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.model.BackupPlan;
 import skep.model.BackupPlan.BackupRepository;
+import skep.model.BackupVerification.VerifyPlan;
 import skep.model.JobSchedule;
 import skep.model.Limits;
 import skep.text.GoDuration;
@@ -42,6 +43,11 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
                   "schedule", "timezone", "keep", "max-pause", "timeout", "command", "service"))
           .toList();
 
+  /// The flags of `skep volume verify` lack the prefix `verify-`.
+  public static final List<String> VERIFY_NAMES =
+      List.of("verify-schedule", "verify-command", "verify-timeout");
+
+  private static final Duration DEFAULT_VERIFY_TIMEOUT = Duration.ofHours(1);
   private static final List<String> COUNTED_RULES =
       List.of("last", "hourly", "daily", "weekly", "monthly", "yearly");
   private static final int VALUE_CHARS_MAX = 4_000;
@@ -69,7 +75,7 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
   /// The cron line is not checked here: only managers load its parser.
   public BackupPlan plan() {
     var repository = repository();
-    for (var name : List.of("timezone", "keep")) {
+    for (var name : List.of("timezone", "keep", "verify-schedule")) {
       if (values.containsKey(name) && text("schedule").isEmpty()) {
         throw invalid("%s%s needs %sschedule".formatted(prefix, name, prefix));
       }
@@ -82,7 +88,25 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
         maxPause().toMillis(),
         duration("timeout", DEFAULT_TIMEOUT, Duration.ofDays(30)).toMillis(),
         command(),
-        text("service"));
+        text("service"),
+        Optional.of(verifyPlan()).filter(_ -> VERIFY_NAMES.stream().anyMatch(values::containsKey)));
+  }
+
+  public VerifyPlan verifyPlan() {
+    values.forEach(this::checkOption);
+    if (values.containsKey("verify-command") && text("verify-command").isEmpty()) {
+      throw invalid(shown("verify-command") + " is empty; leave it out to check only the files");
+    }
+    return new VerifyPlan(
+        Optional.ofNullable(values.get("verify-schedule"))
+            .map(cron -> new JobSchedule(cron, text("timezone"))),
+        text("verify-command"),
+        duration("verify-timeout", DEFAULT_VERIFY_TIMEOUT, Duration.ofDays(30)).toMillis());
+  }
+
+  /// As the user has written it.
+  private String shown(String name) {
+    return prefix + (prefix.equals(LABEL_PREFIX) ? name : name.replaceFirst("^verify-", ""));
   }
 
   public String command() {
@@ -133,17 +157,21 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
   }
 
   private void checkOption(String name, String value) {
-    if (!NAMES.contains(name)) {
+    if (!NAMES.contains(name) && !VERIFY_NAMES.contains(name)) {
       throw invalid(
-          "unknown option %s%s (valid: %s)"
-              .formatted(prefix, Limits.shortened(name), String.join(", ", NAMES)));
+          "unknown option %s%s (valid: %s, %s)"
+              .formatted(
+                  prefix,
+                  Limits.shortened(name),
+                  String.join(", ", NAMES),
+                  String.join(", ", VERIFY_NAMES)));
     }
     if (value.length() > VALUE_CHARS_MAX) {
-      throw invalid("%s%s has more than %d characters".formatted(prefix, name, VALUE_CHARS_MAX));
+      throw invalid("%s has more than %d characters".formatted(shown(name), VALUE_CHARS_MAX));
     }
-    boolean mayHaveLines = name.equals("command");
+    boolean mayHaveLines = name.endsWith("command");
     if (value.strip().chars().anyMatch(c -> c == 0 || (c < ' ' && !mayHaveLines))) {
-      throw invalid("%s%s contains a control character".formatted(prefix, name));
+      throw invalid(shown(name) + " contains a control character");
     }
   }
 
@@ -191,8 +219,8 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
       return absent;
     }
     var fix =
-        "%s%s must be a duration from 1ms to %s, such as %s"
-            .formatted(prefix, name, GoDuration.format(max), GoDuration.format(absent));
+        "%s must be a duration from 1ms to %s, such as %s"
+            .formatted(shown(name), GoDuration.format(max), GoDuration.format(absent));
     Duration length;
     try {
       length = GoDuration.parse(text(name));

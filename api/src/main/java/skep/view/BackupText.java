@@ -8,6 +8,9 @@ import java.util.Optional;
 import skep.model.BackupInfo;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
+import skep.model.BackupRetention;
+import skep.model.BackupVerification;
+import skep.model.BackupVerification.VerifyPlan;
 import skep.model.VolumeInfo;
 import skep.text.ByteSize;
 
@@ -26,7 +29,75 @@ public final class BackupText {
   private static String last(BackupInfo backup, Instant now) {
     var age = backup.last().flatMap(BackupResult::takenAt).map(at -> ago(at, now));
     var state = hasFailed(backup) ? ", FAILED" : isLate(backup, now) ? ", LATE" : "";
-    return age.orElse("none yet") + state;
+    return age.orElse("none yet") + state + (hold(backup).isPresent() ? ", RETENTION STOPPED" : "");
+  }
+
+  /// `2d ago`, `2d ago, FAILED`, `none yet`; empty if its backups are not verified.
+  public static String verified(VolumeInfo volume, Instant now) {
+    return volume
+        .backup()
+        .flatMap(BackupInfo::verification)
+        .map(it -> verified(it, now))
+        .orElse("");
+  }
+
+  private static String verified(BackupVerification verification, Instant now) {
+    return verification.passedAt().map(at -> ago(at, now)).orElse("none yet")
+        + (verification.failure().isEmpty() ? "" : ", FAILED");
+  }
+
+  /// All that is wrong with the volume's own backups, their verification and their retention.
+  public static List<Problem> problems(VolumeInfo volume, Instant now) {
+    var name = volume.name();
+    var own = volume.backup().filter(backup -> backup.volume().equals(name));
+    var problems = new ArrayList<Problem>();
+    trouble(volume, now)
+        .ifPresent(
+            text -> problems.add(problem(name, "", Tone.BAD, text, "skep volume backup " + name)));
+    own.flatMap(BackupInfo::verification)
+        .filter(verification -> !verification.failure().isEmpty())
+        .map(verification -> "failed verification: " + verification.failure())
+        .ifPresent(
+            text ->
+                problems.add(
+                    problem(name, "/verify", Tone.BAD, text, "skep volume verify " + name)));
+    own.flatMap(BackupText::hold)
+        .map(hold -> "removes no old snapshots: " + hold)
+        .ifPresent(
+            text ->
+                problems.add(problem(name, "/retention", Tone.WARNING, text, resumption(name))));
+    return problems;
+  }
+
+  private static Problem problem(String name, String idSuffix, Tone tone, String text, String fix) {
+    return new Problem(
+        Problem.Subject.BACKUP,
+        name + idSuffix,
+        name,
+        tone,
+        "backup " + text,
+        "the backup of volume " + name + " " + text,
+        fix,
+        List.of());
+  }
+
+  /// A hold matters only while the plan would remove snapshots.
+  private static Optional<String> hold(BackupInfo backup) {
+    return backup
+        .retention()
+        .filter(BackupRetention::isHeld)
+        .filter(
+            _ ->
+                backup
+                    .plan()
+                    .filter(plan -> plan.schedule().isPresent() && !plan.keep().isEmpty())
+                    .isPresent())
+        .map(BackupRetention::hold);
+  }
+
+  private static String resumption(String name) {
+    return "restore what is missing, if anything; then skep volume backup --resume-retention "
+        + name;
   }
 
   /// What is wrong with the volume's own scheduled backups, as the rest of a sentence that begins
@@ -95,6 +166,54 @@ public final class BackupText {
     var owner = backup.volume().equals(name) ? "" : " (with volume " + backup.volume() + ")";
     backup.plan().ifPresent(plan -> lines.add("    " + plan(plan, backup.nextRun()) + owner));
     trouble(backup, now).ifPresent(text -> lines.add("    the scheduled backup " + text));
+    backup
+        .retention()
+        .map(BackupRetention::removed)
+        .filter(removed -> !removed.isEmpty())
+        .ifPresent(
+            removed -> lines.add("    retention last removed " + String.join(", ", removed)));
+    hold(backup)
+        .ifPresent(
+            hold ->
+                lines.addAll(
+                    List.of(
+                        "    retention is stopped: " + hold,
+                        "    " + resumption(backup.volume()))));
+    backup.verification().ifPresent(it -> describe(it, backup, now, lines));
+  }
+
+  private static void describe(
+      BackupVerification verification, BackupInfo backup, Instant now, List<String> lines) {
+    lines.add("Verified: " + verified(verification, now));
+    if (!verification.failure().isEmpty()) {
+      lines.add("    " + verification.failure());
+    } else {
+      verification
+          .lastResult()
+          .filter(last -> last.error().isEmpty())
+          .ifPresent(last -> lines.add("    " + summary(last)));
+    }
+    backup
+        .plan()
+        .flatMap(BackupPlan::verify)
+        .ifPresent(plan -> lines.add("    " + plan(plan, verification.nextRun())));
+  }
+
+  /// `at '@weekly', next 2026-01-04 00:00 UTC, with the command: ./check`
+  public static String plan(VerifyPlan plan, Optional<Instant> nextRun) {
+    var when =
+        plan.schedule()
+            .flatMap(
+                schedule ->
+                    nextRun.map(
+                        next ->
+                            "at '%s', next %s %s"
+                                .formatted(
+                                    schedule.cron(),
+                                    ScheduleText.time(schedule.timeZone(), next),
+                                    schedule.timeZone())));
+    return when.orElse("on request")
+        + (plan.command().isEmpty() ? "" : ", with the command: " + SafeText.line(plan.command()));
   }
 
   /// `to s3:host/bucket at '0 3 * * *', next 2026-01-03 03:00 UTC, keeps daily=7`

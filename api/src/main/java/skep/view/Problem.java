@@ -39,7 +39,7 @@ public record Problem(
     /// The overlay networks of a node; the id is the node's.
     NETWORK,
     VOLUME,
-    /// The scheduled backups of a volume; the id is its name.
+    /// The backups of a volume; the id is its name, alone or with `/verify` or `/retention`.
     BACKUP,
     /// Data outside of volumes that a task has left behind; the id is the service's.
     DATA,

@@ -377,20 +377,7 @@ public final class ProblemList {
 
   /// Not covered by the problem of the volume's home: backups are missing, whatever the cause.
   private void backup(VolumeInfo volume) {
-    var name = volume.name();
-    BackupText.trouble(volume, now)
-        .ifPresent(
-            trouble ->
-                problems.add(
-                    new Problem(
-                        Subject.BACKUP,
-                        name,
-                        name,
-                        Tone.BAD,
-                        "backup " + trouble,
-                        BackupText.warning(volume, now).orElseThrow(),
-                        "skep volume backup " + name,
-                        List.of())));
+    problems.addAll(BackupText.problems(volume, now));
   }
 
   /// Whether the problem of its home, or of a service that it holds back, covers the volume.

@@ -51,6 +51,11 @@ public interface TaskStreams {
     return CompletableFuture.completedFuture(List.of());
   }
 
+  /// Empty for an engine whose containers have no files.
+  default Optional<ScratchContainers> scratch() {
+    return Optional.empty();
+  }
+
   /// A line of a container's log, or a part of a long line.
   ///
   /// @param time when the engine received it, by the node's clock

@@ -17,8 +17,12 @@ import skep.api.view.VolumeView;
 import skep.data.volumes.BackupRuns;
 import skep.data.volumes.BackupSources;
 import skep.data.volumes.BackupSources.BackupObstacle;
+import skep.data.volumes.RetentionGuard;
 import skep.manager.requests.BackupRequests.BackupChange;
 import skep.manager.requests.ControlRequest;
+import skep.model.BackupRetention;
+import skep.model.BackupRetention.BackedUpVolume;
+import skep.model.BackupVerification.RestoredMount;
 import skep.model.Feature;
 import skep.model.Node.NodeState;
 import skep.model.StoredFile.FileSpec;
@@ -304,5 +308,163 @@ class BackupPlansTest {
   void a_volume_name_that_the_engine_would_reject_is_refused() {
     assertThatThrownBy(() -> swarm.deploy(spec("short", 1, "v")))
         .hasMessageContaining("invalid volume name \"v\"");
+  }
+
+  private static final Map<String, String> VERIFIED =
+      Map.of("verify-schedule", "30 * * * *", "verify-command", "check");
+
+  private void scheduleWithRetention() {
+    var options = new TreeMap<>(HOURLY);
+    options.put("keep", "last=2");
+    ask("data", new BackupChange.StorePlan(options));
+  }
+
+  /// One scheduled backup, in which the node decides as the real one does.
+  ///
+  /// @return whether it removes snapshots
+  private boolean night(long dataBytes, long walBytes) {
+    passUntil(next("data"));
+    var run = run("data");
+    var volumes = new TreeMap<String, BackedUpVolume>();
+    run.source()
+        .markers()
+        .forEach(
+            (name, marker) ->
+                volumes.put(
+                    name,
+                    new BackedUpVolume(marker.id(), name.equals("data") ? dataBytes : walBytes)));
+    var now = new BackupRetention(run.id(), dataBytes + walBytes, volumes, "", List.of());
+    var hold =
+        RetentionGuard.previous(stored("data"))
+            .flatMap(previous -> RetentionGuard.objection(previous, now));
+    var result =
+        run.failed("")
+            .withTakenAt(Optional.of(world.now()))
+            .withSnapshot(run.id())
+            .withSizeBytes(now.sizeBytes());
+    world.put(runs().ended(stored("data"), result, Optional.of(now.withHold(hold.orElse("")))));
+    return hold.isEmpty() && !run.plan().keep().isEmpty();
+  }
+
+  @Test
+  void retention_stops_when_one_volume_shrinks_and_stays_stopped_until_it_is_resumed() {
+    scheduleWithRetention();
+    assertThat(List.of(night(9000, 100), night(6000, 100))).containsOnly(true);
+    var good = stored("data").lastPlanned().orElseThrow().snapshot();
+
+    assertThat(List.of(night(6000, 10), night(6000, 10), night(9000, 100))).containsOnly(false);
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .endsWith("volume wal has shrunk from 100B to 10B since snapshot " + good);
+    assertThat(shown("data")).endsWith("RETENTION STOPPED");
+
+    ask("data", new BackupChange.ResumeRetention());
+    assertThat(problems()).isEmpty();
+    assertThat(night(9000, 100)).isTrue();
+    assertThatThrownBy(() -> ask("data", new BackupChange.ResumeRetention()))
+        .hasMessageContaining("not stopped");
+  }
+
+  @Test
+  void a_new_volume_of_the_same_name_stops_retention_whatever_its_size() {
+    scheduleWithRetention();
+    night(100, 100);
+    swarm.deploy();
+    swarm.ask(new ControlRequest.RemoveVolume("data"));
+    assertThat(problems()).isEmpty();
+    swarm.deploy(on("n2", spec("db", 1, "data", "wal")));
+    scheduleWithRetention();
+
+    assertThat(List.of(night(100, 100), night(100, 100))).containsOnly(false);
+    assertThat(problems()).singleElement().asString().contains("volume data was removed");
+    ask("data", new BackupChange.ResumeRetention());
+    assertThat(night(100, 100)).isTrue();
+  }
+
+  @Test
+  void an_empty_home_stops_retention() {
+    swarm.deploy(spec("db", 1, "data", "wal"));
+    scheduleWithRetention();
+    night(100, 100);
+    swarm.set("n2", NodeState.DOWN);
+
+    swarm.home("wal", "n3", true);
+
+    assertThat(problems()).singleElement().asString().contains("volume wal has got other data");
+  }
+
+  @Test
+  void a_backup_on_request_after_an_accident_does_not_become_the_measure() {
+    scheduleWithRetention();
+    night(100, 100);
+    ask("data", new BackupChange.StartRun(new TreeMap<>()));
+    succeed("data");
+
+    assertThat(night(1, 1)).isFalse();
+  }
+
+  @Test
+  void a_verification_waits_for_a_backup_and_its_failure_is_a_problem_until_one_passes() {
+    schedule("data");
+    ask("data", new BackupChange.PlanVerification(new TreeMap<>(VERIFIED)));
+    schedule("data");
+    passUntil(next("data").plus(Duration.ofHours(1)));
+    assertThat(run("data").verify()).isEmpty();
+    succeed("data");
+    var backup = stored("data").lastBackup();
+
+    tick();
+    var job = run("data").verify().orElseThrow();
+    assertThat(job.taskId()).isEqualTo(swarm.live("db").getFirst().id());
+    assertThat(job.mounts())
+        .containsExactly(new RestoredMount("data", "", "/d0"), new RestoredMount("wal", "", "/d1"));
+    fail("data");
+    tick();
+    assertThat(problems())
+        .containsExactly("the backup of volume data failed verification: no space");
+
+    ask("data", new BackupChange.StartVerification(new TreeMap<>()));
+    ask("data", new BackupChange.CancelRun());
+    ask(
+        "data",
+        new BackupChange.StartVerification(
+            new TreeMap<>(Map.of("repo", "/other", "password-secret", "pw"))));
+    succeed("data");
+    assertThat(problems()).hasSize(1);
+
+    ask("data", new BackupChange.StartVerification(new TreeMap<>()));
+    assertThat(run("data").verify().orElseThrow().plan().command()).isEqualTo("check");
+    succeed("data");
+    assertThat(problems()).isEmpty();
+    assertThat(BackupText.verified(new VolumeView(world.state()).find("wal"), world.now()))
+        .isEqualTo("just now");
+    assertThat(stored("data").lastBackup()).isEqualTo(backup);
+  }
+
+  @Test
+  void labels_schedule_verifications_until_they_go() {
+    var labels =
+        labelled("cache", "@daily")
+            .replace("}}}", ",\"skep.backup.verify-schedule\":\"@weekly\"}}}");
+    swarm.deploy(on("n2", spec("web", 1, labels)));
+    tick();
+    assertThat(stored("cache").verification().orElseThrow().nextRun()).isPresent();
+    assertThatThrownBy(
+            () -> swarm.deploy(on("n2", spec("web", 1, labels.replace("@weekly", "soon")))))
+        .hasMessageContaining("soon");
+
+    swarm.deploy();
+    tick();
+    assertThat(stored("cache").verification().orElseThrow().nextRun()).isEmpty();
+  }
+
+  @Test
+  void an_older_node_is_not_asked_to_verify() {
+    schedule("data");
+    swarm.level(Feature.BACKUP_CHECKS.level() - 1, "n2");
+
+    assertThatThrownBy(() -> ask("data", new BackupChange.StartVerification(new TreeMap<>())))
+        .hasMessageContaining("n2 needs a newer version");
   }
 }

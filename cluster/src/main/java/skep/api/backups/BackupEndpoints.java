@@ -3,6 +3,7 @@ package skep.api.backups;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import skep.api.ApiResponse;
@@ -48,16 +49,29 @@ public final class BackupEndpoints {
         Route.write(
             "POST",
             PATH + "/plan",
-            (writes, call) ->
-                change(
-                    writes,
-                    call,
-                    new BackupChange.StorePlan(call.body(BackupRequest.class).options()))),
+            (writes, call) -> change(writes, call, new BackupChange.StorePlan(options(call)))),
         Route.write(
             "DELETE",
             PATH + "/plan",
             (writes, call) -> change(writes, call, new BackupChange.EndSchedule())),
-        Route.write("POST", PATH + "/run", BackupEndpoints::start),
+        Route.write(
+            "POST",
+            PATH + "/run",
+            (writes, call) -> start(writes, call, new BackupChange.StartRun(options(call)))),
+        Route.write(
+            "POST",
+            PATH + "/verify",
+            (writes, call) ->
+                start(writes, call, new BackupChange.StartVerification(options(call)))),
+        Route.write(
+            "POST",
+            PATH + "/verify-plan",
+            (writes, call) ->
+                change(writes, call, new BackupChange.PlanVerification(options(call)))),
+        Route.write(
+            "DELETE",
+            PATH + "/hold",
+            (writes, call) -> change(writes, call, new BackupChange.ResumeRetention())),
         Route.write("DELETE", PATH + "/run", BackupEndpoints::cancel),
         Route.write(
             "POST",
@@ -94,8 +108,12 @@ public final class BackupEndpoints {
         call, new ControlRequest.ChangeBackup(call.id(), change), _ -> ApiResponse.empty(200));
   }
 
-  private static CompletableFuture<ApiResponse> start(ClusterWrites writes, Call call) {
-    var change = new BackupChange.StartRun(call.body(BackupRequest.class).options());
+  private static SortedMap<String, String> options(Call call) {
+    return call.body(BackupRequest.class).options();
+  }
+
+  private static CompletableFuture<ApiResponse> start(
+      ClusterWrites writes, Call call, BackupChange change) {
     return writes.submit(
         call,
         new ControlRequest.ChangeBackup(call.id(), change),

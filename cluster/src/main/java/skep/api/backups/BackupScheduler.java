@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import skep.api.ApiResponse;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
@@ -17,6 +18,8 @@ import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
 import skep.data.volumes.BackupRuns;
 import skep.data.volumes.BackupSources.BackupObstacle;
+import skep.data.volumes.RetentionGuard;
+import skep.data.volumes.VerifyRuns;
 import skep.data.volumes.VolumeFacts;
 import skep.loop.EventLoop;
 import skep.manager.requests.ControlRequest;
@@ -76,7 +79,8 @@ public final class BackupScheduler {
     var now = loop.now();
     boolean isDue =
         state.all(VolumeBackup.KIND).values().stream()
-            .flatMap(backup -> backup.nextRun().stream())
+            .flatMap(
+                backup -> Stream.concat(backup.nextRun().stream(), VerifyRuns.due(backup).stream()))
             .anyMatch(next -> !next.isAfter(now));
     if (isWriting || (state.revision() == plannedRevision && !isDue)) {
       return;
@@ -107,7 +111,8 @@ public final class BackupScheduler {
               run,
               RepositorySecrets.access(state, run.plan().repository()),
               state.cluster().map(Cluster::id).orElseThrow(),
-              BackupRuns.mayCreateRepository(backup, run));
+              BackupRuns.mayCreateRepository(backup, run),
+              RetentionGuard.previous(backup));
     } catch (BackupObstacle e) {
       record(backup.id(), run, Optional.of(failure(run, String.valueOf(e.getMessage()))));
       return;
@@ -130,7 +135,7 @@ public final class BackupScheduler {
   }
 
   private static BackupProgress failure(BackupRun run, String error) {
-    return new BackupProgress("", Optional.of(run.failed(error)));
+    return BackupProgress.of(run.failed(error));
   }
 
   private void record(String volume, BackupRun run, Optional<BackupProgress> progress) {
@@ -152,7 +157,7 @@ public final class BackupScheduler {
   private VolumeBackup with(ClusterState state, VolumeBackup backup, BackupProgress progress) {
     return progress
         .result()
-        .map(result -> runs(state).ended(backup, result))
+        .map(result -> runs(state).ended(backup, result, progress.retention()))
         .orElseGet(() -> backup.withRun(backup.run().map(run -> run.withStep(progress.step()))));
   }
 

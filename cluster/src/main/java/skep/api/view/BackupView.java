@@ -47,10 +47,16 @@ final class BackupView {
             shown.id(),
             shown.plan(),
             shown.nextRun(),
-            shown.run().map(BackupRun::startedAt),
-            shown.failure());
+            shown.run().filter(run -> run.verify().isEmpty()).map(BackupRun::startedAt),
+            shown.failure(),
+            shown.retention(),
+            shown.verification());
     boolean isEmpty =
-        last.isEmpty() && shown.plan().isEmpty() && shown.run().isEmpty() && !shown.isFromLabels();
+        last.isEmpty()
+            && shown.plan().isEmpty()
+            && shown.run().isEmpty()
+            && !shown.isFromLabels()
+            && shown.verification().isEmpty();
     return isEmpty ? Optional.empty() : Optional.of(info);
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
 import skep.client.BackupCalls.RepositoryAccess;
@@ -21,9 +22,10 @@ import skep.client.TransferGrant;
 import skep.client.TransferStream;
 import skep.client.VolumeBackups;
 import skep.data.copier.VolumeCopier;
+import skep.engine.Engine.EngineException;
+import skep.engine.ScratchContainers;
 import skep.engine.TaskStreams;
 import skep.loop.BackgroundJob;
-import skep.model.BackupResult;
 import skep.text.GoDuration;
 import skep.transfer.TransferHandler;
 
@@ -40,6 +42,7 @@ public final class NodeBackups implements AutoCloseable {
 
   private final TemporaryCopies copies;
   private final RepositoryBackup backups;
+  private final TrialRestore trials;
   private final BackgroundJob cleanup =
       new BackgroundJob("removing temporary copies of volumes", this::sweep);
   private final Map<String, RepositoryAccess> tickets = new ConcurrentHashMap<>();
@@ -63,6 +66,7 @@ public final class NodeBackups implements AutoCloseable {
       BiConsumer<String, TransferHandler> transfers) {
     this.copies = new TemporaryCopies(copier, clock);
     this.backups = new RepositoryBackup(copier, copies, streams, clock);
+    this.trials = new TrialRestore(copier, streams.scratch(), clock);
     timer.setRemoveOnCancelPolicy(true);
     var served = new BackupTransfers(copier, copies, streams, clock);
     transfers.accept(VolumeBackups.EXPORT, watched((_, stream) -> served.export(stream)));
@@ -82,6 +86,7 @@ public final class NodeBackups implements AutoCloseable {
   }
 
   public void start() {
+    timer.execute(this::removeTrials);
     var _ =
         timer.scheduleWithFixedDelay(
             cleanup, SWEEP_DELAY.toSeconds(), SWEEP_PERIOD.toSeconds(), TimeUnit.SECONDS);
@@ -91,7 +96,18 @@ public final class NodeBackups implements AutoCloseable {
     return cleanup;
   }
 
+  /// The containers go first: they may still write to their scratch space.
+  private void removeTrials() {
+    try {
+      trials.containers().ifPresent(ScratchContainers::removeLeftovers);
+      trials.copier().removeLeftovers();
+    } catch (IOException | EngineException e) {
+      LOG.log(Level.DEBUG, () -> "cannot remove what verifications have left: " + e.getMessage());
+    }
+  }
+
   private void sweep() {
+    removeTrials();
     try {
       copies.sweep();
     } catch (IOException e) {
@@ -149,8 +165,7 @@ public final class NodeBackups implements AutoCloseable {
                     ? known
                     : new Run(order, Optional.ofNullable(known)));
     try {
-      var result = run.result.get(RESULT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-      return new BackupProgress("", Optional.of(result));
+      return run.result.get(RESULT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException stillRunning) {
@@ -173,7 +188,7 @@ public final class NodeBackups implements AutoCloseable {
   private final class Run {
     private final String id;
     private final Thread thread;
-    private final CompletableFuture<BackupResult> result = new CompletableFuture<>();
+    private final CompletableFuture<BackupProgress> result = new CompletableFuture<>();
     private volatile String step = "";
     private volatile boolean isOverdue;
 
@@ -197,15 +212,22 @@ public final class NodeBackups implements AutoCloseable {
           if (before.isPresent()) {
             before.get().join();
           }
-          end(order, backups.run(order, text -> step = text));
+          Consumer<String> steps = text -> step = text;
+          end(
+              order,
+              order
+                  .run()
+                  .verify()
+                  .map(job -> BackupProgress.of(trials.run(order, job, steps)))
+                  .orElseGet(() -> backups.run(order, steps)));
         } finally {
           limit.cancel(false);
         }
       } catch (InterruptedException e) {
-        end(order, order.run().failed("it was cancelled"));
+        end(order, BackupProgress.of(order.run().failed("it was cancelled")));
       } catch (RuntimeException e) {
         LOG.log(timer.isShutdown() ? Level.DEBUG : Level.ERROR, "a backup has failed", e);
-        end(order, order.run().failed("internal error: " + e));
+        end(order, BackupProgress.of(order.run().failed("internal error: " + e)));
       }
     }
 
@@ -214,10 +236,11 @@ public final class NodeBackups implements AutoCloseable {
       cancel();
     }
 
-    private void end(BackupOrder order, BackupResult outcome) {
+    private void end(BackupOrder order, BackupProgress progress) {
       if (timer.isShutdown()) {
         return;
       }
+      var outcome = progress.result().orElseThrow();
       var timeout = GoDuration.format(order.run().plan().timeout());
       var ended =
           isOverdue && !outcome.error().isEmpty()
@@ -226,11 +249,12 @@ public final class NodeBackups implements AutoCloseable {
       LOG.log(
           ended.error().isEmpty() ? Level.INFO : Level.WARNING,
           () ->
-              "backup of volume %s: %s"
+              "%s of volume %s: %s"
                   .formatted(
+                      order.run().verify().isPresent() ? "verification" : "backup",
                       order.volume(),
                       ended.error().isEmpty() ? "snapshot " + ended.snapshot() : ended.error()));
-      result.complete(ended);
+      result.complete(new BackupProgress("", Optional.of(ended), progress.retention()));
     }
   }
 }

@@ -1,63 +1,119 @@
 package skep.data.backups;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
+import skep.client.BackupCalls.BackupProgress;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.data.copier.VolumeCopier;
 import skep.data.copier.VolumeCopier.CopyDirectory;
+import skep.data.copier.WholeCopy.CopiedVolume;
+import skep.data.volumes.RetentionGuard;
 import skep.engine.TaskStreams;
 import skep.model.BackupResult;
+import skep.model.BackupRetention;
+import skep.model.BackupRetention.BackedUpVolume;
+import skep.model.Volume.Marker;
+import skep.model.VolumeBackup.BackupSource;
 
 /// Makes backups to restic repositories.
 record RepositoryBackup(
     VolumeCopier copier, TemporaryCopies copies, TaskStreams streams, InstantSource clock) {
+  private static final System.Logger LOG = System.getLogger(RepositoryBackup.class.getName());
+  private static final int REMOVED_NAMED_MAX = 20;
 
   /// Blocks; an interrupt cancels it.
   ///
   /// @param steps hears what it is doing
-  BackupResult run(BackupOrder order, Consumer<String> steps) {
+  BackupProgress run(BackupOrder order, Consumer<String> steps) {
     var run = order.run();
     var restic = new Restic(copier, order.access(), steps);
-    BackupResult result;
+    Uploaded uploaded;
     try {
       // First, so that wrong credentials freeze nothing.
       steps.accept("opening the repository");
       restic.prepare(order.mayCreate());
-      result =
+      uploaded =
           run.plan().command().isEmpty() ? files(order, restic, steps) : dump(order, restic, steps);
     } catch (IOException e) {
-      return run.failed(Failures.message(e));
+      return BackupProgress.of(run.failed(Failures.message(e)));
     }
-    try {
-      if (run.isPlanned() && !run.plan().keep().isEmpty()) {
-        steps.accept("removing old snapshots");
-        restic.forget(order);
+    return run.hasSchedule()
+        ? retain(order, restic, uploaded, steps)
+        : BackupProgress.of(uploaded.result());
+  }
+
+  /// @param diskBytes of each volume's copy; empty for a dump
+  private record Uploaded(BackupResult result, Map<String, Long> diskBytes) {
+    BackupRetention described(BackupSource source) {
+      var volumes = new TreeMap<String, BackedUpVolume>();
+      for (var name : source.volumes()) {
+        var marker = Optional.ofNullable(source.markers().get(name)).map(Marker::id).orElse("");
+        volumes.put(
+            name, new BackedUpVolume(marker, diskBytes.getOrDefault(name, result.sizeBytes())));
       }
-      return result;
-    } catch (IOException e) {
-      return result.withError(Failures.message(e));
+      return new BackupRetention(result.snapshot(), result.sizeBytes(), volumes, "", List.of());
     }
   }
 
-  private BackupResult files(BackupOrder order, Restic restic, Consumer<String> steps)
+  private static BackupProgress retain(
+      BackupOrder order, Restic restic, Uploaded uploaded, Consumer<String> steps) {
+    var result = uploaded.result();
+    var now = uploaded.described(order.run().source());
+    var hold = order.previous().flatMap(previous -> RetentionGuard.objection(previous, now));
+    var removed = new ArrayList<String>();
+    if (hold.isEmpty() && !order.run().plan().keep().isEmpty()) {
+      steps.accept("removing old snapshots");
+      try {
+        restic.forget(
+            order,
+            each ->
+                removed.add(
+                    "%s (%s)".formatted(BackupSnapshot.shortId(each.id()), each.takenAt())));
+      } catch (IOException e) {
+        result = result.withError(Failures.message(e));
+      }
+    }
+    removed.forEach(
+        each ->
+            LOG.log(
+                Level.INFO, "retention of volume " + order.volume() + " removed snapshot " + each));
+    var named = new ArrayList<>(removed.subList(0, Math.min(removed.size(), REMOVED_NAMED_MAX)));
+    if (removed.size() > named.size()) {
+      named.add("%d more, named in the node's log".formatted(removed.size() - named.size()));
+    }
+    return new BackupProgress(
+        "", Optional.of(result), Optional.of(now.withHold(hold.orElse("")).withRemoved(named)));
+  }
+
+  private Uploaded files(BackupOrder order, Restic restic, Consumer<String> steps)
       throws IOException {
     steps.accept("copying the data");
     return copies.withFrozen(
         TemporaryCopies.BACKUP,
         order.run().source(),
         order.run().plan().maxPause(),
-        held -> upload(order, restic, held, held.copy().instant(), steps));
+        held ->
+            new Uploaded(
+                upload(order, restic, held, held.copy().instant(), steps),
+                held.copy().volumes().stream()
+                    .collect(Collectors.toMap(CopiedVolume::name, CopiedVolume::bytes))));
   }
 
   /// The output goes to a file first: restic would take any end of its input, even by a crash, for
   /// the end of the dump.
-  private BackupResult dump(BackupOrder order, Restic restic, Consumer<String> steps)
+  private Uploaded dump(BackupOrder order, Restic restic, Consumer<String> steps)
       throws IOException {
     var run = order.run();
     steps.accept("running the command");
@@ -67,7 +123,7 @@ record RepositoryBackup(
         Programs.shell(spool::run, "umask 077 && cat >" + Restic.DUMP_FILE, output);
         output.requireComplete();
       }
-      return upload(order, restic, spool, takenAt, steps);
+      return new Uploaded(upload(order, restic, spool, takenAt, steps), Map.of());
     }
   }
 

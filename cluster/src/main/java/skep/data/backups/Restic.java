@@ -102,6 +102,14 @@ final class Restic {
     }
   }
 
+  /// An item of `restic forget --json`.
+  @Json
+  record ResticGroup(List<ResticSnapshot> remove) {
+    ResticGroup {
+      remove = Fields.list(remove);
+    }
+  }
+
   /// The output of `restic stats --json`.
   @Json
   record ResticStats(@Json.Property("total_size") long bytes) {}
@@ -168,7 +176,7 @@ final class Restic {
       words.add("--tag=" + DUMP_TAG);
     }
     // Retention keeps the last snapshot of a day. One on request must not take that place.
-    if (run.isPlanned() && run.plan().schedule().isPresent()) {
+    if (run.hasSchedule()) {
       words.add("--tag=" + PLAN_TAG + order.volume());
     }
     words.add(".");
@@ -193,14 +201,21 @@ final class Restic {
   }
 
   /// Applies the plan's retention to this swarm's snapshots of the plan.
-  void forget(BackupOrder order) throws IOException {
-    var words = new ArrayList<>(List.of("forget", "--prune", "--quiet", "--group-by=host"));
+  ///
+  /// @param removed hears of the removed snapshots, also if their data cannot be deleted
+  void forget(BackupOrder order, Consumer<BackupSnapshot> removed) throws IOException {
+    var words =
+        new ArrayList<>(List.of("forget", "--prune", "--json", "--quiet", "--group-by=host"));
     words.add("--host=" + order.swarm());
     words.add("--tag=" + PLAN_TAG + order.volume());
     order.run().plan().keep().forEach((rule, count) -> words.add("--keep-" + rule + "=" + count));
-    require(
-        "remove old snapshots from",
-        whenUnlocked(copier::run, OutputStream.nullOutputStream(), words));
+    var output = new Programs.BoundedOutput();
+    var exit = whenUnlocked(copier::run, output, words);
+    var json = output.text().lines().filter(line -> line.startsWith("[{")).findFirst().orElse("[]");
+    for (var group : ModelJson.readList(ResticGroup.class, json)) {
+      group.remove().stream().map(Restic::snapshot).forEach(removed);
+    }
+    require("remove old snapshots from", exit);
   }
 
   /// The snapshots that skep made, oldest first. Reading takes no lock, so neither a stale one nor

@@ -103,6 +103,11 @@ final class CopyStore {
     return copies;
   }
 
+  /// Any process may call this at any time.
+  static boolean hasTemporaries(Path root) throws IOException {
+    return !Directories.list(root.resolve("tmp")).isEmpty();
+  }
+
   private static Optional<WholeCopy> manifest(Path directory) throws IOException {
     var file = directory.resolve(MANIFEST);
     try {

@@ -275,6 +275,17 @@ public final class NodeCopier implements VolumeCopier {
     }
   }
 
+  /// A copier does that when it opens the store, so this only has to start one.
+  @Override
+  public void removeLeftovers() throws IOException {
+    var root = engine(data::root);
+    if (CopyStore.hasTemporaries(CopyStore.rootIn(root.path()))) {
+      try (var copier = call(root, CopierOperation.LIST, "")) {
+        copier.readText();
+      }
+    }
+  }
+
   @Override
   public void delete(String name) throws IOException {
     try (var copier = call(CopierOperation.DELETE, name)) {

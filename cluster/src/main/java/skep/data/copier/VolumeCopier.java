@@ -68,6 +68,9 @@ public interface VolumeCopier extends AutoCloseable {
   ///   ended anyway before it fills the disk
   IncomingCopy create(String name, long expectedBytes) throws IOException;
 
+  /// Deletes what programs were filling when the host or the copier crashed.
+  default void removeLeftovers() throws IOException {}
+
   /// Runs a program in an empty directory.
   CopierProgram.ProgramExit run(CopierProgram program, InputStream stdin, OutputStream stdout)
       throws IOException;

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.cron.CronSchedule;
 import skep.model.BackupPlan;
+import skep.model.BackupVerification.VerifyPlan;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Volume;
 import skep.spec.BackupOptions;
@@ -22,6 +23,13 @@ public final class BackupLabels {
   /// @throws IllegalArgumentException with the cause and the fix
   public static BackupPlan checked(BackupOptions options) {
     var plan = options.plan();
+    plan.schedule().ifPresent(schedule -> CronSchedule.parse(schedule.cron(), schedule.timeZone()));
+    checked(options.verifyPlan());
+    return plan;
+  }
+
+  /// @throws IllegalArgumentException if its schedule is invalid
+  public static VerifyPlan checked(VerifyPlan plan) {
     plan.schedule().ifPresent(schedule -> CronSchedule.parse(schedule.cron(), schedule.timeZone()));
     return plan;
   }

@@ -13,6 +13,7 @@ import skep.data.volumes.BackupSources.BackupObstacle;
 import skep.model.BackupPlan;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
+import skep.model.BackupRetention;
 import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.Node.NodeState;
@@ -62,6 +63,11 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
       next.run().ifPresent(running::add);
       all.put(backup.id(), next);
     }
+    for (var backup : List.copyOf(all.values())) {
+      var next = new VerifyRuns(this).begunIfDue(backup, running);
+      next.run().filter(_ -> backup.run().isEmpty()).ifPresent(running::add);
+      all.put(backup.id(), next);
+    }
     return all.values().stream()
         .filter(backup -> !backup.equals(stored.get(backup.id())))
         .map(backup -> backup.withUpdatedAt(now))
@@ -70,7 +76,8 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
 
   private VolumeBackup withClock(VolumeBackup backup) {
     return backup.updatedAt().isAfter(now.plus(WRONG_CLOCK))
-        ? backup.withUpdatedAt(now).withNextRun(backup.schedule().map(this::next))
+        ? new VerifyRuns(this)
+            .rescheduled(backup.withUpdatedAt(now).withNextRun(backup.schedule().map(this::next)))
         : backup;
   }
 
@@ -80,6 +87,12 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
       return backup.isFromLabels() ? unscheduled(backup).withIsFromLabels(false) : backup;
     }
     try {
+      if (labels.get().plan().verify().isPresent() && !isChecking()) {
+        var plan = BackupLabels.checked(labels.get()).withVerify(Optional.empty());
+        return planned(backup, plan)
+            .withIsFromLabels(true)
+            .withFailure("its verify labels need a newer version of skep on all managers");
+      }
       return backup.isFromLabels() && backup.plan().equals(Optional.of(labels.get().plan()))
           ? backup
           : planned(backup, BackupLabels.checked(labels.get())).withIsFromLabels(true);
@@ -105,7 +118,9 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
 
   private VolumeBackup begunIfFree(VolumeBackup backup, List<BackupRun> running) {
     try {
-      var run = run(backup.id(), backup.plan().orElseThrow(), true);
+      var plan = backup.plan().orElseThrow();
+      boolean isHeld = backup.retention().filter(BackupRetention::isHeld).isPresent();
+      var run = run(backup.id(), isHeld ? plan.withKeep(new TreeMap<>()) : plan, true);
       return running.stream().anyMatch(other -> conflict(run, other))
           ? backup
           : backup.withRun(Optional.of(run)).withNextRun(backup.schedule().map(this::next));
@@ -148,21 +163,44 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
     if (plan.schedule().isEmpty()) {
       return unscheduled(changed);
     }
+    if (!VerifyRuns.schedule(changed).equals(VerifyRuns.schedule(backup))) {
+      changed = new VerifyRuns(this).rescheduled(changed);
+    }
     return plan.schedule().equals(backup.schedule())
         ? changed
         : changed.withNextRun(plan.schedule().map(this::next));
   }
 
   public static VolumeBackup unscheduled(VolumeBackup backup) {
-    return backup
-        .withPlan(backup.plan().map(plan -> plan.withSchedule(Optional.empty())))
+    var unverified = VerifyRuns.unscheduled(backup);
+    return unverified
+        .withPlan(unverified.plan().map(plan -> plan.withSchedule(Optional.empty())))
         .withNextRun(Optional.empty())
         .withFailure("")
         .withFailures(0);
   }
 
+  /// Whether all managers can store verifications and holds of retention.
+  public boolean isChecking() {
+    return facts.state().managersWithout(Feature.BACKUP_CHECKS).isEmpty();
+  }
+
+  /// With the result of its run, and what its node reports of retention.
+  public VolumeBackup ended(
+      VolumeBackup backup, BackupResult result, Optional<BackupRetention> report) {
+    return ended(
+        report
+            .filter(_ -> isChecking())
+            .map(it -> RetentionGuard.reported(backup, it))
+            .orElse(backup),
+        result);
+  }
+
   /// With the result of its run.
   public VolumeBackup ended(VolumeBackup backup, BackupResult result) {
+    if (backup.run().flatMap(BackupRun::verify).isPresent()) {
+      return new VerifyRuns(this).ended(backup, result);
+    }
     var good = Optional.of(result).filter(_ -> result.takenAt().isPresent());
     var ended =
         backup

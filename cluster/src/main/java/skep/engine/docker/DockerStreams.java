@@ -31,6 +31,7 @@ import skep.base.Closeables;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.QueueFeed;
+import skep.engine.ScratchContainers;
 import skep.engine.TaskStreams;
 import skep.engine.TaskStreams.ContainerUsage;
 import skep.engine.TaskStreams.EngineFeed;
@@ -109,6 +110,12 @@ record DockerStreams(
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  @Override
+  public Optional<ScratchContainers> scratch() {
+    var http = new EngineHttp(config, Optional.of(DockerEngine.SILENCE_TIMEOUT));
+    return Optional.of(new DockerScratch(client, http, clusterId));
   }
 
   @Override

@@ -26,6 +26,9 @@ final class Labels {
   /// touched.
   static final String SWARM_ID = TaskContainer.SWARM_LABEL;
 
+  /// Id of the swarm that has made a scratch container. It has no other label of skep.
+  static final String SCRATCH_OF = "skep.scratch-of";
+
   /// Target ports with an automatically chosen host port for the ingress, `80/tcp,53/udp`.
   static final String INGRESS_PORTS = "skep.ingress.ports";
 

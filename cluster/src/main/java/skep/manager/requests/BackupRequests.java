@@ -9,11 +9,16 @@ import java.util.stream.Stream;
 import skep.data.volumes.BackupLabels;
 import skep.data.volumes.BackupRuns;
 import skep.data.volumes.BackupSources.BackupObstacle;
+import skep.data.volumes.RetentionGuard;
+import skep.data.volumes.VerifyRuns;
 import skep.data.volumes.VolumeFacts;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
+import skep.model.BackupRetention;
+import skep.model.BackupVerification.VerifyPlan;
 import skep.model.ContainerSpec.Mount;
+import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.StoredFile.Secret;
 import skep.model.Volume.Storage;
@@ -47,6 +52,19 @@ public final class BackupRequests {
     /// The result is the run's id.
     record CancelRun() implements BackupChange {}
 
+    /// The result is the run's id.
+    ///
+    /// @param options in place of those of the stored plan
+    record StartVerification(SortedMap<String, String> options) implements BackupChange {}
+
+    /// Sets how the stored plan's backups are verified.
+    ///
+    /// @param options empty: ends the schedule and forgets the command
+    record PlanVerification(SortedMap<String, String> options) implements BackupChange {}
+
+    /// Accepts the current data, so that the next scheduled backup removes snapshots again.
+    record ResumeRetention() implements BackupChange {}
+
     /// Notes a backup that a client has written to a file.
     record NoteFile(BackupResult result) implements BackupChange {}
   }
@@ -71,9 +89,15 @@ public final class BackupRequests {
             case BackupChange.StorePlan(var options) -> planned(before, plan(options));
             case BackupChange.EndSchedule() -> unscheduled(before);
             case BackupChange.StartRun(var options) -> started(before, options);
+            case BackupChange.StartVerification(var options) -> verifying(before, options);
+            case BackupChange.PlanVerification(var options) -> withVerifyPlan(before, options);
+            case BackupChange.ResumeRetention() -> resumed(before);
             case BackupChange.CancelRun() -> cancelled(before);
             case BackupChange.NoteFile(var result) -> withFile(before, result);
           };
+      if (after.feature().equals(Feature.BACKUP_CHECKS) && !runs.isChecking()) {
+        throw new BackupObstacle("verifying backups needs a newer version of skep on all managers");
+      }
       draft.put(after.withUpdatedAt(now));
       return after.run().or(before::run).map(BackupRun::id).orElse(volume);
     } catch (BackupObstacle e) {
@@ -130,7 +154,102 @@ public final class BackupRequests {
       throw new BackupObstacle(
           "service %s does not mount volume %s".formatted(plan.service(), name));
     }
-    return runs.planned(backup, plan);
+    return runs.planned(
+        backup, plan.withVerify(plan.verify().or(() -> backup.plan().flatMap(BackupPlan::verify))));
+  }
+
+  private VolumeBackup withVerifyPlan(VolumeBackup backup, SortedMap<String, String> options)
+      throws BackupObstacle {
+    requireNoLabels(backup);
+    if (options.isEmpty()) {
+      return VerifyRuns.unscheduled(
+          backup.withPlan(backup.plan().map(it -> it.withVerify(Optional.empty()))));
+    }
+    var schedule =
+        backup
+            .schedule()
+            .orElseThrow(
+                () ->
+                    new BackupObstacle(
+                        "volume %s has no backup schedule; set one with `skep volume backup --schedule`"
+                            .formatted(backup.id())));
+    var zoned = new TreeMap<>(options);
+    zoned.put("timezone", schedule.timeZone());
+    return runs.planned(
+        backup, backup.plan().orElseThrow().withVerify(Optional.of(verifyPlan(zoned))));
+  }
+
+  private static VerifyPlan verifyPlan(SortedMap<String, String> options) {
+    try {
+      return BackupLabels.checked(BackupOptions.ofFlags(options).verifyPlan());
+    } catch (IllegalArgumentException e) {
+      throw new ControlException(Kind.INVALID, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private VolumeBackup verifying(VolumeBackup backup, SortedMap<String, String> options)
+      throws BackupObstacle {
+    boolean isPlanned = !options.containsKey("repo");
+    var plan =
+        isPlanned
+            ? backup
+                .plan()
+                .orElseThrow(
+                    () ->
+                        new ControlException(
+                            Kind.INVALID,
+                            "volume %s has no backup plan".formatted(backup.id()),
+                            "name the repository with --repo and --password-secret"))
+            : plan(options);
+    var given = verifyPlan(options);
+    var stored = plan.verify().orElse(given);
+    var verify =
+        new VerifyPlan(
+            Optional.empty(),
+            (options.containsKey("verify-command") ? given : stored).command(),
+            (options.containsKey("verify-timeout") ? given : stored).timeoutMillis());
+    var service = options.getOrDefault("service", plan.service());
+    return withRun(
+        backup,
+        new VerifyRuns(runs).run(backup.id(), plan.withService(service), verify, isPlanned));
+  }
+
+  private static VolumeBackup resumed(VolumeBackup backup) throws BackupObstacle {
+    var held =
+        backup
+            .retention()
+            .filter(BackupRetention::isHeld)
+            .orElseThrow(
+                () ->
+                    new BackupObstacle(
+                        "the retention of volume %s is not stopped".formatted(backup.id())));
+    return backup.withRetention(Optional.of(held.withHold("")));
+  }
+
+  /// Stops the retention of the plans that have backed up data which a user gives up.
+  ///
+  /// @param event completes "volume NAME"
+  static void holdRetention(Draft draft, String volume, String event) {
+    if (draft.state().managersWithout(Feature.BACKUP_CHECKS).isEmpty()) {
+      for (var backup : draft.state().all(VolumeBackup.KIND).values()) {
+        RetentionGuard.afterLoss(backup, volume, event)
+            .ifPresent(held -> draft.put(backup.withRetention(Optional.of(held))));
+      }
+    }
+  }
+
+  /// Removes a volume's record, except for the hold that a new volume of that name inherits.
+  static void volumeRemoved(Draft draft, String volume) {
+    holdRetention(draft, volume, "was removed");
+    var stored = draft.state().object(VolumeBackup.KIND, volume);
+    if (stored.flatMap(VolumeBackup::retention).isPresent()) {
+      draft.put(
+          VolumeBackup.of(volume)
+              .withVersion(stored.get().version())
+              .withRetention(stored.get().retention()));
+    } else if (stored.isPresent()) {
+      draft.remove(VolumeBackup.KIND, volume);
+    }
   }
 
   private static VolumeBackup unscheduled(VolumeBackup backup) throws BackupObstacle {
@@ -160,7 +279,10 @@ public final class BackupRequests {
     }
     // A backup on request often follows an accident, so it must not cost a snapshot.
     var once = plan.get().withSchedule(Optional.empty()).withKeep(new TreeMap<>());
-    var run = runs.run(backup.id(), once, options.isEmpty());
+    return withRun(backup, runs.run(backup.id(), once, options.isEmpty()));
+  }
+
+  private VolumeBackup withRun(VolumeBackup backup, BackupRun run) {
     for (var other : draft.state().all(VolumeBackup.KIND).values()) {
       if (other
           .run()
@@ -168,7 +290,10 @@ public final class BackupRequests {
           .isPresent()) {
         throw new ControlException(
             Kind.PRECONDITION,
-            "a backup of volume %s is running".formatted(other.id()),
+            "a %s of volume %s is running"
+                .formatted(
+                    other.run().flatMap(BackupRun::verify).isPresent() ? "verification" : "backup",
+                    other.id()),
             "try again when it has ended, or end it: `skep volume backup --cancel %s`"
                 .formatted(other.id()));
       }
@@ -182,7 +307,10 @@ public final class BackupRequests {
             .run()
             .orElseThrow(
                 () -> new BackupObstacle("no backup of volume " + backup.id() + " is running"));
-    return runs.ended(backup, run.failed("it was cancelled")).withNextRun(backup.nextRun());
+    var result = run.failed("it was cancelled");
+    return run.verify().isPresent()
+        ? VerifyRuns.cancelled(backup, result)
+        : runs.ended(backup, result).withNextRun(backup.nextRun());
   }
 
   private static VolumeBackup withFile(VolumeBackup backup, BackupResult result) {

@@ -185,6 +185,9 @@ public sealed interface ControlRequest {
         case BackupRequests.BackupChange.StartRun _ -> "start backup";
         case BackupRequests.BackupChange.CancelRun _ -> "cancel backup";
         case BackupRequests.BackupChange.NoteFile _ -> "back up to a file";
+        case BackupRequests.BackupChange.StartVerification _ -> "verify backup";
+        case BackupRequests.BackupChange.PlanVerification _ -> "plan verification";
+        case BackupRequests.BackupChange.ResumeRetention _ -> "resume retention";
       };
     }
   }

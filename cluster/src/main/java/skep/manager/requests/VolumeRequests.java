@@ -28,7 +28,6 @@ import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
 import skep.model.Volume.VolumeSpec;
-import skep.model.VolumeBackup;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.text.ClosestWord;
@@ -203,6 +202,10 @@ final class VolumeRequests {
             .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
             .toList();
     VolumeGuards.checkRunning(state, VolumeGuards.with(state, after), running);
+    // The marker keeps its id, so the next backup could not tell.
+    if (before.homeOn(node.id()).isEmpty() || home.state() == HomeState.NEW) {
+      BackupRequests.holdRetention(draft, name, "has got other data");
+    }
     return put(after);
   }
 
@@ -336,7 +339,7 @@ final class VolumeRequests {
         draft.put(RetiredCopy.obsolete(copy.location(), now));
       }
     }
-    state.object(VolumeBackup.KIND, name).ifPresent(_ -> draft.remove(VolumeBackup.KIND, name));
+    BackupRequests.volumeRemoved(draft, name);
     return name;
   }
 

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import skep.backup.VolumeArchive;
 import skep.client.BackupCalls.BackupOrder;
+import skep.client.BackupCalls.BackupProgress;
 import skep.client.BackupCalls.RepositoryAccess;
 import skep.client.TransferStream;
 import skep.client.VolumeBackups;
@@ -35,7 +37,10 @@ import skep.client.VolumeBackups.ExportSpec;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.data.copier.TestCopier;
 import skep.model.BackupResult;
+import skep.model.BackupRetention;
+import skep.model.BackupVerification.VerifyJob;
 import skep.model.ModelJson;
+import skep.model.Volume.Marker;
 import skep.model.VolumeBackup.BackupRun;
 import skep.model.VolumeBackup.BackupSource;
 import skep.spec.BackupOptions;
@@ -328,5 +333,66 @@ class NodeBackupsTest {
 
     assertThatIOException().isThrownBy(() -> restore(snapshot)).withMessageContaining("restore");
     assertThat(node.copies()).isEmpty();
+  }
+
+  private BackupProgress scheduled(String id, Optional<BackupRetention> previous) {
+    var plain = order(id, "swarm", Map.of("schedule", "@daily", "keep", "last=1"));
+    var source =
+        new BackupSource(
+            "n1",
+            "n1",
+            SOURCE.volumes(),
+            new TreeMap<>(Map.of("data", node.disk.marker("data").orElseThrow())),
+            "");
+    var order =
+        new BackupOrder(
+            "data", plain.run().withSource(source), plain.access(), "swarm", true, previous);
+    assertThat(run(order).error()).isEmpty();
+    return node.backups.run(order);
+  }
+
+  @Test
+  @Tag("slow")
+  void retention_names_what_it_removes_and_spares_the_backups_of_lost_data() throws Exception {
+    node.disk.mark("data", new Marker("old", 1));
+    var first = scheduled("first", Optional.empty()).retention();
+    var second = scheduled("second", first).retention();
+    assertThat(second.orElseThrow().removed())
+        .singleElement()
+        .asString()
+        .startsWith(first.orElseThrow().snapshot());
+
+    node.disk.mark("data", new Marker("new", 1));
+    assertThat(scheduled("other", second).retention().orElseThrow().hold())
+        .contains("volume data has got other data");
+    node.disk.mark("data", new Marker("old", 1));
+    sh(data, "rm sparse");
+    assertThat(scheduled("shrunk", second).retention().orElseThrow().hold()).contains("has shrunk");
+    assertThat(snapshots()).hasSize(3);
+  }
+
+  private BackupResult verify(String id, String swarm) {
+    var job = new VerifyJob(options(Map.of()).verifyPlan(), "", "", List.of(), List.of());
+    var run = order(id, swarm, Map.of()).run().withVerify(Optional.of(job));
+    return run(new BackupOrder("data", run, access("hush"), swarm, false));
+  }
+
+  @Test
+  @Tag("slow")
+  void a_verification_finds_damage_and_keeps_no_copy() throws Exception {
+    var backup = run(order("first", "swarm", Map.of()));
+
+    var good = verify("good", "swarm");
+    assertThat(good.error()).isEmpty();
+    assertThat(good.snapshot()).isEqualTo(backup.snapshot());
+    assertThat(verify("foreign", "staging").error()).endsWith("by this swarm");
+    sh(
+        directory,
+        "for f in repo/data/*/*; do chmod u+w $f; printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done");
+    assertThat(verify("damaged", "swarm").error()).startsWith("snapshot " + backup.snapshot());
+
+    node.disk.close();
+    assertThat(node.copies()).isEmpty();
+    assertThat(directory.resolve("node/skep-copies/tmp")).isEmptyDirectory();
   }
 }

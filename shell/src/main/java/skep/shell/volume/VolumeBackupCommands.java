@@ -5,7 +5,6 @@ import static skep.shell.kit.Command.Option.value;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +16,10 @@ import skep.client.UnreachableException;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupManifest;
 import skep.client.VolumeBackups.BackupSnapshot;
-import skep.client.VolumeBackups.BackupStarted;
 import skep.client.VolumeBackups.ExportSpec;
 import skep.model.BackupResult;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
-import skep.model.VolumeBackup.BackupRun;
 import skep.model.VolumeBackup.BackupSource;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
@@ -31,6 +28,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
@@ -38,13 +36,8 @@ import skep.view.BackupText;
 import skep.view.SafeText;
 import skep.view.ScheduleText;
 
-/// `skep volume backup`, `restore` and `snapshots`.
+/// `skep volume backup`, `restore`, `verify` and `snapshots`.
 public final class VolumeBackupCommands {
-  private static final Duration POLL = Duration.ofMillis(300);
-
-  /// An election takes seconds, and the backup continues meanwhile.
-  private static final Duration LEADER_WAIT = Duration.ofMinutes(1);
-
   private static final List<String> FILE_OPTIONS = List.of("command", "max-pause", "service");
 
   private VolumeBackupCommands() {}
@@ -55,7 +48,7 @@ public final class VolumeBackupCommands {
             .takes(new Positionals("VOLUME [FILE|-]", 1, 2, false))
             .flags(
                 BackupFlags.with(
-                    flag("--cancel", "", "End the running backup to a repository"),
+                    flag("--cancel", "", "End the running backup to a repository, or verification"),
                     OldCopyExport.COPY,
                     value(
                         "--command",
@@ -69,6 +62,10 @@ public final class VolumeBackupCommands {
                         "--max-pause",
                         "duration",
                         "Give up rather than freeze the tasks for longer (default 5s)"),
+                    flag(
+                        "--resume-retention",
+                        "",
+                        "Accept that the data has shrunk or was replaced, and let --keep remove snapshots again"),
                     value(
                         "--schedule",
                         "CRON",
@@ -103,6 +100,7 @@ public final class VolumeBackupCommands {
                 "skep volume restore --snapshot 1a2b3c4d pgdata",
                 "skep volume restore --from pgdata --node n3 pgdata-test pgdata.tar")
             .runs((context, arguments) -> new VolumeRestore(context, arguments).run()),
+        VolumeVerify.command(),
         Command.of("volume snapshots", "List the backups in a restic repository")
             .takes(Positionals.one("VOLUME"))
             .flags(
@@ -116,11 +114,14 @@ public final class VolumeBackupCommands {
   }
 
   private static Exit runBackup(CommandContext context, Arguments arguments) {
-    if (arguments.has(OldCopyExport.COPY.name())) {
+    if (arguments.has(OldCopyExport.COPY.name()) && !arguments.isOn("--resume-retention")) {
       return new OldCopyExport(context, arguments).run();
     }
     var client = new BackupClient(context, arguments.positional(0));
     var options = BackupFlags.given(arguments, BackupOptions.NAMES);
+    if (arguments.isOn("--resume-retention")) {
+      return resumeRetention(client, arguments);
+    }
     if (arguments.positionals().size() > 1) {
       var others = new ArrayList<>(BackupOptions.NAMES);
       others.removeAll(FILE_OPTIONS);
@@ -157,6 +158,22 @@ public final class VolumeBackupCommands {
     return toRepository(options.isEmpty() ? client.planOwner() : client, options);
   }
 
+  private static Exit resumeRetention(BackupClient client, Arguments arguments) {
+    if (arguments.positionals().size() > 1) {
+      throw UserError.usage("--resume-retention cannot be used with a FILE", "");
+    }
+    BackupFlags.refuse(arguments, BackupOptions.NAMES, "with --resume-retention");
+    BackupFlags.refuse(arguments, List.of("cancel", "copy"), "with --resume-retention");
+    client.stored();
+    var owner = client.planOwner();
+    NewerManagers.require(
+        "--resume-retention", () -> client.context().api().delete(owner.path("hold")));
+    client
+        .context()
+        .line("retention of %s resumes with its next scheduled backup".formatted(owner.volume()));
+    return Exit.OK;
+  }
+
   private static Exit schedule(BackupClient client, SortedMap<String, String> options) {
     var context = client.context();
     context.api().post(client.path("plan"), client.request(options));
@@ -178,15 +195,7 @@ public final class VolumeBackupCommands {
 
   private static Exit toRepository(BackupClient client, SortedMap<String, String> options) {
     var context = client.context();
-    var started = context.api().post(client.path("run"), client.request(options));
-    var stillRunning =
-        "the backup continues; see `skep volume inspect --pretty %s`".formatted(client.volume());
-    BackupResult result;
-    try (var _ = context.pacer().onInterrupt(() -> context.warn(stillRunning))) {
-      result = await(client, ModelJson.read(BackupStarted.class, started).runId());
-    } catch (InterruptedException e) {
-      throw UserError.interrupted("interrupted", stillRunning);
-    }
+    var result = new BackupWait(client, "backup").run("run", options, VolumeBackup::lastResult);
     if (result.takenAt().isEmpty()) {
       throw new UserError(
           Exit.FAILED,
@@ -200,39 +209,6 @@ public final class VolumeBackupCommands {
       throw new UserError(Exit.PARTLY_FAILED, SafeText.line(result.error()), "");
     }
     return Exit.OK;
-  }
-
-  private static BackupResult await(BackupClient client, String runId) throws InterruptedException {
-    var context = client.context();
-    var step = "";
-    var answered = context.pacer().now();
-    while (true) {
-      try {
-        VolumeBackup stored = client.stored();
-        var result = stored.lastResult().filter(last -> last.runId().equals(runId));
-        if (result.isPresent()) {
-          return result.get();
-        }
-        var run = stored.run().filter(each -> each.id().equals(runId));
-        var current = run.map(BackupRun::step).orElse(step);
-        if (!current.equals(step)) {
-          step = current;
-          context.warn(step);
-        }
-        if (run.isPresent()) {
-          answered = context.pacer().now();
-        }
-      } catch (ApiException | UnreachableException _) {
-        // Until LEADER_WAIT has passed.
-      }
-      if (answered.plus(LEADER_WAIT).isBefore(context.pacer().now())) {
-        throw new UserError(
-            Exit.TIMED_OUT,
-            "lost sight of the backup of volume " + client.volume(),
-            "see `skep volume snapshots %s`".formatted(client.volume()));
-      }
-      context.pacer().pause(POLL);
-    }
   }
 
   private static Exit toFile(

@@ -167,6 +167,7 @@ public final class VolumeCommands {
             .column("OtherCopies", VolumeText::otherCopies)
             .column("Standby", volume -> StandbyText.brief(volume, context.pacer().now()))
             .column("LastBackup", volume -> BackupText.last(volume, context.pacer().now()))
+            .column("Verified", volume -> BackupText.verified(volume, context.pacer().now()))
             .wide("Driver", VolumeInfo::driver)
             .wide("Labels", volume -> VolumeText.pairs(volume.labels()))
             .wide("Problem", VolumeInfo::problem);
@@ -179,7 +180,14 @@ public final class VolumeCommands {
               .flatMap(volume -> StandbyText.trouble(volume, context.pacer().now()).stream())
               .toList());
       var now = context.pacer().now();
-      client.warn(volumes.stream().flatMap(it -> BackupText.warning(it, now).stream()).toList());
+      client.warn(
+          volumes.stream()
+              .flatMap(it -> BackupText.problems(it, now).stream())
+              .map(
+                  problem ->
+                      SafeText.line(problem.text())
+                          + (problem.isError() ? "" : "; " + problem.fix()))
+              .toList());
     }
     return Exit.OK;
   }

@@ -112,7 +112,8 @@ public final class TroubleTable {
       case ROUTE -> new Ref(Ref.Kind.ROUTE, problem.id());
       case CERTIFICATE -> new Ref(Ref.Kind.CERTIFICATE, problem.name());
       case IMAGE -> new Ref(Ref.Kind.IMAGE, problem.id());
-      case VOLUME, BACKUP -> Ref.volume(problem.id());
+      case VOLUME -> Ref.volume(problem.id());
+      case BACKUP -> Ref.volume(problem.name());
     };
   }
 }

@@ -51,7 +51,7 @@ public final class VolumeTable {
   }
 
   static Cell backup(VolumeInfo volume, DashRows rows) {
-    boolean isWrong = BackupText.trouble(volume, rows.now()).isPresent();
+    boolean isWrong = !BackupText.problems(volume, rows.now()).isEmpty();
     return new Cell(BackupText.last(volume, rows.now()), isWrong ? Style.WARN : Style.PLAIN);
   }
 

@@ -1,0 +1,76 @@
+package skep.shell.volume;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Function;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
+import skep.client.VolumeBackups.BackupStarted;
+import skep.model.BackupResult;
+import skep.model.ModelJson;
+import skep.model.VolumeBackup;
+import skep.model.VolumeBackup.BackupRun;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+
+/// Starts a run on a volume's node, and shows its steps until it ends.
+///
+/// @param noun `backup` or `verification`
+record BackupWait(BackupClient client, String noun) {
+  private static final Duration POLL = Duration.ofMillis(300);
+
+  /// An election takes seconds, and the backup continues meanwhile.
+  private static final Duration LEADER_WAIT = Duration.ofMinutes(1);
+
+  /// @param route the last part of the path that starts it
+  BackupResult run(
+      String route,
+      SortedMap<String, String> options,
+      Function<VolumeBackup, Optional<BackupResult>> lastResult) {
+    var context = client.context();
+    var started = context.api().post(client.path(route), client.request(options));
+    var stillRunning =
+        "the %s continues; see `skep volume inspect --pretty %s`".formatted(noun, client.volume());
+    try (var _ = context.pacer().onInterrupt(() -> context.warn(stillRunning))) {
+      return await(ModelJson.read(BackupStarted.class, started).runId(), lastResult);
+    } catch (InterruptedException e) {
+      throw UserError.interrupted("interrupted", stillRunning);
+    }
+  }
+
+  private BackupResult await(
+      String runId, Function<VolumeBackup, Optional<BackupResult>> lastResult)
+      throws InterruptedException {
+    var context = client.context();
+    var step = "";
+    var answered = context.pacer().now();
+    while (true) {
+      try {
+        VolumeBackup stored = client.stored();
+        var result = lastResult.apply(stored).filter(last -> last.runId().equals(runId));
+        if (result.isPresent()) {
+          return result.get();
+        }
+        var run = stored.run().filter(each -> each.id().equals(runId));
+        var current = run.map(BackupRun::step).orElse(step);
+        if (!current.equals(step)) {
+          step = current;
+          context.warn(step);
+        }
+        if (run.isPresent()) {
+          answered = context.pacer().now();
+        }
+      } catch (ApiException | UnreachableException _) {
+        // Until LEADER_WAIT has passed.
+      }
+      if (answered.plus(LEADER_WAIT).isBefore(context.pacer().now())) {
+        throw new UserError(
+            Exit.TIMED_OUT,
+            "lost sight of the %s of volume %s".formatted(noun, client.volume()),
+            "see `skep volume inspect --pretty %s`".formatted(client.volume()));
+      }
+      context.pacer().pause(POLL);
+    }
+  }
+}

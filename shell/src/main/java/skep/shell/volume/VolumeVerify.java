@@ -1,0 +1,111 @@
+package skep.shell.volume;
+
+import static skep.shell.kit.Command.Option.value;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.model.BackupPlan;
+import skep.model.BackupVerification;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
+import skep.shell.kit.UserError;
+import skep.spec.BackupOptions;
+import skep.view.BackupText;
+import skep.view.SafeText;
+
+/// `skep volume verify`.
+final class VolumeVerify {
+  private static final String FEATURE = "`volume verify`";
+
+  private VolumeVerify() {}
+
+  static Command command() {
+    return Command.of(
+            "volume verify", "Restore the newest snapshot into scratch space and check it")
+        .takes(Positionals.one("VOLUME"))
+        .flags(
+            BackupFlags.with(
+                value(
+                    "--command",
+                    "string",
+                    "Check the data with this shell command, in a container of the service's image"),
+                value(
+                    "--schedule",
+                    "CRON",
+                    "Verify at these times, in the time zone of the backups, and not now; off ends that"),
+                value("--service", "string", "Whose data or image, if there are several"),
+                value("--timeout", "duration", "Give up the command after this time (default 1h)")))
+        .examples(
+            "skep volume verify pgdata",
+            "skep volume verify --command 'test -s /data/app.db' --schedule @weekly data")
+        .runs(VolumeVerify::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var client = new BackupClient(context, arguments.positional(0));
+    var options = new TreeMap<String, String>();
+    BackupFlags.given(arguments, List.of("command", "schedule", "timeout"))
+        .forEach((name, value) -> options.put("verify-" + name, value));
+    BackupFlags.read(options, BackupOptions::verifyPlan);
+    if (arguments.has("--schedule")) {
+      return schedule(client, arguments, options);
+    }
+    options.putAll(VolumeRestore.repository(arguments));
+    options.putAll(BackupFlags.given(arguments, List.of("service")));
+    client.stored();
+    var owner = options.containsKey("repo") ? client : client.planOwner();
+    var result =
+        NewerManagers.require(
+            FEATURE,
+            () ->
+                new BackupWait(owner, "verification")
+                    .run(
+                        "verify",
+                        options,
+                        stored -> stored.verification().flatMap(BackupVerification::lastResult)));
+    if (!result.error().isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "the backup of volume %s failed verification: %s"
+              .formatted(client.volume(), SafeText.line(result.error())),
+          "");
+    }
+    context.line(
+        "verified %s, taken %s"
+            .formatted(
+                BackupText.summary(result),
+                BackupText.ago(result.takenAt().orElseThrow(), context.pacer().now())));
+    return Exit.OK;
+  }
+
+  private static Exit schedule(
+      BackupClient client, Arguments arguments, SortedMap<String, String> options) {
+    var ofPlan = new ArrayList<>(BackupOptions.REPOSITORY_NAMES);
+    ofPlan.add("service");
+    BackupFlags.refuse(arguments, ofPlan, "with --schedule, which follows the backup plan");
+    boolean isOff = arguments.text("--schedule").equals("off");
+    if (isOff) {
+      BackupFlags.refuse(arguments, List.of("command", "timeout"), "with --schedule off");
+    }
+    client.stored();
+    var context = client.context();
+    var owner = client.planOwner();
+    var request = owner.request(isOff ? new TreeMap<>() : options);
+    NewerManagers.require(FEATURE, () -> context.api().post(owner.path("verify-plan"), request));
+    var stored = owner.stored();
+    var next = stored.verification().flatMap(BackupVerification::nextRun);
+    var how = stored.plan().flatMap(BackupPlan::verify).map(plan -> BackupText.plan(plan, next));
+    context.line(
+        "the backups of %s are verified %s".formatted(owner.volume(), how.orElse("on request")));
+    if (!isOff) {
+      context.warn("Try it now with `skep volume verify %s`.".formatted(owner.volume()));
+    }
+    return Exit.OK;
+  }
+}
