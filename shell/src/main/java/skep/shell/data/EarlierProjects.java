@@ -33,6 +33,22 @@ record EarlierProjects(VolumeCensus swarm, ComposeApp app) {
     return found;
   }
 
+  /// The mounts at a path that the new project mounts too, under whatever names, by project.
+  SortedMap<String, List<DataMount>> atSamePaths() {
+    var targets =
+        app.specs().services().values().stream()
+            .flatMap(spec -> spec.at("TaskTemplate.ContainerSpec.Mounts").items().stream())
+            .map(mount -> new DataMount("", mount.get("Target").text(), "", "", "").target())
+            .toList();
+    var found = new TreeMap<String, List<DataMount>>();
+    for (var former : swarm.formerMounts()) {
+      if (isCandidate(former.project(), former) && targets.contains(former.mount().target())) {
+        found.merge(former.project(), List.of(former.mount()), EarlierProjects::both);
+      }
+    }
+    return found;
+  }
+
   /// Whether the new project has each service that had data, and with the same image where the
   /// mounts match.
   boolean isAlike(String project, List<DataMount> matching) {

@@ -186,6 +186,17 @@ public final class ProjectName {
     }
     var projects = new EarlierProjects(swarm, app);
     var found = projects.find();
+    // A directory may be renamed together with its volumes or services.
+    projects
+        .atSamePaths()
+        .forEach(
+            (name, mounts) -> {
+              if (!origin.isEmpty()
+                  && !origin.startsWith(IN_FILE)
+                  && hasOrigin(swarm, name, origin::equals)) {
+                found.put(name, mounts);
+              }
+            });
     var same = found.keySet().stream().filter(name -> wasHere(swarm, name)).toList();
     // From elsewhere, a name that was chosen means another project.
     found

@@ -272,6 +272,18 @@ final class RenamesTest {
   }
 
   @Test
+  void a_directory_and_its_volume_are_renamed_at_once() throws Exception {
+    deploy("crm", named("contacts", "one"), "");
+    Files.move(root.resolve("crm"), root.resolve("sales"));
+
+    up("sales", named("contacts", "two"), "").exits(9);
+    up("sales", named("contacts", "two"), "", "keep", "keep").exits(0);
+    up("sales", named("contacts", "two"), "").exits(0);
+
+    assertThat(sources("crm_contacts")).isEqualTo("crm_one");
+  }
+
+  @Test
   void a_chosen_name_is_a_rename_only_in_the_same_directory() throws Exception {
     var compose = "name: %s\n" + mounting("mail", "./spool:/spool");
     deploy("post", compose.formatted("inbox"), "");
