@@ -199,13 +199,13 @@ public record Service(
   }
 
   /// The spec whose ports, routes and networks apply. That is the serving one while the held one
-  /// would lead to ports or networks that the running tasks do not have.
+  /// has other container ports or networks, or no routes any more.
   public ServiceSpec reachedSpec() {
     return servingSpec()
         .filter(
             old ->
-                !containerPorts(withSpec(old).taskEndpoint())
-                        .containsAll(containerPorts(taskEndpoint()))
+                !containerPorts(withSpec(old).taskEndpoint()).equals(containerPorts(taskEndpoint()))
+                    || (RouteLabels.areIn(old.labels()) && !RouteLabels.areIn(spec.labels()))
                     || !old.taskTemplate().networkIds().equals(spec.taskTemplate().networkIds()))
         .orElse(spec);
   }

@@ -15,6 +15,9 @@ public record ServiceMode(
     @Json.Property("ReplicatedJob") Optional<JobMode> replicatedJob,
     @Json.Property("GlobalJob") Optional<GlobalMode> globalJob) {
 
+  /// A label of a service that `skep stop` has scaled to zero, with its earlier number of replicas.
+  public static final String STOPPED_LABEL = "skep.stopped.replicas";
+
   @Json.Creator
   public ServiceMode {
     global = Fields.option(global);

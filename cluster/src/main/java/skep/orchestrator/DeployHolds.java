@@ -14,6 +14,7 @@ import skep.model.DeployHold;
 import skep.model.DeployHold.Awaited;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
+import skep.model.ServiceMode;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -66,6 +67,16 @@ public final class DeployHolds implements Reconciler {
     return service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
   }
 
+  /// Whether `other` lost its replicas during the hold. Nothing waits for a service that was
+  /// deployed without any, as in Compose.
+  private static boolean isStopped(Service other, DeployHold hold) {
+    var mode = other.spec().mode();
+    return mode.isReplicated()
+        && mode.replicas() == 0
+        && (other.labels().containsKey(ServiceMode.STOPPED_LABEL)
+            || hold.awaited().map(Awaited::service).equals(Optional.of(other.name())));
+  }
+
   /// What keeps the current template of `service` from starting; a failure comes first.
   static Optional<Awaited> awaited(ClusterState state, Service service, Instant now) {
     return new Search(state, service, now, new TreeMap<>()).behind(service);
@@ -100,9 +111,9 @@ public final class DeployHolds implements Reconciler {
       if (earlier.isPresent()) {
         return earlier.filter(first -> dependency.isRequired() || !first.hasFailed());
       }
-      boolean isUndone = isUndone(other);
+      var withdrawal = withdrawal(other);
       var readiness =
-          isUndone
+          withdrawal.isPresent()
               ? Readiness.FAILED
               : Readiness.of(state, other, dependency.condition(), true, now);
       if (readiness == Readiness.MET
@@ -112,16 +123,19 @@ public final class DeployHolds implements Reconciler {
       boolean hasFailed = readiness == Readiness.FAILED;
       var message =
           hasFailed
-              ? "waits for %s, which %s"
-                  .formatted(other.name(), isUndone ? "was rolled back" : "failed")
+              ? "waits for %s, which %s".formatted(other.name(), withdrawal.orElse("failed"))
               : Dependencies.text(other.name(), dependency.condition());
       return Optional.of(new Awaited(other.name(), message, hasFailed));
     }
 
-    /// Whether the version of `other` that was deployed with the held one was rolled back.
-    private boolean isUndone(Service other) {
-      return isRollback(other)
-          && held.hold().filter(h -> other.specVersion().index() > h.since().index()).isPresent();
+    /// How the version of `other` that was deployed with the held one was taken away, if it was.
+    private Optional<String> withdrawal(Service other) {
+      return held.hold()
+          .flatMap(
+              hold ->
+                  isRollback(other) && other.specVersion().index() > hold.since().index()
+                      ? Optional.of("was rolled back")
+                      : Optional.of("is stopped").filter(_ -> isStopped(other, hold)));
     }
   }
 

@@ -11,6 +11,7 @@ import skep.model.Feature;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.spec.DataMounts;
 import skep.store.ClusterState;
 
 /// A slot of a `skep up` service whose old task serves while its successor gets ready:
@@ -66,6 +67,26 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
         .filter(task -> !task.specVersion().equals(service.specVersion()))
         .filter(task -> isHealthy(state, task))
         .min(Comparator.comparing(Task::createdAt));
+  }
+
+  /// Whether the old task has ended or lost its node while the successor finds none. Only the old
+  /// version can fill the slot then.
+  static boolean isLostBeforePlacement(ClusterState state, Service service, Slot slot) {
+    return appliesTo(service)
+        && slot.newest().filter(Slot::lacksNode).isPresent()
+        && serving(state, service, slot).isEmpty()
+        && slot.tasks().stream()
+            .filter(task -> !task.specVersion().equals(service.specVersion()))
+            .filter(task -> task.desiredState() == TaskState.RUNNING)
+            .anyMatch(task -> Restarts.endedByItself(task) || hasLostNode(state, task));
+  }
+
+  /// Not for a task with volumes or after a change of labels: a move of the data or of the label
+  /// may be what the successor waits for.
+  private static boolean hasLostNode(ClusterState state, Task task) {
+    return !DataMounts.hasVolumes(task.spec())
+        && NodeFitness.evictionReason(state, task).isPresent()
+        && task.nodeId().flatMap(state::node).filter(NodeFitness::isOpen).isEmpty();
   }
 
   private static boolean isHealthy(ClusterState state, Task task) {

@@ -49,17 +49,23 @@ public final class ScheduleReconciler implements Reconciler {
     }
     var before = service.scheduleStatus().orElseGet(() -> first(inputs, service, schedule.get()));
     var status = planned(inputs.now(), service, schedule.get(), ended(inputs, service, before));
-    boolean isDue = status.nextRun().filter(next -> !next.isAfter(inputs.now())).isPresent();
+    // A run keeps the template with which it began, so it begins only after a hold.
+    boolean isPutOff = service.hold().isPresent() && !status.isRunning();
+    boolean isDue =
+        !isPutOff && status.nextRun().filter(next -> !next.isAfter(inputs.now())).isPresent();
+    boolean isRequested = !isPutOff && status.isRequested();
     var what = status.state() == before.state() ? "scheduled" : "run " + status.state().wire();
     if (isDue && status.isRunning()) {
       status = status.withLastSkipped(status.nextRun());
       what = "run skipped   the last run has not ended";
-    } else if ((isDue || status.isRequested()) && !status.isRunning() && !isStopped(service)) {
+    } else if ((isDue || isRequested) && !status.isRunning() && !isStopped(service)) {
       status = begun(inputs, service, status);
       what = "run begins   " + (isDue ? "its time has come" : "requested");
     }
-    status = (isDue ? advanced(status, inputs.now()) : status).withIsRequested(false);
-    status.nextRun().ifPresent(next -> plan.wakeAt(service.id(), next));
+    if (!isPutOff) {
+      status = (isDue ? advanced(status, inputs.now()) : status).withIsRequested(false);
+      status.nextRun().ifPresent(next -> plan.wakeAt(service.id(), next));
+    }
     if (!service.scheduleStatus().equals(Optional.of(status))) {
       var changed = service.withScheduleStatus(Optional.of(status)).withUpdatedAt(inputs.now());
       plan.put(service.name() + " -> " + what, changed);

@@ -84,6 +84,12 @@ final class UpdateProgress {
     if (failure.isPresent()) {
       return Optional.of(" due to failure or early termination of task " + failure.get().id());
     }
+    if (Handover.isLostBeforePlacement(inputs.state(), service, slot)) {
+      var successor = slot.newest().orElseThrow();
+      return Optional.of(
+          ": %s finds no node, and its old task has to be replaced: %s"
+              .formatted(successor.name(), successor.status().err()));
+    }
     var handover = Handover.of(inputs.state(), service, slot);
     var limit = handover.flatMap(each -> each.givesUpAt(inputs.now()));
     if (limit.filter(inputs.now()::isBefore).isPresent()) {

@@ -257,6 +257,38 @@ final class HandoverTest {
     assertThat(live()).isEqualTo("t1 v1 RUNNING, t2 v1 PENDING");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void the_old_version_outlives_its_task_when_the_successor_fits_nowhere(boolean isNodeLost) {
+    start(1, "", "", "");
+    world.nodes("n2");
+    world.update("web", _ -> spec("web", 1, "", RESERVED.replace("5000", "9000"), ""));
+    finish();
+
+    if (isNodeLost) {
+      world.nodeState("n1", NodeState.DOWN);
+    } else {
+      world.report("t1", TaskState.FAILED, "task: non-zero exit (1)");
+    }
+    finish();
+    assertThat(live()).isEqualTo("t3 v1 RUNNING");
+    assertThat(status().message()).startsWith("update paused: web.1 finds no node");
+  }
+
+  @Test
+  void an_update_that_waits_for_a_label_goes_on_when_the_label_moves() {
+    var constraint = "'Placement':{'Constraints':['node.labels.%s==1']}";
+    world.nodes("n1", "n2").label("n1", "a", "1");
+    world.service(spec("web", 1, "", constraint.formatted("a"), "")).run();
+    world.update("web", _ -> spec("web", 1, "", constraint.formatted("b"), ""));
+    finish();
+
+    world.label("n1", "a", "0");
+    world.label("n2", "b", "1");
+    finish();
+    assertThat(live()).isEqualTo("t2 v1 RUNNING");
+  }
+
   @Test
   void two_services_swap_their_host_ports() {
     start(1, "", "", hostPort(80));

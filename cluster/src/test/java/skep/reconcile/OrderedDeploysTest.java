@@ -23,6 +23,7 @@ import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.DeployHold;
+import skep.model.JobSchedule;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
@@ -37,7 +38,9 @@ import skep.model.TaskCause;
 import skep.model.TaskCause.CauseKind;
 import skep.model.TaskSpec.RestartCondition;
 import skep.model.TaskSpec.RestartPolicy;
+import skep.overlay.table.OverlayRouter;
 import skep.revisions.RevisionKeeper;
+import skep.routing.IngressRouter;
 import skep.store.Draft;
 import skep.store.StoredObjects;
 import skep.store.TaskReason;
@@ -261,17 +264,151 @@ final class OrderedDeploysTest {
 
   @Test
   void a_hold_after_a_failed_update_keeps_the_task_that_serves() {
-    firstRelease();
-    var old = tasks("web").getLast().id();
-    up(web(2), migrate(1));
-    world.report(tasks("web").getLast().id(), TaskState.REJECTED, "no such image");
-    later();
+    failedUpdate();
+    var old = tasks("web").getFirst().id();
 
     up(web(3), migrate(3));
     later();
     assertThat(tasks("web")).filteredOn(Task::isLive).extracting(Task::id).containsExactly(old);
     end("web", TaskState.FAILED);
     assertThat(images("web")).containsExactly("web:1");
+  }
+
+  /// Version 2 of `web` cannot start, and version 1 still serves.
+  private void failedUpdate() {
+    firstRelease();
+    up(web(2), migrate(1));
+    world.report(tasks("web").getLast().id(), TaskState.REJECTED, "no such image");
+    later();
+  }
+
+  @Test
+  void a_failed_update_is_tried_again_only_after_the_next_migration() {
+    failedUpdate();
+
+    up(web(2), migrate(2));
+    later();
+    assertThat(images("web")).containsExactly("web:1");
+    end("migrate", TaskState.COMPLETE);
+    assertThat(images("web")).containsExactly("web:2");
+  }
+
+  @Test
+  void a_hold_after_a_failed_update_starts_and_returns_to_the_version_that_serves() {
+    failedUpdate();
+    up(web(3), migrate(3));
+    end("migrate", TaskState.FAILED);
+
+    update("web", spec -> spec.withMode(ServiceMode.replicated(0)));
+    later();
+    update("web", spec -> spec.withMode(ServiceMode.replicated(1)));
+    later();
+    assertThat(images("web")).containsExactly("web:1");
+    assertThat(service("web").hold().orElseThrow().stackRevision()).isEqualTo(1);
+  }
+
+  @Test
+  void a_rollback_skips_a_version_that_was_replaced_before_it_got_ready() {
+    up(spec("web", 1));
+    later();
+    up(spec("web", 2));
+    up(spec("web", 3));
+
+    assertThat(service("web").previousSpec().orElseThrow().taskTemplate().containerSpec().image())
+        .isEqualTo("web:1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stopping_a_one_shot_does_not_count_as_its_completion(boolean isWholeProject) {
+    failedRelease();
+    UnaryOperator<ServiceSpec> scale = spec -> spec.withMode(ServiceMode.replicated(0));
+    if (isWholeProject) {
+      update("migrate", spec -> label(scale.apply(spec), ServiceMode.STOPPED_LABEL, "1"));
+      update("web", scale);
+      later();
+      update("web", spec -> spec.withMode(ServiceMode.replicated(1)));
+    } else {
+      update("migrate", scale);
+    }
+    later();
+    assertThat(images("web")).containsExactly("web:1");
+    assertThat(hold("web")).isEqualTo("waits for migrate, which is stopped");
+
+    up(web(2), scale.apply(migrate(2)));
+    later();
+    assertThat(images("web")).as("the file turns it off").containsExactly("web:2");
+  }
+
+  @Test
+  void a_rollback_past_the_version_that_serves_ends_the_hold() {
+    firstRelease();
+    up(web(2), migrate(2));
+    end("migrate", TaskState.COMPLETE);
+    up(web(3), migrate(3));
+    end("migrate", TaskState.FAILED);
+
+    ask(new ControlRequest.RollBack("shop", true, 1));
+    later();
+    assertThat(images("web")).containsExactly("web:1");
+  }
+
+  private static ServiceSpec report(int version) {
+    return label(
+        needs(spec("report", version), "migrate", SERVICE_COMPLETED_SUCCESSFULLY)
+            .withMode(ServiceMode.job(1, 1)),
+        JobSchedule.LABEL,
+        "0 * * * *");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_run_that_a_hold_delays_has_the_version_that_is_released(boolean isRollback) {
+    up(report(1), migrate(1));
+    end("migrate", TaskState.COMPLETE);
+    up(report(2), migrate(2));
+    end("migrate", TaskState.FAILED);
+    world.pass(Duration.ofHours(1));
+    later();
+    assertThat(images("report")).isEmpty();
+
+    if (isRollback) {
+      ask(new ControlRequest.RollBack("shop", true, 1));
+    } else {
+      up(report(3), migrate(3));
+    }
+    end("migrate", TaskState.COMPLETE);
+    assertThat(images("report")).containsExactly(isRollback ? "report:1" : "report:3");
+  }
+
+  private static ServiceSpec in(String network, ServiceSpec spec) {
+    var networks = World.in(network, spec.name(), 1).taskTemplate().networks();
+    return spec.withTaskTemplate(spec.taskTemplate().withNetworks(networks));
+  }
+
+  @Test
+  void the_old_version_keeps_its_names_while_it_serves() {
+    world.network("a", "10.0.1.0/24", false).network("b", "10.0.2.0/24", false);
+    up(in("a", web(1)), migrate(1));
+    end("migrate", TaskState.COMPLETE);
+    var before = OverlayRouter.places(world.state(), service("web").id());
+
+    up(in("b", web(2)), migrate(2));
+    end("migrate", TaskState.FAILED);
+    assertThat(OverlayRouter.places(world.state(), service("web").id())).isEqualTo(before);
+  }
+
+  @Test
+  void the_old_version_keeps_a_route_that_moves_to_a_held_service() {
+    UnaryOperator<ServiceSpec> routed = spec -> label(spec, "skep.route.shop.test", "80");
+    up(routed.apply(web(1)), migrate(1));
+    end("migrate", TaskState.COMPLETE);
+
+    up(web(2), routed.apply(needs(spec("proxy", 1), "web", SERVICE_STARTED)), migrate(2));
+    end("migrate", TaskState.FAILED);
+    assertThat(IngressRouter.wantedRoutes(world.state()))
+        .singleElement()
+        .satisfies(route -> assertThat(route.serviceId()).isEqualTo(service("web").id()));
   }
 
   @Test

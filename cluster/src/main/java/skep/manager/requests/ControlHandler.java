@@ -405,12 +405,15 @@ public final class ControlHandler {
     boolean isTemplateChanged =
         !given.taskTemplate().isEquivalent(service.spec().taskTemplate())
             || !service.withSpec(given).taskEndpoint().equals(service.taskEndpoint());
+    var surviving =
+        UpdatePlan.survivingSpec(draft.state(), service)
+            .filter(spec -> !spec.taskTemplate().isEquivalent(given.taskTemplate()));
     var changed =
         begun(service, isRollback)
             .withPreviousSpec(
                 service
                     .servingSpec()
-                    .or(() -> UpdatePlan.survivingSpec(draft.state(), service, given))
+                    .or(() -> surviving)
                     .or(() -> Optional.of(rollbackTarget(service, given))))
             .withSpec(given)
             .withHold(service.hold().map(hold -> hold.withAwaited(Optional.empty())))

@@ -13,6 +13,7 @@ import skep.model.DeployHold;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec;
 import skep.orchestrator.Dependencies;
 import skep.revisions.RevisionHistory;
 import skep.revisions.Revisions;
@@ -43,7 +44,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
       if (dependencies.stream().anyMatch(names::contains)) {
         hold(service);
       } else if (service.hold().isPresent() || (!dependencies.isEmpty() && isChanged(service))) {
-        draft.put(service.withHold(Optional.empty()).withIsReleased(true));
+        release(service);
       }
     }
     return restarts;
@@ -52,8 +53,13 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   /// After a stack's rollback. Only one-shots keep their order: the earlier migration may fail on
   /// today's data, and must not keep the earlier code from coming back.
   ///
+  /// @param names the services that existed at `revision`
   /// @return the restarts
-  List<StackChange> rolledBack(String stack) {
+  List<StackChange> rolledBack(String stack, long revision, Collection<String> names) {
+    members(stack).stream()
+        .filter(service -> names.contains(service.name()) && !isOneShot(service))
+        .filter(service -> service.hold().filter(h -> revision <= h.stackRevision()).isPresent())
+        .forEach(this::release);
     var restarts = restart(stack, _ -> true, other -> isUpdated(other) && !isOneShot(other));
     members(stack).stream()
         .filter(service -> isOneShot(service) || isIn(restarts, service))
@@ -123,6 +129,10 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     return restarts;
   }
 
+  private void release(Service service) {
+    draft.put(service.withHold(Optional.empty()).withIsReleased(true));
+  }
+
   private void hold(Service service) {
     var now = draft.nextVersion();
     var hold =
@@ -138,14 +148,32 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     var old = before.service(service.id());
     var serving =
         old.filter(known -> Dependencies.hasRun(before, known))
-            .filter(_ -> !service.spec().mode().isJob() && !isOneShot(service));
-    var revisions = RevisionHistory.ofStack(before, service.stack()).numbers();
+            .filter(_ -> !service.spec().mode().isJob() && !isOneShot(service))
+            .map(known -> UpdatePlan.survivingSpec(before, known).orElse(known.spec()));
     return new DeployHold(
-        serving.map(Service::spec),
+        serving,
         old.map(Service::specVersion).orElse(Version.NONE),
         now,
-        revisions.isEmpty() ? 0 : revisions.getLast(),
+        revisionOf(service, serving),
         Optional.empty());
+  }
+
+  /// The stack's last revision in which the service had this spec; else the last one, or 0.
+  private long revisionOf(Service service, Optional<ServiceSpec> serving) {
+    var history = RevisionHistory.ofStack(before, service.stack());
+    var numbers = history.numbers().reversed();
+    if (serving.isPresent()) {
+      var own = Revisions.of(before, before.service(service.id()).orElseThrow());
+      for (long number : numbers) {
+        if (history
+            .at(own, number)
+            .filter(kept -> Revisions.difference(before, kept.spec(), serving.get()).isEmpty())
+            .isPresent()) {
+          return number;
+        }
+      }
+    }
+    return numbers.isEmpty() ? 0 : numbers.getFirst();
   }
 
   /// Whether the service is new or gets new tasks.

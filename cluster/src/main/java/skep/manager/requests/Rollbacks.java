@@ -37,9 +37,11 @@ public final class Rollbacks {
     requireKept(request, history.numbers());
     var changes = new ArrayList<StackChange>();
     var warnings = new ArrayList<String>();
+    var returned = new ArrayList<String>();
     for (var member : history.members()) {
       var service = before.service(member.getLast().serviceId()).orElseThrow();
       var target = history.at(member, request.number()).map(ServiceRevision::spec);
+      target.ifPresent(_ -> returned.add(service.name()));
       if (target.isEmpty()) {
         warnings.add(
             "%1$s was created after revision %2$d and stays; `skep service rm %1$s` removes it"
@@ -58,7 +60,9 @@ public final class Rollbacks {
     }
     int unchanged = history.members().size() - changes.size();
     if (request.isStack()) {
-      changes.addAll(new DeployOrder(before, draft, handler).rolledBack(request.name()));
+      changes.addAll(
+          new DeployOrder(before, draft, handler)
+              .rolledBack(request.name(), request.number(), returned));
     }
     var after = draft.state();
     VolumeGuards.checkServices(

@@ -36,18 +36,15 @@ final class UpdatePlan {
         && replaced(state, service).isPresent();
   }
 
-  /// The previous spec, if a failed update has left its tasks running and `next` is not a return to
-  /// it. A rollback from `next` then leads there, and not to the version that failed.
-  static Optional<ServiceSpec> survivingSpec(
-      ClusterState state, Service service, ServiceSpec next) {
+  /// The previous spec, if its tasks still run because the update has failed or has not ended. The
+  /// current spec is then not known to work, so holds and rollbacks lead to this one.
+  static Optional<ServiceSpec> survivingSpec(ClusterState state, Service service) {
     return replaced(state, service)
-        .filter(_ -> isUnfinished(state, service))
         .flatMap(
             old ->
                 service
                     .previousSpec()
-                    .filter(spec -> !service.withSpec(spec).isOutdated(old, state::node)))
-        .filter(spec -> !spec.taskTemplate().isEquivalent(next.taskTemplate()));
+                    .filter(spec -> !service.withSpec(spec).isOutdated(old, state::node)));
   }
 
   private static Optional<Task> replaced(ClusterState state, Service service) {

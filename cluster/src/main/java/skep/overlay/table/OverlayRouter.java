@@ -104,7 +104,7 @@ public final class OverlayRouter {
   public static SortedMap<String, OverlayService> places(ClusterState state, String serviceId) {
     var places = new TreeMap<String, OverlayService>();
     var service = state.service(serviceId);
-    var ids = service.map(each -> each.spec().taskTemplate().networkIds()).orElse(List.of());
+    var ids = service.map(each -> each.reachedSpec().taskTemplate().networkIds()).orElse(List.of());
     if (!ids.isEmpty()) {
       var tasks = Tasks.of(state, service.get());
       ids.forEach(id -> places.put(id, service(id, service.get(), tasks)));
@@ -201,7 +201,7 @@ public final class OverlayRouter {
     return new OverlayService(
         service.id(),
         service.name(),
-        service.spec().taskTemplate().networks().stream()
+        service.reachedSpec().taskTemplate().networks().stream()
             .filter(target -> target.target().equals(network))
             .map(NetworkTarget::aliases)
             .flatMap(List::stream)

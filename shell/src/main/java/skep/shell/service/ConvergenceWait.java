@@ -276,8 +276,10 @@ public final class ConvergenceWait {
   /// A command that left the held template as it was, such as `scale`, does not wait for it.
   private boolean verifyHold(ServiceHealth health, DeployHold hold) {
     var service = health.service();
+    var mode = service.spec().mode();
+    boolean isStopped = mode.isReplicated() && mode.replicas() == 0;
     if (acceptsHold
-        && hold.serving().isPresent()
+        && (hold.serving().isPresent() || isStopped)
         && service.specVersion().index() <= hold.since().index()) {
       return verify(health, false);
     }

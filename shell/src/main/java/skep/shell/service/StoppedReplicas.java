@@ -1,12 +1,13 @@
 package skep.shell.service;
 
 import java.util.LinkedHashMap;
+import skep.model.ServiceMode;
 import skep.text.Value;
 
 /// The number of replicas that `stop` takes away and `start` brings back. It is kept in a label of
 /// the service, so it outlasts updates in between and needs no new stored format.
 final class StoppedReplicas {
-  private static final String LABEL = "skep.stopped.replicas";
+  private static final String LABEL = ServiceMode.STOPPED_LABEL;
   private static final String REPLICAS = "Mode.Replicated.Replicas";
   private static final String COMPLETIONS = "Mode.ReplicatedJob.TotalCompletions";
 
