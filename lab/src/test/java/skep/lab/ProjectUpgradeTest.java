@@ -1,0 +1,132 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A project that the last release has deployed with `up`, before, during and after an upgrade.
+@Tag("slow")
+final class ProjectUpgradeTest {
+  private static final String PROJECT =
+      """
+      x-base: &base {image: IMAGE}
+      services:
+        db:
+          <<: *base
+          restart: always
+          volumes: ["data:/data", /anonymous, "./state:/state"]
+          healthcheck: {test: wget -qO- localhost, interval: 1s}
+          secrets: [key]
+          mem_reservation: 8m
+        migrate:
+          <<: *base
+          command: [sh, -c, "echo ran >>/data/runs"]
+          volumes: ["data:/data"]
+          depends_on: {db: {condition: service_healthy}}
+        web:
+          <<: *base
+          environment: {RELEASE: "${RELEASE:-1}"}
+          ports: ["${PORT:-8080}:80"]
+          volumes: ["./conf:/conf:ro"]
+          configs: [site]
+          links: ["db:database"]
+          depends_on: {migrate: {condition: service_completed_successfully}}
+        worker:
+          <<: *base
+          volumes: ["media:/media"]
+          deploy: {replicas: 2}
+        backup:
+          <<: *base
+          volumes_from: ["db:ro"]
+      secrets: {key: {file: key}}
+      configs: {site: {file: conf/site}}
+      volumes: {data: {}, media: {}}
+      """;
+
+  private static final String FILES =
+      "mkdir conf state; echo site >conf/site; : >conf/.DS_Store; echo key >key; chmod 400 key";
+
+  private final Path oldJar = Release.last().jar();
+  private final Skep skep = Skep.onFreshHosts(2);
+
+  @AfterEach
+  void scrap() {
+    Skep.scrap(skep.lab());
+  }
+
+  @Test
+  void neither_the_upgrade_nor_the_next_up_replaces_a_task() {
+    List.of(1, 2).forEach(number -> install(number, oldJar));
+    skep.form("worker");
+    var file = PROJECT.replace("IMAGE", skep.image("nginx"));
+    skep.shell(1, "mkdir -p /srv/shop").ok();
+    project("cat >compose.yaml <<'END'\n" + file + "END\n" + FILES).ok();
+    project("skep up").ok();
+    var hostname = inside("db", "hostname");
+    assertNewClientDeploysToOldSwarm();
+    var containers = containers();
+
+    for (int number : List.of(2, 1)) {
+      skep.stopDaemon(number);
+      install(number, Skep.jar());
+      skep.startDaemon(number);
+    }
+    Await.within(
+        Duration.ofSeconds(60),
+        "both nodes are ready",
+        () -> skep.run(1, "node", "ls").stdout().split("Ready", -1).length == 3);
+    var first = project("skep up");
+
+    assertThat(first.ok()).contains(":8080");
+    assertThat(containers()).as(first.stdout() + first.stderr()).isEqualTo(containers);
+    assertThat(inside("db", "cat /data/runs")).isEqualTo("ran");
+    assertThat(skep.run(1, "doctor").stdout()).contains("shop_web");
+    assertThat(project("skep up --dry-run").ok()).contains("shop is up to date");
+
+    skep.ok(1, "restart", "shop_db");
+    assertThat(inside("db", "hostname")).isEqualTo(hostname);
+    project("RELEASE=2 skep up").ok();
+    assertThat(inside("web", "echo $RELEASE; cat /site; wget -qO- database"))
+        .startsWith("2\nsite\nthis is");
+    assertThat(skep.running("shop_worker", 1)).isEqualTo(1);
+    assertThat(skep.running("shop_worker", 2)).isEqualTo(1);
+  }
+
+  private void assertNewClientDeploysToOldSwarm() {
+    skep.host(1).install(Skep.jar(), "/srv/new/skep.jar");
+    skep.host(1).install(Skep.command(), "/srv/new/skep");
+    var client = "PORT=8081 SKEP_AOT=0 SKEP_JAR=/srv/new/skep.jar /srv/new/skep ";
+    var deployed = project(client + "up -p early");
+
+    assertThat(deployed.ok()).contains(":8081");
+    assertThat(deployed.stderr()).contains("upgrade");
+    project("RELEASE=2 " + client + "up -p early").ok();
+  }
+
+  private void install(int number, Path jar) {
+    skep.host(number).install(jar, "/usr/local/lib/skep.jar");
+    skep.host(number).install(Skep.launcherOf(jar), "/usr/local/bin/skep");
+  }
+
+  private List<String> containers() {
+    return IntStream.of(1, 2)
+        .mapToObj(number -> skep.shell(number, "docker ps -q").ok())
+        .flatMap(String::lines)
+        .sorted()
+        .toList();
+  }
+
+  private String inside(String service, String script) {
+    return skep.ok(1, "exec", "shop_" + service, "sh", "-c", script);
+  }
+
+  private Result project(String script) {
+    return skep.host(1).exec(Duration.ofSeconds(90), "sh", "-ec", "cd /srv/shop\n" + script);
+  }
+}
