@@ -178,7 +178,7 @@ final class GeneratedProject {
         pick("", "user: '1000:1000'"),
         pick("", "secrets: [key]", "secrets: [key, empty]"),
         pick("", "configs: [{source: config, target: /m/config}]"),
-        pick("", "", "tmpfs: [/m/tmp]"));
+        pick("", "", "tmpfs: [/scratch]"));
   }
 
   private String side() {
