@@ -68,6 +68,7 @@ final class ProjectUpgradeTest {
     skep.shell(1, "mkdir -p /srv/shop").ok();
     project("cat >compose.yaml <<'END'\n" + file + "END\n" + FILES).ok();
     project("skep up").ok();
+    var runs = inside("db", "cat /data/runs");
     var hostname = inside("db", "hostname");
     assertNewClientDeploysToOldSwarm();
     var containers = containers();
@@ -85,7 +86,7 @@ final class ProjectUpgradeTest {
 
     assertThat(first.ok()).contains(":8080");
     assertThat(containers()).as(first.stdout() + first.stderr()).isEqualTo(containers);
-    assertThat(inside("db", "cat /data/runs")).isEqualTo("ran");
+    assertThat(inside("db", "cat /data/runs")).as(first.stdout()).isEqualTo(runs);
     assertThat(skep.run(1, "doctor").stdout()).contains("shop_web");
     assertThat(project("skep up --dry-run").ok()).contains("shop is up to date");
 
