@@ -20,6 +20,7 @@ import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.ClientAddress;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
@@ -49,7 +50,7 @@ final class FaultySwarm {
   final List<NetworkProblem> networks = new ArrayList<>();
   final List<DataWarning> warnings = new ArrayList<>();
   private final Service db = Views.service("db", 0);
-  private Service web = Views.service("web", 1);
+  private Service web = withChosenClientAddress(Views.service("web", 1));
   private List<Node> nodes = List.of(Views.node("m1", "ready"), Views.node("n2", "ready"));
   private List<Task> tasks = List.of(task("t0", TaskState.RUNNING, "", NOW.minusSeconds(5)));
   private List<VolumeInfo> volumes = List.of();
@@ -275,5 +276,12 @@ final class FaultySwarm {
       changes = plan.changes();
     }
     return webhook;
+  }
+
+  /// Without a choice, `doctor` has a note for a service that is older than the choice.
+  private static Service withChosenClientAddress(Service service) {
+    var labels = new TreeMap<>(service.labels());
+    labels.put(ClientAddress.LABEL, ClientAddress.GATEWAY.wire());
+    return service.withSpec(service.spec().withLabels(labels));
   }
 }
