@@ -15,8 +15,9 @@ record UpPlan(String project, StackChanges changes, List<Service> deployed) {
 
   /// Whether this is the first `up` of an unchanged project that an earlier version deployed.
   boolean onlyAddsLabels() {
-    return !changes.changes().isEmpty()
-        && changes.changes().stream().allMatch(this::onlyAddsLabels);
+    var changed =
+        changes.changes().stream().filter(row -> !row.action().equals(StackChange.KEEP)).toList();
+    return !changed.isEmpty() && changed.stream().allMatch(this::onlyAddsLabels);
   }
 
   private boolean onlyAddsLabels(StackChange change) {
