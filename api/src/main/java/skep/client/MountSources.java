@@ -73,12 +73,23 @@ public record MountSources(
   }
 
   /// The paths that an image declares as `VOLUME`.
+  ///
+  /// @param ports the TCP ports of its `EXPOSE`, ascending; earlier versions report none
   @Json
   public record DeclaredVolumes(
-      @Json.Property("Image") String image, @Json.Property("Paths") List<String> paths) {
+      @Json.Property("Image") String image,
+      @Json.Property("Paths") List<String> paths,
+      @Json.Property("Ports") List<Integer> ports) {
+    @Json.Creator
     public DeclaredVolumes {
       image = Fields.text(image);
       paths = Fields.list(paths);
+      ports = Fields.list(ports);
+    }
+
+    /// Without ports.
+    public DeclaredVolumes(String image, List<String> paths) {
+      this(image, paths, List.of());
     }
   }
 }

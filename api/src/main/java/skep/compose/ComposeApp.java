@@ -78,7 +78,7 @@ public record ComposeApp(
     var files = new UpFiles(project);
     project.rewrite(files::withStorable);
     FixedAddresses.check(project);
-    var mounts = new ComposeMounts(files.uses(), rules.volumesFrom());
+    var mounts = new ComposeMounts(files.uses(), rules.volumesFrom(), rules.openPorts());
     project.rewrite(PlacementRules::complete);
     project.rewrite(new NetworkModeRules(project)::complete);
     var omitted = new TreeSet<String>();

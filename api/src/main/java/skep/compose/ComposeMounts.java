@@ -1,12 +1,19 @@
 package skep.compose;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 
 /// What a project's containers mount beyond what their specs say. `skep up` completes the specs
 /// from the caller's files and the images.
-public record ComposeMounts(List<FileUse> files, List<VolumesFrom> volumesFrom) {
-  public static final ComposeMounts NONE = new ComposeMounts(List.of(), List.of());
+///
+/// @param openPorts by service, the label of a route's port that the file leaves to the image. The
+///   specs have 80 there
+public record ComposeMounts(
+    List<FileUse> files, List<VolumesFrom> volumesFrom, SortedMap<String, String> openPorts) {
+  public static final ComposeMounts NONE =
+      new ComposeMounts(List.of(), List.of(), Collections.emptySortedMap());
 
   public ComposeMounts {
     files = List.copyOf(files);

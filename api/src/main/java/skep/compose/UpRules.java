@@ -10,7 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
@@ -37,6 +39,7 @@ final class UpRules {
   private final String project;
   private final ComposeFaults faults;
   private final Map<String, ComposeNode> volumes;
+  private final SortedMap<String, String> openPorts = new TreeMap<>();
   private final Set<VolumesFrom> volumesFrom = new LinkedHashSet<>();
 
   UpRules(ComposeProject project) {
@@ -64,6 +67,11 @@ final class UpRules {
   /// Complete after {@link #complete}. A service's items come after those of its sources.
   List<VolumesFrom> volumesFrom() {
     return List.copyOf(volumesFrom);
+  }
+
+  /// See [ComposeMounts#openPorts].
+  SortedMap<String, String> openPorts() {
+    return openPorts;
   }
 
   /// The file without `build`, and without the secrets and configs that no service mounts: those of
@@ -211,7 +219,7 @@ final class UpRules {
   }
 
   /// Labels of containers make routes too. Traefik's port defaults to the lowest one that the
-  /// service exposes, or else to 80.
+  /// service exposes, or else is left to the image.
   private Mapping withRouteLabels(String name, Mapping service) {
     var labels = new LinkedHashMap<>(service.fields("labels"));
     labels.keySet().removeIf(label -> !RouteLabels.isAboutRoutes(label));
@@ -230,10 +238,7 @@ final class UpRules {
                   .formatted(traefikService(name, labels));
       var exposed = exposedPorts(service);
       if (exposed.isEmpty()) {
-        faults.warn(
-            place,
-            "services." + name + ".labels",
-            "routes lead to port 80; for another one, list it under expose:");
+        openPorts.put(StackSpecs.serviceName(project, name), label);
       }
       var port = exposed.isEmpty() ? 80 : exposed.getFirst();
       labels.put(label, ComposeNode.text(Integer.toString(port), place));

@@ -45,9 +45,12 @@ public record MountCalls(Engine engine) {
   private Optional<DeclaredVolumes> declared(String image) {
     return engine
         .mounts()
-        .map(mounts -> mounts.declaredVolumes(image))
-        .orElse(Optional.of(List.of()))
-        .map(paths -> new DeclaredVolumes(image, paths));
+        .map(
+            mounts ->
+                mounts
+                    .declaredVolumes(image)
+                    .map(paths -> new DeclaredVolumes(image, paths, mounts.exposedPorts(image))))
+        .orElse(Optional.of(new DeclaredVolumes(image, List.of())));
   }
 
   /// Serves {@link MountSources#USER}.

@@ -38,4 +38,7 @@ public interface EngineMounts {
 
   /// The paths that an image declares as `VOLUME`; empty if the image is absent.
   Optional<List<String>> declaredVolumes(String image);
+
+  /// The TCP ports that an image declares with `EXPOSE`, ascending; none if the image is absent.
+  List<Integer> exposedPorts(String image);
 }

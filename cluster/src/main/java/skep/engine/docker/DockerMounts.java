@@ -143,6 +143,16 @@ record DockerMounts(
   }
 
   @Override
+  public List<Integer> exposedPorts(String image) {
+    return config(image).stream()
+        .flatMap(config -> config.ports().keySet().stream())
+        .filter(port -> port.matches("\\d{1,5}(?:/tcp)?"))
+        .map(port -> Integer.valueOf(port.replace("/tcp", "")))
+        .sorted()
+        .toList();
+  }
+
+  @Override
   public Optional<String> imageUser(String image) {
     return config(image).map(ImageConfig::user);
   }
@@ -192,14 +202,17 @@ record DockerMounts(
   @Json
   record InspectedImage(@Json.Property("Config") ImageConfig config) {
     InspectedImage {
-      config = Fields.or(config, new ImageConfig(Map.of(), ""));
+      config = Fields.or(config, new ImageConfig(Map.of(), "", Map.of()));
     }
   }
 
   @Json
   record ImageConfig(
-      @Json.Property("Volumes") Map<String, Object> volumes, @Json.Property("User") String user) {
+      @Json.Property("Volumes") Map<String, Object> volumes,
+      @Json.Property("User") String user,
+      @Json.Property("ExposedPorts") Map<String, Object> ports) {
     ImageConfig {
+      ports = Fields.or(ports, Map.of());
       volumes = Fields.or(volumes, Map.of());
       user = Fields.text(user);
     }

@@ -39,8 +39,10 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
   private static final int NODES_TRIED = 3;
 
   /// @param mayPull false for a dry run
-  void add(List<ServiceMounts> services, List<VolumesFrom> volumesFrom, boolean mayPull) {
-    var declared = new TreeMap<String, CompletableFuture<List<String>>>();
+  /// @return by service, what its image declares, where that is known
+  SortedMap<String, DeclaredVolumes> add(
+      List<ServiceMounts> services, List<VolumesFrom> volumesFrom, boolean mayPull) {
+    var declared = new TreeMap<String, CompletableFuture<DeclaredVolumes>>();
     for (var service : services) {
       var known = reported(image(service));
       if (known.isPresent()) {
@@ -50,8 +52,11 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
       }
     }
     var own = new TreeMap<String, SortedMap<Path, Value>>();
+    var images = new TreeMap<String, DeclaredVolumes>();
     for (var service : services) {
-      var paths = Optional.ofNullable(declared.get(image(service))).flatMap(f -> await(service, f));
+      var image = Optional.ofNullable(declared.get(image(service))).flatMap(f -> await(service, f));
+      image.ifPresent(found -> images.put(service.name(), found));
+      var paths = image.map(DeclaredVolumes::paths);
       if (!mayPull && paths.isEmpty()) {
         plan.row(service.name(), "image", "not pulled yet; each VOLUME in it will get a home");
       }
@@ -62,13 +67,14 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
       own.getOrDefault(service.name(), new TreeMap<>())
           .forEach((target, mount) -> show(service, target, mount));
     }
+    return images;
   }
 
   private String image(ServiceMounts service) {
     return SwarmFacts.imageOf(service, facts.deployed());
   }
 
-  private Optional<List<String>> reported(String image) {
+  private Optional<DeclaredVolumes> reported(String image) {
     var found =
         facts.sources().values().stream()
             .flatMap(node -> node.images().stream())
@@ -76,7 +82,10 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
             .toList();
     var paths = new TreeSet<String>();
     found.forEach(each -> paths.addAll(each.paths()));
-    return found.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(paths));
+    var ports = found.stream().flatMap(each -> each.ports().stream()).distinct().sorted().toList();
+    return found.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new DeclaredVolumes(image, List.copyOf(paths), ports));
   }
 
   /// While the image is unknown, the service keeps the volumes that it has.
@@ -92,7 +101,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
   }
 
   /// @param turn spreads the pulls over the nodes
-  private CompletableFuture<List<String>> pull(ServiceMounts service, int turn) {
+  private CompletableFuture<DeclaredVolumes> pull(ServiceMounts service, int turn) {
     var nodes =
         new ArrayList<>(
             facts.nodes().stream().filter(n -> facts.sourcesOn(n).error().isEmpty()).toList());
@@ -105,7 +114,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
         () -> pullOnAny(service, nodes), Thread::startVirtualThread);
   }
 
-  private List<String> pullOnAny(ServiceMounts service, List<Node> nodes) {
+  private DeclaredVolumes pullOnAny(ServiceMounts service, List<Node> nodes) {
     Exception failure = new IOException("no node responds");
     for (var node : nodes.stream().limit(NODES_TRIED).toList()) {
       sendLogin(node, image(service));
@@ -114,7 +123,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
         stream.writeText(
             JsonText.write(
                 service.spec().get("TaskTemplate").with("ContainerSpec.Image", image(service))));
-        return ModelJson.read(DeclaredVolumes.class, stream.readText()).paths();
+        return ModelJson.read(DeclaredVolumes.class, stream.readText());
       } catch (IOException | ApiException e) {
         failure = e;
       }
@@ -134,10 +143,10 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
     }
   }
 
-  private Optional<List<String>> await(
-      ServiceMounts service, CompletableFuture<List<String>> paths) {
+  private Optional<DeclaredVolumes> await(
+      ServiceMounts service, CompletableFuture<DeclaredVolumes> image) {
     try {
-      return Optional.of(paths.get());
+      return Optional.of(image.get());
     } catch (ExecutionException e) {
       if (SwarmFacts.deployedImage(service, facts.deployed()).isPresent()) {
         return Optional.empty();

@@ -179,7 +179,9 @@ public final class ProjectFiles {
           .filter(use -> use.service().equals(service.name()))
           .forEach(use -> secrets.add(service, use));
     }
-    new ImageVolumeMounts(context, facts, plan).add(services, mounts.volumesFrom(), !isDry);
+    var images =
+        new ImageVolumeMounts(context, facts, plan).add(services, mounts.volumesFrom(), !isDry);
+    new RoutePorts(mounts.openPorts(), facts.deployed(), plan).set(services, images);
     rewrite(ofProject, ofHost, secrets);
     warnOfMacOwners();
     if (!local.outwardLinks().isEmpty()) {

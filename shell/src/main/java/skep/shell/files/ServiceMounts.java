@@ -26,7 +26,7 @@ final class ServiceMounts {
   private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
 
   private final String name;
-  private final Value spec;
+  private Value spec;
   private final List<Value> mounts;
 
   /// What earlier versions of skep mounted where this one differs, by target; see {@link
@@ -97,6 +97,12 @@ final class ServiceMounts {
 
   private Value with(List<Value> all) {
     return all.isEmpty() ? spec : spec.with(CONTAINER + "Mounts", new Value.Items(all));
+  }
+
+  void setLabel(String label, String value) {
+    var labels = new TreeMap<>(spec.get("Labels").fields());
+    labels.put(label, Value.of(value));
+    spec = spec.with("Labels", new Value.Fields(labels));
   }
 
   String user() {
