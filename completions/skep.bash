@@ -545,12 +545,12 @@ _skep() {
     flags='--dry-run --help'
     ;;
   'swarm backup')
-    flags='--key-file --passphrase-file --help'
-    takes=' --key-file --passphrase-file '
+    flags='--keep --key-file --known-hosts-secret --passphrase-file --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --ssh-key-secret --timezone --help'
+    takes=' --keep --key-file --known-hosts-secret --passphrase-file --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --ssh-key-secret --timezone '
     ;;
   'swarm restore')
-    flags='--advertise-addr --dry-run --key-file --listen-addr --no-service --passphrase-file --help'
-    takes=' --advertise-addr --key-file --listen-addr --passphrase-file '
+    flags='--advertise-addr --dry-run --key-file --listen-addr --no-service --passphrase-file --repo --snapshot --help'
+    takes=' --advertise-addr --key-file --listen-addr --passphrase-file --repo --snapshot '
     ;;
   'volume backup')
     flags='--cancel --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
@@ -698,8 +698,8 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --keep-data --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --send --start-empty --timeout --wait --with-registry-auth --yes -y --help'
-    takes=' --env-file --file -f --profile --project-directory --project-name -p --pull --send --timeout --scale '
+    flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --keep-data --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --restore --restore-from --restore-skip --send --start-empty --timeout --wait --with-registry-auth --yes -y --help'
+    takes=' --env-file --file -f --profile --project-directory --project-name -p --pull --restore-from --restore-skip --send --timeout --scale '
     ;;
   'version')
     flags='--format -f --help'

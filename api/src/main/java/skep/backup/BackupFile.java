@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import javax.crypto.AEADBadTagException;
@@ -17,7 +18,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import skep.base.Hashes;
 import skep.model.Backup;
+import skep.model.Limits;
 import skep.model.ModelJson;
+import skep.text.ByteSize;
 
 /// File format of a backup: the magic "SKEPBACK", version (1), kind of secret (1 passphrase, 2 key
 /// file), scrypt's logN, r and p (a byte each; zeros for a key file), salt (16), nonce (12); then
@@ -34,6 +37,9 @@ public final class BackupFile {
   private static final int TAG_BITS = 128;
   private static final int HEADER_BYTES = MAGIC.length + 5 + SALT_BYTES + NONCE_BYTES;
   private static final int SUM_BYTES = 32;
+
+  /// Room for what the request of a restore has besides the backup.
+  private static final int REQUEST_BYTES = 1 << 10;
 
   private BackupFile() {}
 
@@ -96,6 +102,21 @@ public final class BackupFile {
     } catch (IOException | IllegalArgumentException e) {
       throw new BackupException("its content cannot be read: " + e.getMessage(), e);
     }
+  }
+
+  /// Why a daemon with this heap limit would refuse to restore the backup.
+  public static Optional<String> sizeWarning(Backup backup, long heapBytes) {
+    long bytes = ModelJson.bytes(backup).length + REQUEST_BYTES;
+    if (bytes <= Limits.restoreBytesMax(heapBytes)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the state has %s, so `skep swarm restore` refuses it %s"
+            .formatted(
+                ByteSize.format(bytes),
+                bytes > Limits.restoreBytesMax(Long.MAX_VALUE)
+                    ? "on any host; remove tasks, configs or secrets"
+                    : "unless the daemon has SKEP_HEAP=%dm or more".formatted((bytes >> 18) + 64)));
   }
 
   private static void refuseForeign(byte[] file) throws BackupException {

@@ -8,6 +8,7 @@ import java.security.GeneralSecurityException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.SCrypt;
+import skep.base.Hashes;
 
 /// Secret that seals a backup: a passphrase, or the content of a key file.
 public sealed interface BackupSecret {
@@ -33,6 +34,11 @@ public sealed interface BackupSecret {
               .formatted(MIN_KEY_FILE_BYTES, content.length));
     }
     return new KeyFile(new Hidden(content.clone()));
+  }
+
+  /// For a backup in a restic repository, which stretches the password itself.
+  static BackupSecret ofRepository(String password) {
+    return keyFile(Hashes.sha256(password.strip().getBytes(UTF_8)));
   }
 
   /// Stretched by scrypt, so that each guess costs memory and time.

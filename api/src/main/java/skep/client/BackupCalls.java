@@ -7,6 +7,7 @@ import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.Fields;
+import skep.model.ProjectSecrets;
 import skep.model.VolumeBackup.BackupRun;
 
 /// The leader's calls about backups, in a node's session.
@@ -46,6 +47,7 @@ public final class BackupCalls {
   /// @param swarm the swarm's id; retention leaves the snapshots of other swarms alone
   /// @param mayCreate whether a missing repository is to be created
   /// @param previous what a scheduled backup is compared with before retention
+  /// @param secrets to store before the volume
   @Json
   public record BackupOrder(
       @Json.Property("Volume") String volume,
@@ -53,10 +55,23 @@ public final class BackupCalls {
       @Json.Property("Access") RepositoryAccess access,
       @Json.Property("Swarm") String swarm,
       @Json.Property("MayCreate") boolean mayCreate,
-      @Json.Property("Previous") Optional<BackupRetention> previous) {
+      @Json.Property("Previous") Optional<BackupRetention> previous,
+      @Json.Property("Secrets") Optional<ProjectSecrets> secrets) {
     @Json.Creator
     public BackupOrder {
       previous = Fields.option(previous);
+      secrets = Fields.option(secrets);
+    }
+
+    /// Without a project's secrets.
+    public BackupOrder(
+        String volume,
+        BackupRun run,
+        RepositoryAccess access,
+        String swarm,
+        boolean mayCreate,
+        Optional<BackupRetention> previous) {
+      this(volume, run, access, swarm, mayCreate, previous, Optional.empty());
     }
 
     public BackupOrder(

@@ -80,6 +80,7 @@ public record ComposeApp(
     FixedAddresses.check(project);
     var mounts = new ComposeMounts(files.uses(), rules.volumesFrom(), rules.openPorts());
     project.rewrite(PlacementRules::complete);
+    project.rewrite(new BackupRules(project)::complete);
     project.rewrite(new NetworkModeRules(project)::complete);
     var omitted = new TreeSet<String>();
     project.omitted().forEach(key -> omitted.add(StackSpecs.serviceName(name, key)));

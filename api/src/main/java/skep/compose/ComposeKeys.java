@@ -18,8 +18,10 @@ import static skep.compose.Shape.struct;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.compose.Shape.KnownKey;
 import skep.model.ContainerOption;
+import skep.spec.ProjectBackup;
 
 /// The table of all keys that Docker's schema 3.13 and today's Compose Specification have: what
 /// each may hold and what becomes of it in a swarm.
@@ -356,7 +358,16 @@ final class ComposeKeys {
           key("volumes", map(STORED_VOLUME)),
           key("secrets", map(stored(key("driver", TEXT), key("driver_opts", OPTIONS)))),
           key("configs", map(stored(key("content", TEXT)))),
+          key(ProjectBackup.KEY, backup()),
           key("models", ANY).refused("run the model as a service"));
+
+  private static Shape backup() {
+    return struct(
+        Stream.concat(
+                ProjectBackup.NAMES.stream().map(name -> key(name, TEXT)),
+                Stream.of(key(ProjectBackup.EXCLUDE, TEXTS)))
+            .toArray(KnownKey[]::new));
+  }
 
   private static final String BUILDER = "build the image yourself, and use `skep image push`";
 

@@ -1,5 +1,6 @@
 package skep.compose;
 
+import skep.spec.ProjectBackup;
 import skep.template.TaskTemplate;
 import skep.template.Template.TemplateException;
 
@@ -9,6 +10,13 @@ final class UpDifferences {
   private UpDifferences() {}
 
   static void check(ComposeNode file, ComposeFaults faults) {
+    file.get(ProjectBackup.KEY)
+        .ifPresent(
+            settings ->
+                faults.warn(
+                    settings.place(),
+                    ProjectBackup.KEY,
+                    "has no effect: use `skep up`, or put the labels skep.backup.* on each volume"));
     file.fields("services")
         .forEach(
             (name, service) -> {

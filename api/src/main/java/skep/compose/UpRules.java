@@ -83,6 +83,9 @@ final class UpRules {
       file.fields("services")
           .values()
           .forEach(service -> service.items(kind).forEach(use -> used.add(use.text("source"))));
+      if (kind.equals("secrets")) {
+        used.addAll(BackupRules.credentials(file));
+      }
       var objects = new LinkedHashMap<>(file.fields(kind));
       objects.keySet().retainAll(used);
       changed = changed.with(kind, new Mapping(objects, file.place()));

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
+import skep.spec.ProjectBackup;
 import skep.text.Value;
 
 /// The variables that a Compose file may use.
@@ -57,11 +58,14 @@ record Variables(SortedMap<String, String> values, Dialect dialect, String proje
       case Mapping(var fields, var replaced, var place) -> {
         var filled = new LinkedHashMap<String, ComposeNode>();
         var prefix = path.isEmpty() ? "" : path + ".";
-        // A key that begins with x- is only read where an alias brings its value elsewhere.
+        // Any other key that begins with x- is only read where an alias brings its value elsewhere.
         fields.forEach(
             (name, field) ->
                 filled.put(
-                    name, name.startsWith("x-") ? field : fill(field, prefix + name, faults)));
+                    name,
+                    name.startsWith("x-") && !(prefix + name).equals(ProjectBackup.KEY)
+                        ? field
+                        : fill(field, prefix + name, faults)));
         yield new Mapping(filled, replaced, place);
       }
     };

@@ -58,9 +58,12 @@ public record Feature(String name, int level) {
   public static final Feature SHARED_NETWORKS = new Feature("network_mode: service:NAME", 28);
   public static final Feature DIVERGED_DATA = new Feature("a diverged copy of a volume", 29);
   public static final Feature BACKUP_CHECKS = new Feature("verifying backups", 30);
+  public static final Feature PROJECT_BACKUPS = new Feature("the backups of a project", 31);
+  public static final Feature STATE_BACKUPS =
+      new Feature("a backup of the swarm in a repository", 32);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 30;
+  public static final int LEVEL = 32;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -76,4 +76,9 @@ public final class Limits {
   public static String shortened(String text, int max) {
     return text.length() <= max ? text : text.substring(0, max) + "...";
   }
+
+  /// The longest request of a restore that a daemon with this heap limit accepts.
+  public static int restoreBytesMax(long heapBytes) {
+    return Math.clamp(heapBytes / 4, BACKUP_BYTES_MAX, 1 << 30);
+  }
 }

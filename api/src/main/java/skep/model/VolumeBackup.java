@@ -45,6 +45,9 @@ public record VolumeBackup(
   public static final ObjectKind<VolumeBackup> KIND =
       new ObjectKind<>("VolumeBackup", "VOLUME_BACKUP", VolumeBackup.class, Access.HIDDEN);
 
+  /// The id of the record for the swarm's own state. No volume can have this name.
+  public static final String OF_SWARM = "_swarm";
+
   @Json.Creator
   public VolumeBackup {
     id = Fields.need(id, "ID");
@@ -112,6 +115,9 @@ public record VolumeBackup(
 
   @Override
   public Feature feature() {
+    if (id.equals(OF_SWARM)) {
+      return Feature.STATE_BACKUPS;
+    }
     boolean isChecked =
         retention.isPresent()
             || verification.isPresent()

@@ -11,6 +11,7 @@ import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.BackupVerification;
 import skep.model.BackupVerification.VerifyPlan;
+import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.text.ByteSize;
 
@@ -123,6 +124,19 @@ public final class BackupText {
   /// {@link #trouble} as a sentence.
   public static Optional<String> warning(VolumeInfo volume, Instant now) {
     return trouble(volume, now).map(text -> "the backup of volume " + volume.name() + " " + text);
+  }
+
+  /// What is wrong with the scheduled backups of the swarm's own state.
+  public static Optional<String> swarmWarning(VolumeBackup backup, Instant now) {
+    var info =
+        new BackupInfo(
+            backup.lastBackup(),
+            backup.id(),
+            backup.plan(),
+            backup.nextRun(),
+            backup.run().map(VolumeBackup.BackupRun::startedAt),
+            backup.failure());
+    return trouble(info, now).map(text -> "the backup of the swarm " + text);
   }
 
   private static boolean hasFailed(BackupInfo backup) {

@@ -17,6 +17,7 @@ import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.TaskCause;
+import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
@@ -345,6 +346,20 @@ public final class ProblemList {
       }
     }
     for (var warning : reports.data().warnings()) {
+      if (warning.serviceId().equals(VolumeBackup.OF_SWARM)) {
+        var text = warning.text();
+        problems.add(
+            new Problem(
+                Subject.BACKUP,
+                warning.serviceId(),
+                "swarm",
+                Tone.BAD,
+                text,
+                text,
+                "skep swarm backup",
+                List.of()));
+        continue;
+      }
       problems.add(
           new Problem(
               Subject.DATA,

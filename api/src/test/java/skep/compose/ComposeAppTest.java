@@ -23,6 +23,7 @@ import skep.model.ModelJson;
 import skep.model.NodeDescription;
 import skep.model.RolloutLabels;
 import skep.model.Task;
+import skep.spec.ProjectBackup;
 import skep.template.TaskTemplate;
 import skep.text.Value;
 
@@ -493,5 +494,46 @@ class ComposeAppTest {
   void steps_before_the_start_are_refused_with_their_replacement() {
     assertThatThrownBy(() -> up("services: {a: {image: x, pre_start: [{command: migrate}]}}"))
         .hasMessageContaining("service_completed_successfully");
+  }
+
+  @Test
+  void backup_settings_become_labels_of_services_and_change_no_task() throws ComposeException {
+    environment.put("BUCKET", "b");
+    var plain =
+        """
+        services: {web: {image: nginx, volumes: ["cache:/c", /tmp]}}
+        volumes: {cache: {}}
+        secrets: {pw: {environment: BUCKET}}
+        """;
+    var text =
+        plain
+            + """
+            x-skep-backup:
+              repo: /mnt/${BUCKET}
+              password-secret: pw
+              keep: ${KEEP:-}
+              exclude: [cache, ./logs/, "web:/tmp"]
+            """;
+    var labels = new TreeMap<String, String>();
+    at(up(text).specs(), "web", "Labels").fields().forEach((key, it) -> labels.put(key, it.text()));
+    var settings = ProjectBackup.of(labels).orElseThrow();
+
+    assertThat(settings.options().values())
+        .isEqualTo(Map.of("repo", "/mnt/b", "password-secret", "myshop_pw"));
+    assertThat(settings.excluded())
+        .containsExactly(
+            "myshop_cache", "./logs", ComposeApp.anonymousVolume("myshop_web", "/tmp"));
+    assertThat(at(up(text).specs(), "web", "TaskTemplate"))
+        .isEqualTo(at(up(plain).specs(), "web", "TaskTemplate"));
+    assertThat(deploy(text).warnings().toString()).contains("x-skep-backup", "use `skep up`");
+    Map.of(
+            "{}", "x-skep-backup.repo must be",
+            "{repo: /b}", "needs x-skep-backup.password-secret",
+            "{repo: /b, password-secret: pw, shedule: x}", "did you mean schedule",
+            "{repo: /b, password-secret: pw, exclude: nope}", "'nope' is not a key")
+        .forEach(
+            (wrong, message) ->
+                assertThatThrownBy(() -> up(plain + "x-skep-backup: " + wrong))
+                    .hasMessageContaining(message));
   }
 }

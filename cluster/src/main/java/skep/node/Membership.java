@@ -33,6 +33,7 @@ import skep.node.agent.AgentRuntime;
 import skep.node.manager.ManagerRuntime;
 import skep.node.manager.ManagerRuntime.LogUse;
 import skep.node.manager.ManagerRuntime.OutdatedException;
+import skep.node.manager.SwarmBackups;
 import skep.node.state.EpochFile;
 import skep.node.state.NodeSettings;
 import skep.node.state.RemovedNodes;
@@ -394,6 +395,7 @@ final class Membership {
                 tls.identity().nodeId(),
                 () -> tls.identity().role() == NodeRole.MANAGER,
                 () -> manager().map(ManagerRuntime::state)),
+            () -> SwarmBackups.ofAny(manager()),
             settings.hostname(),
             saved,
             this::dialled,

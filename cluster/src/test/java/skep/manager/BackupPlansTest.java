@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.api.view.VolumeView;
+import skep.api.volumes.DataWarnings;
 import skep.data.volumes.BackupRuns;
 import skep.data.volumes.BackupSources;
 import skep.data.volumes.BackupSources.BackupObstacle;
@@ -23,13 +24,18 @@ import skep.manager.requests.ControlRequest;
 import skep.model.BackupRetention;
 import skep.model.BackupRetention.BackedUpVolume;
 import skep.model.BackupVerification.RestoredMount;
+import skep.model.ClusterObject;
 import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
+import skep.model.ServiceSpec;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.reconcile.World;
+import skep.spec.ProjectBackup;
 import skep.view.BackupText;
 import skep.view.Problem;
 import skep.watch.ProblemList;
@@ -466,5 +472,80 @@ class BackupPlansTest {
 
     assertThatThrownBy(() -> ask("data", new BackupChange.StartVerification(new TreeMap<>())))
         .hasMessageContaining("n2 needs a newer version");
+  }
+
+  private static ServiceSpec inStack(ServiceSpec spec) {
+    return spec.withLabels(new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "app")));
+  }
+
+  private static ServiceSpec inProject(ServiceSpec spec, String excluded) {
+    var labels = new TreeMap<>(inStack(spec).labels());
+    HOURLY.forEach((name, value) -> labels.put(ProjectBackup.LABEL_PREFIX + name, value));
+    labels.put(ProjectBackup.LABEL_PREFIX + ProjectBackup.EXCLUDE, excluded);
+    return spec.withLabels(labels);
+  }
+
+  private List<String> scheduled() {
+    tick();
+    return world.state().all(VolumeBackup.KIND).values().stream()
+        .flatMap(it -> it.schedule().map(schedule -> it.id() + " " + schedule.cron()).stream())
+        .toList();
+  }
+
+  @Test
+  void a_project_gives_each_task_one_plan_unless_a_volume_has_its_own() {
+    swarm.deploy(inStack(on("n2", spec("pg", 1, "rows", "rowslog"))));
+    var tasks = swarm.live("pg");
+    swarm.deploy(
+        inProject(on("n2", spec("pg", 1, "rows", "rowslog")), ""),
+        inProject(on("n2", spec("cache", 1, "index")), ""),
+        inProject(spec("web", 1, "cache", "files", labelled("own", "@daily")), "cache"),
+        inProject(spec("queue", 2, "q{{.Task.Slot}}"), ""));
+    ask(
+        "index",
+        new BackupChange.StorePlan(
+            new TreeMap<>(
+                Map.of("repo", "/other", "password-secret", "pw", "schedule", "@weekly"))));
+
+    assertThat(scheduled())
+        .containsExactlyInAnyOrder(
+            "rows @hourly",
+            "files @hourly",
+            "index @weekly",
+            "own @daily",
+            "q1 @hourly",
+            "q2 @hourly");
+    assertThat(swarm.live("pg")).isEqualTo(tasks);
+    ask("files", new BackupChange.StartRun(new TreeMap<>()));
+    assertThat(run("files").source().volumes()).containsExactly("files", "own");
+
+    swarm.deploy(inProject(on("n2", spec("pg", 1, "added", "rows", "rowslog")), ""));
+    assertThat(scheduled()).contains("rows @hourly").doesNotContain("added @hourly");
+    swarm.deploy(inStack(on("n2", spec("pg", 1, "rows", "rowslog"))));
+    assertThat(scheduled()).doesNotContain("rows @hourly");
+  }
+
+  @Test
+  void a_manager_backs_up_the_swarm_and_a_failure_is_a_problem() {
+    var name = VolumeBackup.OF_SWARM;
+    schedule(name);
+    passUntil(next(name));
+    assertThat(stored(name).failure()).isEqualTo("no manager is ready");
+    var warnings = DataWarnings.ofSwarm(world.state(), world.now());
+    var reports =
+        new SwarmReports(
+            List.of(), List.of(), List.of(), List.of(), new SwarmData(List.of(), warnings));
+    assertThat(ProblemList.of(List.of(), List.of(), List.of(), reports, world.now()))
+        .extracting(Problem::text)
+        .containsExactly("the backup of the swarm failed: no manager is ready");
+
+    var status =
+        ModelJson.read(
+            ManagerStatus.class, "{\"Addr\": \"n3:2377\", \"Reachability\": \"reachable\"}");
+    swarm.change("n3", node -> node.withManagerStatus(Optional.of(status)));
+    tick();
+    assertThat(run(name).source().nodeId()).isEqualTo("n3");
+    succeed(name);
+    assertThat(DataWarnings.ofSwarm(world.state(), world.now())).isEmpty();
   }
 }

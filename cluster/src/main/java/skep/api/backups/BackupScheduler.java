@@ -18,6 +18,7 @@ import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
 import skep.data.volumes.BackupRuns;
 import skep.data.volumes.BackupSources.BackupObstacle;
+import skep.data.volumes.ProjectPlans;
 import skep.data.volumes.RetentionGuard;
 import skep.data.volumes.VerifyRuns;
 import skep.data.volumes.VolumeFacts;
@@ -112,7 +113,10 @@ public final class BackupScheduler {
               RepositorySecrets.access(state, run.plan().repository()),
               state.cluster().map(Cluster::id).orElseThrow(),
               BackupRuns.mayCreateRepository(backup, run),
-              RetentionGuard.previous(backup));
+              // The state shrinks whenever services are removed.
+              RetentionGuard.previous(backup)
+                  .filter(_ -> !backup.id().equals(VolumeBackup.OF_SWARM)),
+              new ProjectPlans(new VolumeFacts(state)).secrets(run));
     } catch (BackupObstacle e) {
       record(backup.id(), run, Optional.of(failure(run, String.valueOf(e.getMessage()))));
       return;

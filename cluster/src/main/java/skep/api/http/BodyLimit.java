@@ -26,8 +26,7 @@ final class BodyLimit {
   /// For whole stacks, with the data of their secrets and configs.
   static final BodyLimit STACK = new BodyLimit(Limits.STACK_BYTES_MAX, 2 * Limits.STACK_BYTES_MAX);
 
-  private static final int BACKUP_BYTES =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 4, Limits.BACKUP_BYTES_MAX, 1 << 30);
+  private static final int BACKUP_BYTES = Limits.restoreBytesMax(Runtime.getRuntime().maxMemory());
 
   /// For the backup of a restore: it contains every task, so the limit follows the heap.
   static final BodyLimit BACKUP = new BodyLimit(BACKUP_BYTES, BACKUP_BYTES);

@@ -21,7 +21,9 @@ import skep.manager.requests.Lookup;
 import skep.model.Service;
 import skep.model.SlotNodes;
 import skep.model.Task.TaskState;
+import skep.model.VolumeBackup;
 import skep.store.ClusterState;
+import skep.view.BackupText;
 import skep.view.VolumeText;
 
 /// Risks to a service's data that its spec does not show: leftover copies, bind mounts that a task
@@ -39,6 +41,10 @@ public final class DataWarnings {
     var all = new ArrayList<>(recentMoves(state, now));
     TieWarnings.splits(state)
         .forEach(split -> all.addAll(named(split.tie().member(), List.of(split.text()))));
+    state
+        .object(VolumeBackup.KIND, VolumeBackup.OF_SWARM)
+        .flatMap(backup -> BackupText.swarmWarning(backup, now))
+        .ifPresent(text -> all.add(new DataWarning(VolumeBackup.OF_SWARM, "swarm", text)));
     return all;
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
 import skep.client.BackupCalls.RepositoryAccess;
@@ -26,6 +27,7 @@ import skep.engine.Engine.EngineException;
 import skep.engine.ScratchContainers;
 import skep.engine.TaskStreams;
 import skep.loop.BackgroundJob;
+import skep.model.Backup;
 import skep.text.GoDuration;
 import skep.transfer.TransferHandler;
 
@@ -59,13 +61,15 @@ public final class NodeBackups implements AutoCloseable {
   }
 
   /// @param transfers registers a kind of transfer
+  /// @param state of the swarm, on a manager
   public NodeBackups(
       VolumeCopier copier,
       TaskStreams streams,
       InstantSource clock,
-      BiConsumer<String, TransferHandler> transfers) {
+      BiConsumer<String, TransferHandler> transfers,
+      Supplier<CompletableFuture<Backup>> state) {
     this.copies = new TemporaryCopies(copier, clock);
-    this.backups = new RepositoryBackup(copier, copies, streams, clock);
+    this.backups = new RepositoryBackup(copier, copies, streams, clock, state);
     this.trials = new TrialRestore(copier, streams.scratch(), clock);
     timer.setRemoveOnCancelPolicy(true);
     var served = new BackupTransfers(copier, copies, streams, clock);

@@ -1,5 +1,6 @@
 package skep.data.backups;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -10,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
@@ -21,17 +24,24 @@ import skep.data.copier.VolumeCopier.CopyDirectory;
 import skep.data.copier.WholeCopy.CopiedVolume;
 import skep.data.volumes.RetentionGuard;
 import skep.engine.TaskStreams;
+import skep.model.Backup;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.BackupRetention.BackedUpVolume;
 import skep.model.Volume.Marker;
+import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupSource;
 
 /// Makes backups to restic repositories.
 record RepositoryBackup(
-    VolumeCopier copier, TemporaryCopies copies, TaskStreams streams, InstantSource clock) {
+    VolumeCopier copier,
+    TemporaryCopies copies,
+    TaskStreams streams,
+    InstantSource clock,
+    Supplier<CompletableFuture<Backup>> state) {
   private static final System.Logger LOG = System.getLogger(RepositoryBackup.class.getName());
   private static final int REMOVED_NAMED_MAX = 20;
+  private static final String SPOOL = "umask 077 && cat >" + Restic.DUMP_FILE;
 
   /// Blocks; an interrupt cancels it.
   ///
@@ -44,6 +54,10 @@ record RepositoryBackup(
       // First, so that wrong credentials freeze nothing.
       steps.accept("opening the repository");
       restic.prepare(order.mayCreate());
+      if (order.secrets().isPresent()) {
+        steps.accept("storing the project's secrets");
+        new SecretSnapshots(restic).store(order.secrets().get(), order.swarm());
+      }
       uploaded =
           run.plan().command().isEmpty() ? files(order, restic, steps) : dump(order, restic, steps);
     } catch (IOException e) {
@@ -119,8 +133,14 @@ record RepositoryBackup(
     steps.accept("running the command");
     try (var spool = copier.create(TemporaryCopies.BACKUP + UUID.randomUUID(), 0)) {
       var takenAt = clock.instant();
+      if (order.volume().equals(VolumeBackup.OF_SWARM)) {
+        var sealed = SealedState.of(state, order.access());
+        Programs.shell(spool::run, SPOOL, new ByteArrayInputStream(sealed.bytes()));
+        return new Uploaded(
+            upload(order, restic, spool, takenAt, steps).withError(sealed.warning()), Map.of());
+      }
       try (var output = DumpOutput.start(streams, run.source().taskId(), run.plan().command())) {
-        Programs.shell(spool::run, "umask 077 && cat >" + Restic.DUMP_FILE, output);
+        Programs.shell(spool::run, SPOOL, output);
         output.requireComplete();
       }
       return new Uploaded(upload(order, restic, spool, takenAt, steps), Map.of());

@@ -1,6 +1,7 @@
 package skep.data.backups;
 
 import io.avaje.jsonb.Json;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -189,6 +190,16 @@ final class Restic {
     }
     require("back up to", exit);
     return summary.orElseThrow(() -> new IOException("restic did not report a snapshot"));
+  }
+
+  /// Makes a snapshot like that of a dump, outside any retention.
+  void backUpBytes(String name, String swarm, byte[] bytes) throws IOException {
+    var words = new ArrayList<>(List.of("backup", "--quiet", "--stdin", "--host=" + swarm));
+    words.add("--stdin-filename=" + DUMP_FILE);
+    List.of(OWN_TAG, DUMP_TAG, VOLUME_TAG + name).forEach(tag -> words.add("--tag=" + tag));
+    ProgramSite fed =
+        (program, _, out) -> copier.run(program, new ByteArrayInputStream(bytes), out);
+    require("back up to", whenUnlocked(fed, OutputStream.nullOutputStream(), words));
   }
 
   private static Optional<ResticSummary> summary(String output) {

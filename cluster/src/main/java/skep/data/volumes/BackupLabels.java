@@ -14,7 +14,7 @@ import skep.spec.DataMounts;
 
 /// The backup plans that labels of volumes and of their mounts define.
 public final class BackupLabels {
-  private static final String SLOT = "{{.Task.Slot}}";
+  static final String SLOT = "{{.Task.Slot}}";
 
   private BackupLabels() {}
 
@@ -44,8 +44,9 @@ public final class BackupLabels {
     }
   }
 
-  /// By volume name. A volume's own labels take precedence over those of mounts.
-  static SortedMap<String, BackupOptions> all(VolumeFacts facts) {
+  /// By volume name. A volume's own labels take precedence over those of mounts, and those over the
+  /// settings of its project.
+  public static SortedMap<String, BackupOptions> all(VolumeFacts facts) {
     var all = new TreeMap<String, BackupOptions>();
     for (var service : facts.state().services().values()) {
       for (var mount : service.spec().taskTemplate().containerSpec().mounts()) {
@@ -67,6 +68,7 @@ public final class BackupLabels {
     for (var volume : facts.state().all(Volume.KIND).values()) {
       BackupOptions.ofLabels(volume.labels()).ifPresent(options -> all.put(volume.name(), options));
     }
+    all.putAll(new ProjectPlans(facts).all(all.keySet()));
     return all;
   }
 

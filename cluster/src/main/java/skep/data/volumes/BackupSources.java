@@ -1,5 +1,6 @@
 package skep.data.volumes;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupSource;
 
 /// Finds the node, the volumes and the task of a backup. It never chooses a copy that is not known
@@ -31,6 +33,9 @@ public record BackupSources(VolumeFacts facts) {
   /// @param service whose data is meant; empty: the only data
   /// @param isDump whether a running task is needed
   public BackupSource find(String name, String service, boolean isDump) throws BackupObstacle {
+    if (name.equals(VolumeBackup.OF_SWARM)) {
+      return manager();
+    }
     var users =
         facts.usersIncludingStopped(name).stream()
             .filter(user -> service.isEmpty() || user.name().equals(service))
@@ -50,6 +55,18 @@ public record BackupSources(VolumeFacts facts) {
     }
     var taskId = isDump ? task(name, node, users).id() : "";
     return new BackupSource(node.id(), node.name(), volumes, markers, taskId);
+  }
+
+  /// The same one while it is ready, because a directory repository is on its disk.
+  private BackupSource manager() throws BackupObstacle {
+    var node =
+        facts.state().nodes().values().stream()
+            .filter(each -> each.managerStatus().isPresent() && VolumeFacts.isReady(each))
+            .filter(each -> each.description().level() >= Feature.STATE_BACKUPS.level())
+            .min(Comparator.comparing(Node::name))
+            .orElseThrow(() -> new BackupObstacle("no manager is ready"));
+    return new BackupSource(
+        node.id(), node.name(), List.of(VolumeBackup.OF_SWARM), new TreeMap<>(), "");
   }
 
   private Node node(String name, String service) throws BackupObstacle {
@@ -118,6 +135,7 @@ public record BackupSources(VolumeFacts facts) {
         var written =
             facts.mounts(service, slot).stream()
                 .filter(user -> user.use().isWritable() && facts.storage(user) == Storage.LOCAL)
+                .filter(user -> user.volume().equals(name) || !ProjectPlans.isExcluded(user))
                 .map(VolumeUser::volume)
                 .filter(volume -> facts.copy(node.id(), volume).isPresent())
                 .filter(volume -> isHomeOrFree(volume, service, node))

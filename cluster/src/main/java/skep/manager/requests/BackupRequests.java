@@ -26,6 +26,7 @@ import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
+import skep.spec.ProjectBackup;
 import skep.store.ClusterState;
 import skep.store.Draft;
 
@@ -78,7 +79,9 @@ public final class BackupRequests {
 
   String handle(String volume, BackupChange change) {
     var stored = draft.state().object(VolumeBackup.KIND, volume);
-    if (stored.isEmpty() && !facts.names().contains(volume)) {
+    if (stored.isEmpty()
+        && !facts.names().contains(volume)
+        && !volume.equals(VolumeBackup.OF_SWARM)) {
       throw new ControlException(
           Kind.NOT_FOUND, "volume %s not found".formatted(volume), "see `skep volume ls`");
     }
@@ -120,9 +123,15 @@ public final class BackupRequests {
 
   /// @throws ControlException if a scheduled or running backup needs the secret
   static void requireUnused(ClusterState state, Secret secret) {
+    var labelled = BackupLabels.all(new VolumeFacts(state));
     for (var backup : state.all(VolumeBackup.KIND).values()) {
+      // A stack's secrets are removed together with the labels that name them.
+      boolean hasEnded =
+          backup.isFromLabels()
+              && !(labelled.get(backup.id()) instanceof BackupOptions now
+                  && now.values().containsValue(secret.name()));
       if (Stream.concat(
-              backup.plan().filter(plan -> plan.schedule().isPresent()).stream(),
+              backup.plan().filter(plan -> plan.schedule().isPresent() && !hasEnded).stream(),
               backup.run().map(BackupRun::plan).stream())
           .anyMatch(plan -> plan.repository().secretNames().contains(secret.name()))) {
         throw ControlException.invalid(
@@ -133,8 +142,13 @@ public final class BackupRequests {
   }
 
   private static BackupPlan plan(SortedMap<String, String> options) {
+    return plan(BackupOptions.ofFlags(options));
+  }
+
+  /// @throws ControlException INVALID unless the options make a plan
+  static BackupPlan plan(BackupOptions options) {
     try {
-      return BackupLabels.checked(BackupOptions.ofFlags(options));
+      return BackupLabels.checked(options);
     } catch (IllegalArgumentException e) {
       throw new ControlException(Kind.INVALID, String.valueOf(e.getMessage()));
     }
@@ -263,8 +277,8 @@ public final class BackupRequests {
   private static void requireNoLabels(VolumeBackup backup) throws BackupObstacle {
     if (backup.isFromLabels()) {
       throw new BackupObstacle(
-          "the labels %s* of volume %s define its backups; change them, as in its Compose file"
-              .formatted(BackupOptions.LABEL_PREFIX, backup.id()));
+          "the labels %s* of volume %s define its backups, or its project's %s; change them in its Compose file"
+              .formatted(BackupOptions.LABEL_PREFIX, backup.id(), ProjectBackup.KEY));
     }
   }
 

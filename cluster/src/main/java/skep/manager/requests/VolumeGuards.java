@@ -22,6 +22,7 @@ import skep.model.Task;
 import skep.model.Volume;
 import skep.model.Volume.VolumeSpec;
 import skep.spec.DataMounts;
+import skep.spec.ProjectBackup;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.TaskReason;
@@ -64,6 +65,7 @@ final class VolumeGuards {
         .mounts()
         .forEach(mount -> checkLabels(DataMounts.spec(mount)));
     spec.taskTemplate().containerSpec().mounts().forEach(BackupRequests::checkLabels);
+    ProjectBackup.of(spec.labels()).ifPresent(settings -> BackupRequests.plan(settings.options()));
     spec.taskTemplate().containerSpec().mounts().forEach(VolumeGuards::checkName);
   }
 

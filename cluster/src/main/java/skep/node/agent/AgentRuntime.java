@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.agent.Agent;
@@ -45,6 +46,7 @@ import skep.delivery.NodeImages;
 import skep.engine.Engine;
 import skep.engine.EngineDisks;
 import skep.loop.ThreadLoop;
+import skep.model.Backup;
 import skep.model.Epoch;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
@@ -109,6 +111,7 @@ public final class AgentRuntime implements AutoCloseable {
       Path stateDirectory,
       Means means,
       NodeFiles.Settings fileSettings,
+      Supplier<CompletableFuture<Backup>> swarmState,
       String hostname,
       SavedNode saved,
       UnaryOperator<String> dialled,
@@ -158,7 +161,11 @@ public final class AgentRuntime implements AutoCloseable {
                         InstantSource.system()));
     this.backups =
         new NodeBackups(
-            copier, means.engine().streams(), InstantSource.system(), transfers::register);
+            copier,
+            means.engine().streams(),
+            InstantSource.system(),
+            transfers::register,
+            swarmState);
     this.desk =
         new ContainerCalls(
             means.engine().streams(),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import skep.manager.requests.ControlException;
@@ -35,6 +36,18 @@ public final class SwarmBackups {
                 failure == null
                     ? backup(manager, state, now, now, true)
                     : backup(manager, manager.state(), now, manager.asOf(), false));
+  }
+
+  /// Fails on a node that is no longer a manager.
+  public static CompletableFuture<Backup> ofAny(Optional<ManagerRuntime> manager) {
+    try {
+      return of(
+          manager.orElseThrow(
+              () -> new ControlException(Kind.PRECONDITION, "this node is not a manager")),
+          Instant.now());
+    } catch (ControlException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   private static Backup backup(

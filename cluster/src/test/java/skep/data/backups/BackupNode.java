@@ -3,6 +3,7 @@ package skep.data.backups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +18,22 @@ import skep.client.TransferStream;
 import skep.data.copier.TestCopier;
 import skep.data.copier.WholeCopy;
 import skep.engine.TaskStreams;
+import skep.engine.TaskStreams.ContainerUsage;
+import skep.engine.TaskStreams.EngineFeed;
+import skep.engine.TaskStreams.ExecProcess;
+import skep.engine.TaskStreams.ExecRequest;
+import skep.engine.TaskStreams.LogPiece;
+import skep.engine.TaskStreams.LogRequest;
+import skep.model.Backup;
+import skep.model.Epoch;
 import skep.model.Volume.Marker;
 import skep.transfer.Transfers;
 
 /// A node with {@link NodeBackups} and the real copier. Its task's commands run on this machine.
 final class BackupNode implements AutoCloseable {
+  static final Backup STATE =
+      new Backup("c", "", Instant.EPOCH, Instant.EPOCH, true, "n1", Epoch.FIRST, 7, List.of("key"));
+
   final TestCopier disk;
   final NodeBackups backups;
   private final Transfers transfers;
@@ -37,7 +49,11 @@ final class BackupNode implements AutoCloseable {
             });
     backups =
         new NodeBackups(
-            disk.copier(), new LocalTask(), InstantSource.system(), transfers::register);
+            disk.copier(),
+            new LocalTask(),
+            InstantSource.system(),
+            transfers::register,
+            () -> CompletableFuture.completedFuture(STATE));
   }
 
   TransferStream open(String kind, Map<String, String> params) throws IOException {

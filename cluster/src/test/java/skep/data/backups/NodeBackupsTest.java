@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import skep.backup.BackupFile;
+import skep.backup.BackupSecret;
 import skep.backup.VolumeArchive;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
@@ -40,7 +42,10 @@ import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.ModelJson;
+import skep.model.ProjectSecrets;
+import skep.model.StoredFile.FileSpec;
 import skep.model.Volume.Marker;
+import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.model.VolumeBackup.BackupSource;
 import skep.spec.BackupOptions;
@@ -394,5 +399,38 @@ class NodeBackupsTest {
     node.disk.close();
     assertThat(node.copies()).isEmpty();
     assertThat(directory.resolve("node/skep-copies/tmp")).isEmptyDirectory();
+  }
+
+  @Test
+  void a_project_s_secrets_get_a_snapshot_when_they_have_changed() throws Exception {
+    var contents = List.of("b25l", "b25l", "dHdv");
+    for (int i = 0; i < contents.size(); i++) {
+      var file =
+          new FileSpec("key", new TreeMap<>(), contents.get(i), Optional.empty(), Optional.empty());
+      var secrets = Optional.of(new ProjectSecrets("shop", List.of(file), List.of()));
+      var run = order("run" + i, "swarm", Map.of("command", "echo rows")).run();
+      assertThat(
+              run(new BackupOrder(
+                      "data", run, access("hush"), "swarm", true, Optional.empty(), secrets))
+                  .error())
+          .isEmpty();
+    }
+
+    assertThat(snapshots()).filteredOn(it -> it.volumes().contains("secrets@shop")).hasSize(2);
+    assertThat(restic("dump latest --tag volume=secrets@shop /dump")).contains("dHdv");
+  }
+
+  @Test
+  void the_swarm_s_state_is_stored_sealed_with_the_repository_s_password() throws Exception {
+    var source = new BackupSource("n1", "n1", List.of(VolumeBackup.OF_SWARM), new TreeMap<>(), "");
+    var run = order("state", "swarm", Map.of("command", "false")).run().withSource(source);
+
+    var result = run(new BackupOrder(VolumeBackup.OF_SWARM, run, access("hush"), "swarm", true));
+
+    assertThat(result.error()).isEmpty();
+    restic("dump latest --tag volume=_swarm /dump >state");
+    var file = Files.readAllBytes(directory.resolve("state"));
+    assertThat(BackupFile.open(file, BackupSecret.ofRepository("hush")))
+        .isEqualTo(BackupNode.STATE);
   }
 }

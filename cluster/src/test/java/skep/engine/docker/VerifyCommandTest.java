@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,12 @@ class VerifyCommandTest {
     engine = DockerEngine.at(host.socket(), SWARM);
     node = new TestCopier("n1", directory.resolve("node"));
     backups =
-        new NodeBackups(node.copier(), engine.streams(), InstantSource.system(), (_, _) -> {});
+        new NodeBackups(
+            node.copier(),
+            engine.streams(),
+            InstantSource.system(),
+            (_, _) -> {},
+            CompletableFuture::new);
     var live = node.volume("data");
     Files.setAttribute(live, "unix:uid", 999);
     Files.writeString(live.resolve("before"), "rows");

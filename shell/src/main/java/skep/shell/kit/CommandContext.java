@@ -19,7 +19,7 @@ public record CommandContext(
     Supplier<String> release) {
 
   /// The same command with another place for its output.
-  CommandContext with(Console other) {
+  public CommandContext with(Console other) {
     return new CommandContext(other, api, pacer, daemonStarter, nodeEntry, release);
   }
 

@@ -93,6 +93,9 @@ public final class UpCommand {
                 "Ask registries for newer images (always, missing, never; default missing)"),
             ConvergenceWait.QUIET,
             flag("--remove-orphans", "", "Remove services that are no longer in the files"),
+            ProjectRestore.RESTORE,
+            ProjectRestore.FROM,
+            ProjectRestore.SKIP,
             Option.many("--send", "Also send the files at this path that git does not track"),
             DataChoice.EMPTY,
             Option.value(
@@ -116,12 +119,20 @@ public final class UpCommand {
 
   private Exit run() {
     var resolve = resolve();
+    boolean restores = ProjectRestore.isWanted(arguments, app);
     ComposeFlags.warn(context, app.specs().warnings());
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     boolean canSpare = checkManagers();
     var spared = checkOrphans(deployed, canSpare);
     UpPlacement.requireSharedNetworks(context, app.specs());
     var specs = UpPlacement.fitted(context, withImages(resolve, deployed), deployed);
+    if (restores) {
+      ProjectRestore.run(context, arguments, data, specs, deployed);
+      if (isDry) {
+        // The rest of the plan depends on the restored volumes and secrets.
+        return Exit.OK;
+      }
+    }
     var options = new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send"));
     var files = ProjectFiles.plan(context, data, specs, deployed, options);
     files.keepEarlierForms(
@@ -133,6 +144,7 @@ public final class UpCommand {
     files.showPlan();
     var shown = new UpPlan(app.name(), plan, deployed);
     shown.show(context, isDry, files.upToDate());
+    BackupWarnings.print(context, specs, app.omitted().isEmpty());
     files.send(isDry);
     if (isDry) {
       StackDeploy.warn(context, plan);

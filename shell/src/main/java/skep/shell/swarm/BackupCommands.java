@@ -17,13 +17,16 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import skep.backup.BackupException;
 import skep.backup.BackupFile;
 import skep.backup.BackupSecret;
+import skep.base.AtomicFile;
 import skep.client.ApiPath;
 import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmRequests.RestoreRequest;
 import skep.model.Backup;
+import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.shell.format.HumanTime;
 import skep.shell.kit.Arguments;
@@ -34,6 +37,8 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.volume.BackupFlags;
+import skep.spec.BackupOptions;
 import skep.text.ByteSize;
 
 /// `skep swarm backup` and `skep swarm restore`. Sealing and opening is done here, so that the
@@ -44,23 +49,41 @@ public final class BackupCommands {
   private static final Option KEY_FILE =
       value("--key-file", "FILE", "Use the content of a file (32 bytes or more) as the key");
   private static final Duration FRESH = Duration.ofSeconds(5);
-  private static final long FILE_BYTES_MAX = 256 << 20;
+  private static final long FILE_BYTES_MAX = Limits.restoreBytesMax(Long.MAX_VALUE);
+
+  private static final List<String> PLAN_FLAGS =
+      Stream.concat(
+              BackupOptions.REPOSITORY_NAMES.stream(), Stream.of("schedule", "timezone", "keep"))
+          .toList();
 
   private BackupCommands() {}
 
   public static List<Command> all() {
     return List.of(
-        Command.of("swarm backup", "Write the whole state of the swarm to a sealed file")
-            .takes(Positionals.one("FILE|-"))
-            .flags(KEY_FILE, PASSPHRASE_FILE)
+        Command.of(
+                "swarm backup",
+                "Write the whole state of the swarm to a sealed file or a repository")
+            .takes(new Positionals("[FILE|-]", 0, 1, false))
+            .flags(
+                BackupFlags.with(
+                    KEY_FILE,
+                    PASSPHRASE_FILE,
+                    value(
+                        "--keep",
+                        "RULES",
+                        "Scheduled backups to keep, such as daily=7 (default: all)"),
+                    value(
+                        "--schedule", "CRON", "Back up at these times, and not now; off ends that"),
+                    value("--timezone", "string", "Time zone of the schedule (default UTC)")))
             .examples(
                 "skep swarm backup swarm.backup",
-                "skep swarm backup --key-file backup.key swarm.backup")
+                "skep swarm backup --key-file backup.key swarm.backup",
+                "skep swarm backup --repo /mnt/backups --password-secret pw --schedule @daily")
             .runs(BackupCommands::runBackup),
         Command.of(
                 "swarm restore",
                 "Bring a swarm back on this host from a backup, with this host as its only manager")
-            .takes(Positionals.one("FILE"))
+            .takes(new Positionals("[FILE]", 0, 1, false))
             .flags(
                 value(
                     "--advertise-addr",
@@ -72,13 +95,23 @@ public final class BackupCommands {
                     "node-addr",
                     "Listen address (format: <ip|interface>[:port], default 0.0.0.0:2377)"),
                 SwarmCommands.NO_SERVICE,
-                PASSPHRASE_FILE)
-            .examples("skep swarm restore swarm.backup")
+                PASSPHRASE_FILE,
+                value(
+                    "--repo",
+                    "string",
+                    "restic repository, in place of FILE; the passphrase is its password"),
+                value("--snapshot", "ID", "Snapshot of the repository (default: the newest)"))
+            .examples("skep swarm restore swarm.backup", "skep swarm restore --repo /mnt/backups")
             .dryRun()
             .runs(BackupCommands::runRestore));
   }
 
   private static Exit runBackup(CommandContext context, Arguments arguments) {
+    if (arguments.positionals().isEmpty()) {
+      BackupFlags.refuse(arguments, List.of("key-file", "passphrase-file"), "without a FILE");
+      return new RepositoryPlan(context).run(BackupFlags.given(arguments, PLAN_FLAGS));
+    }
+    BackupFlags.refuse(arguments, PLAN_FLAGS, "with a FILE");
     var target = arguments.positional(0);
     boolean isStream = target.equals("-");
     if (isStream && context.console().isTerminal()) {
@@ -105,6 +138,8 @@ public final class BackupCommands {
                   ByteSize.format(sealed.length)));
     }
     warnOfAge(context, backup);
+    // The host of the restore is unknown, so the smallest limit counts.
+    BackupFile.sizeWarning(backup, 0).ifPresent(text -> context.warn("WARNING: " + text));
     return Exit.OK;
   }
 
@@ -126,6 +161,8 @@ public final class BackupCommands {
             file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly)) {
       try (var out = Channels.newOutputStream(channel)) {
         out.write(bytes);
+        AtomicFile.sync(file);
+        AtomicFile.sync(file.toAbsolutePath().resolveSibling("."));
       } catch (IOException e) {
         // a part of a backup is none, and would be in the way of the next one
         Files.deleteIfExists(file);
@@ -145,10 +182,8 @@ public final class BackupCommands {
   }
 
   private static Exit runRestore(CommandContext context, Arguments arguments) {
-    var file = arguments.positional(0);
-    var bytes = read(file);
-    var secret = secret(context, arguments, false);
-    var backup = opened(file, bytes, secret);
+    var backup =
+        arguments.has("--repo") ? fromRepository(context, arguments) : fromFile(context, arguments);
     var starter = SwarmCommands.starter(context, arguments);
     starter.ensureRunning();
     var listen = arguments.text("--listen-addr");
@@ -177,6 +212,32 @@ public final class BackupCommands {
                 restored.id()));
     starter.startAtBoot(true);
     return Exit.OK;
+  }
+
+  private static Backup fromFile(CommandContext context, Arguments arguments) {
+    if (arguments.positionals().isEmpty()) {
+      throw UserError.usage("which backup?", "name a FILE, or a repository with --repo");
+    }
+    BackupFlags.refuse(arguments, List.of("snapshot"), "with a FILE");
+    var file = arguments.positional(0);
+    return opened(file, read(file), secret(context, arguments, false));
+  }
+
+  private static Backup fromRepository(CommandContext context, Arguments arguments) {
+    if (!arguments.positionals().isEmpty() || arguments.has("--key-file")) {
+      throw UserError.usage("--repo cannot be used with a FILE or --key-file", "");
+    }
+    // As restic does, and unlike for a file, all lines count.
+    var password =
+        arguments.has("--passphrase-file")
+            ? new String(read(arguments.text("--passphrase-file")), StandardCharsets.UTF_8)
+            : new String(asked(context, false));
+    if (password.isBlank() || password.contains("\0")) {
+      throw UserError.usage("the repository's password is empty or not a text", "");
+    }
+    var restic = new LocalRestic(context, arguments.text("--repo"), password);
+    var bytes = restic.read(arguments.text("--snapshot"));
+    return opened("the snapshot", bytes, BackupSecret.ofRepository(password));
   }
 
   private static Backup opened(String file, byte[] bytes, BackupSecret secret) {

@@ -14,7 +14,7 @@ import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
 
 /// The flags that the commands about backups share.
-final class BackupFlags {
+public final class BackupFlags {
   private static final List<Option> REPOSITORY =
       List.of(
           value("--known-hosts-secret", "NAME", "Secret with the SFTP server's known_hosts line"),
@@ -31,14 +31,14 @@ final class BackupFlags {
   private BackupFlags() {}
 
   /// The flags of a repository and `own`, by name.
-  static List<Option> with(Option... own) {
+  public static List<Option> with(Option... own) {
     return Stream.concat(REPOSITORY.stream(), Stream.of(own))
         .sorted(Comparator.comparing(Option::name))
         .toList();
   }
 
   /// The given flags among `names`, without their dashes.
-  static SortedMap<String, String> given(Arguments arguments, List<String> names) {
+  public static SortedMap<String, String> given(Arguments arguments, List<String> names) {
     var options = new TreeMap<String, String>();
     for (var name : names) {
       if (arguments.has("--" + name)) {
@@ -48,7 +48,7 @@ final class BackupFlags {
     return options;
   }
 
-  static <T> T read(SortedMap<String, String> options, Function<BackupOptions, T> part) {
+  public static <T> T read(SortedMap<String, String> options, Function<BackupOptions, T> part) {
     try {
       return part.apply(BackupOptions.ofFlags(options));
     } catch (IllegalArgumentException e) {
@@ -58,7 +58,7 @@ final class BackupFlags {
 
   /// @param names without dashes
   /// @param situation completes "FLAG cannot be used"
-  static void refuse(Arguments arguments, List<String> names, String situation) {
+  public static void refuse(Arguments arguments, List<String> names, String situation) {
     for (var name : names) {
       if (arguments.has("--" + name)) {
         throw UserError.usage("--%s cannot be used %s".formatted(name, situation), "");

@@ -132,7 +132,7 @@ final class VolumeRestore {
       throw BackupClient.failed(
           "cannot restore " + (file.equals("-") ? "stdin" : file), e, UNCHANGED);
     }
-    return install(node, sources, copy);
+    return install(context, node, sources, copy);
   }
 
   private static InputStream open(String file) throws IOException {
@@ -175,7 +175,7 @@ final class VolumeRestore {
     } catch (IOException e) {
       throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
     }
-    return install(node, sources, copy);
+    return install(context, node, sources, copy);
   }
 
   private Exit dump(SortedMap<String, String> options) {
@@ -295,7 +295,8 @@ final class VolumeRestore {
             BackupText.ago(at, context.pacer().now()));
   }
 
-  private Exit install(Node node, SortedMap<String, String> sources, String copy) {
+  static Exit install(
+      CommandContext context, Node node, SortedMap<String, String> sources, String copy) {
     var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
     String begun;
     try {
@@ -303,7 +304,7 @@ final class VolumeRestore {
           context.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
     } catch (ApiException e) {
       if (Failure.of(e).exit() != Exit.TIMED_OUT) {
-        discard(node, copy);
+        discard(context, node, copy);
       }
       throw e;
     }
@@ -313,7 +314,7 @@ final class VolumeRestore {
   }
 
   /// The node deletes it after a day anyway.
-  private void discard(Node node, String copy) {
+  private static void discard(CommandContext context, Node node, String copy) {
     var request =
         new TransferRequest(node.id(), VolumeBackups.DISCARD, Map.of(VolumeBackups.COPY, copy));
     try (var stream = context.api().transfer(request)) {

@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.backup.BackupFile;
 import skep.client.SwarmRequests.Recovered;
 import skep.model.Backup;
 import skep.model.Epoch;
@@ -160,5 +162,28 @@ class BackupCommandsTest {
         .exits(4)
         .prints("")
         .complains("Error response from daemon: the swarm of this backup is alive\n");
+  }
+
+  @Test
+  void a_state_that_a_restore_would_refuse_is_reported() {
+    var state = Collections.nCopies(8500, "x".repeat(8000));
+    var backup = new Backup("c1", "default", NOON, NOON, true, "m1", Epoch.FIRST, 7, state);
+
+    assertThat(BackupFile.sizeWarning(backup, 0)).get().asString().contains("SKEP_HEAP=323m");
+    assertThat(BackupFile.sizeWarning(backup, 323L << 20)).isEmpty();
+  }
+
+  @Test
+  void flags_of_a_file_and_of_a_repository_do_not_mix() {
+    for (var line :
+        List.of(
+            "swarm backup --repo /b " + file,
+            "swarm backup --key-file " + key,
+            "swarm backup --schedule @daily",
+            "swarm restore",
+            "swarm restore --snapshot ab " + file,
+            "swarm restore --repo /b " + file)) {
+      Run.of(api(), line).exits(2);
+    }
   }
 }

@@ -1,0 +1,64 @@
+package skep.spec;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import skep.model.ComposeLabels;
+import skep.model.ContainerSpec.Mount;
+import skep.model.ProjectMount;
+
+/// The backup settings for all data of a Compose project. `skep up` stores them as labels of the
+/// project's services, where a change replaces no task.
+///
+/// @param excluded sources of mounts, and paths of writable directories as in `./cache`
+public record ProjectBackup(BackupOptions options, List<String> excluded) {
+  /// The top-level key of a Compose file.
+  public static final String KEY = "x-skep-backup";
+
+  public static final String LABEL_PREFIX = ComposeLabels.MARK + ".backup.";
+  public static final String EXCLUDE = "exclude";
+
+  /// The options that make sense for every volume.
+  public static final List<String> NAMES =
+      Stream.concat(
+              BackupOptions.REPOSITORY_NAMES.stream(),
+              Stream.of("schedule", "timezone", "keep", "max-pause", "timeout"))
+          .toList();
+
+  /// @param labels of a service
+  public static Optional<ProjectBackup> of(Map<String, String> labels) {
+    var values = new TreeMap<String, String>();
+    labels.forEach(
+        (label, value) -> {
+          if (label.startsWith(LABEL_PREFIX)) {
+            values.put(label.substring(LABEL_PREFIX.length()), value);
+          }
+        });
+    if (values.isEmpty()) {
+      return Optional.empty();
+    }
+    var excluded = Optional.ofNullable(values.remove(EXCLUDE));
+    return Optional.of(
+        new ProjectBackup(
+            new BackupOptions(KEY + ".", values),
+            excluded.map(text -> text.lines().toList()).orElse(List.of())));
+  }
+
+  /// The names under which a mount can be excluded.
+  public static List<String> namesOf(Mount mount) {
+    return Stream.concat(
+            Stream.of(mount.source()), ProjectMount.of(mount).map(ProjectMount::path).stream())
+        .toList();
+  }
+
+  public boolean excludes(Mount mount) {
+    return namesOf(mount).stream().anyMatch(excluded::contains);
+  }
+
+  /// The name of the snapshots with a project's secrets. No volume can have it.
+  public static String secretsName(String project) {
+    return "secrets@" + project;
+  }
+}

@@ -1,0 +1,370 @@
+package skep.shell.project;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.ApiPath;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.compose.ComposeApp;
+import skep.compose.StackSpecs;
+import skep.model.Cluster;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.ProjectSecrets;
+import skep.model.Service;
+import skep.model.StoredFile.FileSpec;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeMove;
+import skep.shell.data.DataGuard;
+import skep.shell.files.ProjectFiles;
+import skep.shell.files.ProjectFiles.FileOptions;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Console;
+import skep.shell.kit.Console.Keyboard;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.project.ProjectData.DataUse;
+import skep.shell.project.RestorePlan.FoundSnapshot;
+import skep.shell.project.RestorePlan.RestoreStep;
+import skep.shell.stack.StackDeploy;
+import skep.shell.volume.MoveWait;
+import skep.shell.volume.RepositoryClient;
+import skep.shell.volume.VolumeClient;
+import skep.spec.BackupOptions;
+import skep.spec.ProjectBackup;
+import skep.text.Value;
+import skep.view.BackupText;
+import skep.view.SafeText;
+import skep.view.ScheduleText;
+
+/// The step of `skep up --restore` before the deployment: it restores the volumes and secrets that
+/// the swarm lacks. Each run looks at what exists, so it can be repeated. Used for one run.
+final class ProjectRestore {
+  static final Option RESTORE =
+      Option.flag("--restore", "", "First restore the volumes and secrets that the swarm lacks");
+  static final Option FROM =
+      Option.value(
+          "--restore-from", "string", "With --restore: ID of the swarm that made the backups");
+  static final Option SKIP =
+      Option.many("--restore-skip", "With --restore: start this volume as it is, or empty");
+
+  private final CommandContext context;
+  private final Arguments arguments;
+  private final StackSpecs specs;
+  private final boolean isDry;
+  private final List<VolumeInfo> known;
+  private final ProjectData data;
+
+  /// Why volumes can be neither restored nor used, by name.
+  private final SortedMap<String, String> obstacles = new TreeMap<>();
+
+  /// @param specs with their final mounts
+  private ProjectRestore(CommandContext context, Arguments arguments, StackSpecs specs) {
+    this.context = context;
+    this.arguments = arguments;
+    this.specs = specs;
+    this.isDry = arguments.isOn("--dry-run");
+    this.known = volumesAtRest();
+    this.data = ProjectData.of(specs, known);
+  }
+
+  /// Refuses before anything is built.
+  static boolean isWanted(Arguments arguments, ComposeApp app) {
+    if (!arguments.isOn(RESTORE.name())) {
+      if (arguments.has(FROM.name()) || arguments.has(SKIP.name())) {
+        throw UserError.usage("--restore-from and --restore-skip need --restore", "");
+      }
+      return false;
+    }
+    if (!ProjectData.hasSettings(app.specs())) {
+      throw UserError.usage(
+          "the Compose files name no repository to restore from",
+          "add the top-level key %s, with repo and password-secret".formatted(ProjectBackup.KEY));
+    }
+    return true;
+  }
+
+  /// @param specs with their images
+  static void run(
+      CommandContext context,
+      Arguments arguments,
+      DataGuard guard,
+      StackSpecs specs,
+      List<Service> deployed) {
+    context.warn("Looking for the volumes of " + specs.stack());
+    // Only the names of the volumes matter here. The plan that counts follows the restore.
+    var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+    var silent =
+        new Console(nowhere, nowhere, false, context.console().environment(), Keyboard.NOBODY);
+    var options = new FileOptions(arguments.isOn("--dry-run"), true, List.of());
+    var files = ProjectFiles.plan(context.with(silent), guard, specs, deployed, options);
+    new ProjectRestore(context, arguments, files.specs()).restore();
+  }
+
+  /// An interrupted run may have left a restore that the leader is still installing.
+  private List<VolumeInfo> volumesAtRest() {
+    var client = new VolumeClient(context);
+    var all = client.all();
+    var names = ProjectData.of(specs, all).uses().stream().map(DataUse::volume).toList();
+    var running =
+        context.list(VolumeMove.class, ApiPath.of("skep", "volume-moves")).stream()
+            .filter(move -> !move.phase().isOver())
+            .filter(move -> move.volumes().keySet().stream().anyMatch(names::contains))
+            .toList();
+    running.forEach(move -> new MoveWait(context).follow(move));
+    return running.isEmpty() ? all : client.all();
+  }
+
+  private void restore() {
+    var wanted = wantedVolumes();
+    var secrets = StoredNames.SECRETS.missing(context, specs);
+    var configs = StoredNames.CONFIGS.missing(context, specs);
+    boolean lacksFiles = !secrets.isEmpty() || !configs.isEmpty();
+    var snapshots = wanted.isEmpty() && !lacksFiles ? List.<FoundSnapshot>of() : snapshots(wanted);
+    var plan = RestorePlan.of(data.uses(), wanted, homes(), snapshots);
+    obstacles.putAll(plan.obstacles());
+    requireNoObstacle();
+    if (lacksFiles) {
+      var stored = storedSecrets(snapshots);
+      var files = new LinkedHashMap<StoredNames, List<FileSpec>>();
+      files.put(StoredNames.SECRETS, among(stored.secrets(), StoredNames.SECRETS, secrets));
+      files.put(StoredNames.CONFIGS, among(stored.configs(), StoredNames.CONFIGS, configs));
+      files.forEach((kind, found) -> found.forEach(file -> create(kind, file)));
+    } else if (plan.steps().isEmpty()) {
+      context.line("nothing to restore");
+    }
+    plan.steps().forEach(this::restore);
+  }
+
+  private void restore(RestoreStep step) {
+    var snapshot = step.source().snapshot();
+    context.line(
+        "%s %s on %s from snapshot %s of %s"
+            .formatted(
+                isDry ? "would restore" : "restoring",
+                String.join(", ", step.volumes()),
+                step.node().name(),
+                BackupSnapshot.shortId(snapshot.id()),
+                describe(snapshot)));
+    if (!isDry) {
+      new RepositoryClient(context, step.source().repository())
+          .restore(snapshot, step.volumes(), step.node());
+    }
+  }
+
+  /// The volumes that no node has, unless they are excluded or skipped.
+  private SortedSet<String> wantedVolumes() {
+    var byName = new TreeMap<String, DataUse>();
+    data.uses().forEach(use -> byName.putIfAbsent(use.volume(), use));
+    for (var name : arguments.texts(SKIP.name())) {
+      if (!byName.containsKey(name)) {
+        throw UserError.usage(
+            "--restore-skip: the project has no volume " + SafeText.line(name),
+            "its volumes: " + String.join(", ", byName.keySet()));
+      }
+    }
+    byName.keySet().removeAll(arguments.texts(SKIP.name()));
+    byName.values().removeIf(data::isExcluded);
+    for (var volume : known) {
+      var copies =
+          volume.copies().stream()
+              .filter(copy -> copy.exists() && copy.role() != CopyRole.SET_ASIDE)
+              .toList();
+      if (copies.isEmpty() || byName.remove(volume.name()) == null) {
+        continue;
+      }
+      if (volume.services().isEmpty()
+          && copies.stream().allMatch(it -> it.generation().isEmpty())) {
+        obstacles.put(
+            volume.name(),
+            "%s has a volume of this name that skep has not used, and it may be empty; `skep volume restore` replaces it"
+                .formatted(copies.getFirst().node()));
+      } else {
+        context.line(
+            "%s keeps the data that it has on %s; only `skep volume restore` replaces data"
+                .formatted(volume.name(), copies.getFirst().node()));
+      }
+    }
+    return new TreeSet<>(byName.keySet());
+  }
+
+  /// Node ids by the names of the volumes that are to stay where they are.
+  private Map<String, String> homes() {
+    var homes = new TreeMap<String, String>();
+    for (var volume : known) {
+      volume.copies(CopyRole.HOME).stream()
+          .filter(CopyInfo::exists)
+          .forEach(home -> homes.put(volume.name(), home.nodeId()));
+    }
+    return homes;
+  }
+
+  /// Those of the project that the chosen swarm has made, oldest first.
+  private List<FoundSnapshot> snapshots(Set<String> wanted) {
+    var sources = new ArrayList<BackupOptions>();
+    data.settings().ifPresent(settings -> sources.add(settings.options()));
+    data.uses().stream()
+        .filter(use -> data.settings().isEmpty() || wanted.contains(use.volume()))
+        .forEach(use -> use.labels().ifPresent(sources::add));
+    provideCredentials(sources);
+    var names = new TreeSet<>(data.uses().stream().map(DataUse::volume).toList());
+    names.add(ProjectBackup.secretsName(specs.stack()));
+    var found =
+        sources.stream()
+            .map(ProjectRestore::repository)
+            .distinct()
+            .flatMap(repository -> list(repository).stream())
+            .filter(each -> each.snapshot().volumes().stream().anyMatch(names::contains))
+            .sorted(Comparator.comparing(each -> each.snapshot().takenAt()))
+            .toList();
+    var swarm =
+        new SwarmChoice(context.console(), this::describe)
+            .among(
+                found.stream().map(FoundSnapshot::snapshot).toList(), arguments.text(FROM.name()));
+    return found.stream().filter(it -> swarm.equals(Optional.of(it.snapshot().swarm()))).toList();
+  }
+
+  private static SortedMap<String, String> repository(BackupOptions options) {
+    var values = new TreeMap<>(options.values());
+    values.keySet().retainAll(BackupOptions.REPOSITORY_NAMES);
+    return values;
+  }
+
+  /// Creates those that the files define, or gives them the files' data, as the deployment would.
+  private void provideCredentials(List<BackupOptions> sources) {
+    var names = new TreeSet<String>();
+    try {
+      sources.forEach(options -> names.addAll(options.repository().secretNames()));
+    } catch (IllegalArgumentException e) {
+      throw UserError.usage(String.valueOf(e.getMessage()), "");
+    }
+    var defined = new TreeMap<>(specs.secrets());
+    defined.keySet().retainAll(isDry ? Set.of() : names);
+    names.removeAll(defined.keySet());
+    names.removeAll(StoredNames.SECRETS.inSwarm(context));
+    if (!names.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the swarm lacks the repository's credentials"
+              + (isDry ? ", and a dry run creates none" : "; nothing was restored or started"),
+          "run " + StoredNames.SECRETS.howToCreate(names));
+    }
+    if (!defined.isEmpty()) {
+      var document = Value.noFields().with("secrets", new Value.Fields(defined));
+      StackDeploy.send(context, specs.stack(), document, false, false);
+    }
+  }
+
+  /// Any node reads a server. A directory may be on any of them.
+  private List<FoundSnapshot> list(SortedMap<String, String> repository) {
+    var client = new RepositoryClient(context, repository);
+    var nodes = RepositoryClient.readers(context);
+    if (nodes.isEmpty()) {
+      throw new UserError(Exit.CONFLICT, "no ready node can read backups", "see `skep node ls`");
+    }
+    if (!repository.getOrDefault("repo", "").startsWith("/") || nodes.size() == 1) {
+      return client.snapshots(nodes.getFirst()).stream()
+          .map(snapshot -> new FoundSnapshot(snapshot, repository, nodes))
+          .toList();
+    }
+    var readers = new LinkedHashMap<BackupSnapshot, List<Node>>();
+    for (var node : nodes) {
+      try {
+        client
+            .snapshots(node)
+            .forEach(each -> readers.computeIfAbsent(each, _ -> new ArrayList<>()).add(node));
+      } catch (UserError e) {
+        if (e.exit() != Exit.FAILED) {
+          throw e;
+        }
+        context.warn("warning: " + e.getMessage());
+      }
+    }
+    return readers.entrySet().stream()
+        .map(each -> new FoundSnapshot(each.getKey(), repository, each.getValue()))
+        .toList();
+  }
+
+  private String describe(BackupSnapshot snapshot) {
+    boolean isOwn = context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm());
+    return "swarm %s%s, %s (%s)"
+        .formatted(
+            SafeText.line(BackupSnapshot.shortId(snapshot.swarm())),
+            isOwn ? " (this one)" : "",
+            ScheduleText.time(context.pacer().zone().getId(), snapshot.takenAt()),
+            BackupText.ago(snapshot.takenAt(), context.pacer().now()));
+  }
+
+  private void requireNoObstacle() {
+    if (obstacles.isEmpty()) {
+      return;
+    }
+    var lines = new StringBuilder("nothing was restored or started, because of these volumes:");
+    obstacles.forEach((name, why) -> lines.append("\n  " + name + ": " + why));
+    throw new UserError(
+        Exit.CONFLICT,
+        lines.toString(),
+        "check the project's name (-p); to start without their backups, add --restore-skip "
+            + String.join(" --restore-skip ", obstacles.keySet()));
+  }
+
+  /// The newest that is whole: a crash can cut a snapshot short.
+  private ProjectSecrets storedSecrets(List<FoundSnapshot> snapshots) {
+    for (var found : snapshots.reversed()) {
+      var snapshot = found.snapshot();
+      if (snapshot.volumes().contains(ProjectBackup.secretsName(specs.stack()))) {
+        var bytes =
+            new RepositoryClient(context, found.repository())
+                .dump(snapshot, found.nodes().getFirst());
+        try {
+          return ModelJson.read(ProjectSecrets.class, bytes);
+        } catch (IllegalArgumentException _) {
+          // The parser's message may quote a secret.
+          context.warn(
+              "warning: the secrets in snapshot %s are incomplete; trying an older one"
+                  .formatted(BackupSnapshot.shortId(snapshot.id())));
+        }
+      }
+    }
+    return new ProjectSecrets(specs.stack(), List.of(), List.of());
+  }
+
+  /// Leaves out what was created as a credential meanwhile.
+  private List<FileSpec> among(List<FileSpec> stored, StoredNames kind, Set<String> wanted) {
+    var missing = new TreeSet<>(wanted);
+    missing.removeAll(kind.inSwarm(context));
+    var found = stored.stream().filter(file -> missing.remove(file.name())).toList();
+    if (!missing.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the backups have no %s %s; nothing was restored or started"
+              .formatted(kind.word, String.join(", ", missing)),
+          "run " + kind.howToCreate(missing));
+    }
+    return found;
+  }
+
+  private void create(StoredNames kind, FileSpec file) {
+    if (!isDry) {
+      context.api().post(ApiPath.of(kind.word + "s", "create"), ModelJson.write(file));
+    }
+    context.line(
+        "%s %s %s".formatted(isDry ? "would restore" : "restored", kind.word, file.name()));
+  }
+}

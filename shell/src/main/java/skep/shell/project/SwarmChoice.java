@@ -1,0 +1,53 @@
+package skep.shell.project;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.shell.kit.Console;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.view.SafeText;
+
+/// Chooses the swarm whose backups restore a project. Staging and production often share a
+/// repository and a project's name, and their data must not be mixed.
+///
+/// @param describe a snapshot's time and swarm
+record SwarmChoice(Console console, Function<BackupSnapshot, String> describe) {
+  /// @param snapshots of the project, oldest first
+  /// @param wanted an ID or its beginning; empty: none was given
+  /// @return empty without snapshots
+  Optional<String> among(List<BackupSnapshot> snapshots, String wanted) {
+    var bySwarm = new LinkedHashMap<String, BackupSnapshot>();
+    snapshots.forEach(each -> bySwarm.putLast(each.swarm(), each));
+    if (wanted.isEmpty() && bySwarm.size() <= 1) {
+      return bySwarm.keySet().stream().findFirst();
+    }
+    var id = wanted.isEmpty() ? asked(bySwarm.values()) : wanted;
+    var found = bySwarm.keySet().stream().filter(swarm -> swarm.startsWith(id)).toList();
+    if (found.size() != 1) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "%s whose ID begins with \"%s\" backed up this project"
+              .formatted(found.isEmpty() ? "no swarm" : "several swarms", SafeText.line(id)),
+          "without --restore-from, the command lists the swarms");
+    }
+    return Optional.of(found.getFirst());
+  }
+
+  private String asked(Collection<BackupSnapshot> newest) {
+    console.warn("Several swarms have backed up this project. Their newest snapshots:");
+    newest.forEach(each -> console.warn("  " + describe.apply(each)));
+    var keyboard = console.keyboard();
+    var id = keyboard.isAttended() ? keyboard.line("ID of the swarm to restore: ").strip() : "";
+    if (id.isEmpty()) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION,
+          "no swarm was chosen; nothing was restored or started",
+          "name one with --restore-from ID");
+    }
+    return id;
+  }
+}

@@ -1,0 +1,126 @@
+package skep.shell.swarm;
+
+import java.time.Duration;
+import java.util.SortedMap;
+import skep.client.ApiPath;
+import skep.client.VolumeBackups.BackupRequest;
+import skep.client.VolumeBackups.BackupStarted;
+import skep.model.BackupResult;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.VolumeBackup;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
+import skep.shell.kit.UserError;
+import skep.shell.kit.Wait;
+import skep.shell.volume.BackupFlags;
+import skep.spec.BackupOptions;
+import skep.text.ByteSize;
+import skep.view.BackupText;
+import skep.view.SafeText;
+
+/// `skep swarm backup` without a file. A manager makes the backup, like the dump of a volume.
+record RepositoryPlan(CommandContext context) {
+  private static final Duration POLL = Duration.ofMillis(300);
+
+  private static ApiPath path(String part) {
+    return ApiPath.of("skep", "volume-backups", VolumeBackup.OF_SWARM, part);
+  }
+
+  /// @param options the flags without dashes; empty: run the stored plan
+  Exit run(SortedMap<String, String> options) {
+    if ("off".equals(options.get("schedule"))) {
+      if (options.size() > 1 || stored().schedule().isEmpty()) {
+        throw UserError.usage("--schedule off needs a schedule to end, and no other flag", "");
+      }
+      context.api().delete(path("plan"));
+      context.line("the swarm is no longer backed up on a schedule");
+      return Exit.OK;
+    }
+    if (options.isEmpty() && stored().plan().isEmpty()) {
+      throw UserError.usage(
+          "the swarm has no backup plan", "name a FILE, or a repository with --repo");
+    }
+    if (!options.isEmpty()) {
+      if (BackupFlags.read(options, BackupOptions::plan).repository().isDirectory()) {
+        context.warn(
+            "warning: the directory is on one of the managers; unless it is a network mount, the backups are lost with that host");
+      }
+      // It marks the snapshots as dumps.
+      options.put("command", "skep swarm backup");
+    }
+    requireManagers();
+    var request = ModelJson.write(new BackupRequest(options, ""));
+    if (options.containsKey("schedule")) {
+      context.api().post(path("plan"), request);
+      var stored = stored();
+      context.line(
+          "the swarm is backed up "
+              + BackupText.plan(stored.plan().orElseThrow(), stored.nextRun()));
+      context.warn("Try it now with `skep swarm backup`.");
+      return Exit.OK;
+    }
+    return await(ModelJson.read(BackupStarted.class, context.api().post(path("run"), request)));
+  }
+
+  private VolumeBackup stored() {
+    return NewerManagers.requireRoute(
+        "the swarm's version of skep cannot back up to a repository",
+        () ->
+            context.get(
+                VolumeBackup.class, ApiPath.of("skep", "volume-backups", VolumeBackup.OF_SWARM)));
+  }
+
+  /// An older leader would only say that there is no such volume.
+  private void requireManagers() {
+    var older =
+        context.list(Node.class, ApiPath.of("nodes")).stream()
+            .filter(Node::isManagerOrToBe)
+            .filter(node -> node.description().level() < Feature.STATE_BACKUPS.level())
+            .map(Node::name)
+            .sorted()
+            .toList();
+    if (!older.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s needs a newer version of skep on %s"
+              .formatted(Feature.STATE_BACKUPS.name(), String.join(", ", older)),
+          "upgrade with `skep bootstrap apply`, or name a FILE");
+    }
+  }
+
+  private Exit await(BackupStarted started) {
+    var continues = "the backup continues";
+    return new Wait(context.pacer(), BackupOptions.DEFAULT_TIMEOUT, POLL)
+        .until(
+            context,
+            continues,
+            () -> {
+              var stored = stored();
+              var result = stored.lastResult().filter(it -> it.runId().equals(started.runId()));
+              result.ifPresent(this::show);
+              return result.isPresent();
+            },
+            () -> {
+              throw new UserError(Exit.TIMED_OUT, "the backup has not ended", continues);
+            });
+  }
+
+  private void show(BackupResult result) {
+    if (result.takenAt().isEmpty()) {
+      throw new UserError(
+          Exit.FAILED, "the backup of the swarm failed: " + SafeText.line(result.error()), "");
+    }
+    context.line(
+        "snapshot %s: the swarm's state (%s) in %s"
+            .formatted(
+                result.snapshot(),
+                ByteSize.format(result.sizeBytes()),
+                BackupText.destination(result)));
+    if (!result.error().isEmpty()) {
+      throw new UserError(Exit.PARTLY_FAILED, SafeText.line(result.error()), "");
+    }
+  }
+}
