@@ -44,7 +44,7 @@ record FixedAddresses(SortedMap<String, String> owners, ComposeFaults faults) {
   /// Without a working server, the service resolves no name outside the swarm.
   private void dns(String path, ComposeNode service) {
     var servers = service.texts("dns");
-    var dead = servers.stream().filter(owners::containsKey).toList();
+    var dead = servers.stream().filter(server -> owners.containsKey(server)).toList();
     if (dead.isEmpty()) {
       return;
     }

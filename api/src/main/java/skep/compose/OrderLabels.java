@@ -33,7 +33,7 @@ final class OrderLabels {
         (name, service) ->
             implied(service).keySet().stream()
                 .filter(other -> !leadsTo(other, name))
-                .forEach(waits.computeIfAbsent(name, _ -> new TreeSet<>())::add));
+                .forEach(other -> waits.computeIfAbsent(name, _ -> new TreeSet<>()).add(other)));
   }
 
   /// The dependencies that Compose derives from other keys, and for each whether the service

@@ -89,7 +89,8 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
         duration("timeout", DEFAULT_TIMEOUT, Duration.ofDays(30)).toMillis(),
         command(),
         text("service"),
-        Optional.of(verifyPlan()).filter(_ -> VERIFY_NAMES.stream().anyMatch(values::containsKey)));
+        Optional.of(verifyPlan())
+            .filter(_ -> VERIFY_NAMES.stream().anyMatch(name -> values.containsKey(name))));
   }
 
   public VerifyPlan verifyPlan() {

@@ -55,7 +55,7 @@ public record AwaitedPorts(List<String> ports) {
             Comparator.comparing((Task other) -> isPrecedent(state, service, other))
                 .thenComparing(other -> other.isLive() && other.name().equals(task.name()))
                 .thenComparing(Task::isLive)
-                .thenComparing(other -> other.specVersion().index())
+                .thenComparingLong(other -> other.specVersion().index())
                 .thenComparing(Task::createdAt));
   }
 

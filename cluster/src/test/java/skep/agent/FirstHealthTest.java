@@ -4,6 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -166,7 +167,7 @@ class FirstHealthTest implements AgentListener {
     world.runFor(ofMinutes(1));
     assertStatus(TaskState.STARTING, "not healthy within 1m0s: no response");
     restartAgent();
-    world.runFor(ofMinutes(120));
+    world.runFor(Duration.ofHours(2));
     assertStatus(TaskState.STARTING, "not healthy within 1m0s: no response");
 
     engine.health(ID, Health.HEALTHY);

@@ -132,7 +132,7 @@ final class OrderedDeploysTest {
 
   private List<Task> tasks(String name) {
     return world.state().tasksOfService(service(name).id()).values().stream()
-        .sorted(Comparator.comparing(Task::createdAt).thenComparing(Task::slot))
+        .sorted(Comparator.comparing(Task::createdAt).thenComparingInt(Task::slot))
         .toList();
   }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// it. h3 is the client.
 @Tag("lab")
 @Tag("slow")
+@SuppressWarnings("NullAway.Init") // set before each test needs them
 final class ClientAddressTest {
   private static final Duration CONVERGED = Duration.ofSeconds(40);
 
@@ -244,14 +245,16 @@ final class ClientAddressTest {
           .ok();
     }
     for (int host : List.of(1, 2)) {
-      var firewall =
-          """
+      skep.shell(host, EncryptedPortsTest.WITH_WIREGUARD).ok();
+      skep.shell(
+              host,
+              """
           sysctl -qw net.ipv4.conf.all.src_valid_mark=1 net.ipv4.conf.all.rp_filter=1
           ufw allow from %s; ufw allow from 198.18.0.0/16; ufw allow 80,2525,2526,2527,3525,4525,4526/tcp
           ufw allow 3353,4353,4354,5353/udp; ufw logging off; ufw --force enable
-          """;
-      skep.shell(host, EncryptedPortsTest.WITH_WIREGUARD).ok();
-      skep.shell(host, firewall.formatted(address(3 - host))).ok();
+          """
+                  .formatted(address(3 - host)))
+          .ok();
     }
     skep.form("worker");
   }
@@ -278,12 +281,14 @@ final class ClientAddressTest {
   }
 
   private void serve(int host, String service) {
-    var start =
-        """
+    skep.shell(
+            host,
+            """
         nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %s) \\
           setsid python3 /tmp/server.py >>/tmp/server.log 2>&1 </dev/null &
-        """;
-    skep.shell(host, start.formatted(container(host, service))).ok();
+        """
+                .formatted(container(host, service)))
+        .ok();
   }
 
   /// Waits, because tables and rules follow a change within seconds.

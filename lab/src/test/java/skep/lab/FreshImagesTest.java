@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// No stale or damaged image runs. Host 1 has the containerd store and host 2 the classic one; the
 /// Engine of host 3 is the operator's, with BuildKit and the containerd store.
 @Tag("slow")
+@SuppressWarnings("NullAway.Init") // set before each test needs them
 final class FreshImagesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -99,7 +100,7 @@ final class FreshImagesTest {
         operator
             .write(
                 "Dockerfile", "FROM %s\nRUN echo whole >/canary\n".formatted(skep.image("nginx")))
-            .getParent();
+            .resolveSibling(".");
     var archive = home.resolve("zstd.tar").toString();
     var output = "type=oci,compression=zstd,force-compression=true,dest=" + archive;
     Result.of(
@@ -192,9 +193,13 @@ final class FreshImagesTest {
 
   private void emptyFiles(String name) {
     for (int host : List.of(1, 2)) {
-      var find =
-          "find \"$(docker info -f '{{.DockerRootDir}}')\" /var/lib/containerd -type f -name %s -print -exec truncate -s 0 {} +";
-      assertThat(skep.shell(host, find.formatted(name)).stdout()).contains(name);
+      assertThat(
+              skep.shell(
+                      host,
+                      "find \"$(docker info -f '{{.DockerRootDir}}')\" /var/lib/containerd -type f -name %s -print -exec truncate -s 0 {} +"
+                          .formatted(name))
+                  .stdout())
+          .contains(name);
     }
   }
 

@@ -12,17 +12,6 @@ final class LeftBehindDataTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String IDLE = "trap exit TERM; sleep 9999 & wait";
 
-  private static final String COMPOSE =
-      """
-      services:
-        db:
-          image: %s
-          command: [sh, -c, "%s"]
-          volumes: ["data:/data", "./uploads:/up", /anon]
-          deploy: {placement: {constraints: [node.hostname == docker-node02]}}
-      volumes: {data: {}}
-      """;
-
   private final Skep skep = Skep.onFreshHosts();
 
   private Result shell(String script) {
@@ -64,7 +53,16 @@ final class LeftBehindDataTest {
   private void renameEverything() {
     shell(
             "mkdir -p /srv/releases/r1/uploads; cd /srv; ln -s releases/r1 shop; cd shop; cat >compose.yaml <<'E'\n"
-                + COMPOSE.formatted(skep.image("nginx"), IDLE)
+                + """
+      services:
+        db:
+          image: %s
+          command: [sh, -c, "%s"]
+          volumes: ["data:/data", "./uploads:/up", /anon]
+          deploy: {placement: {constraints: [node.hostname == docker-node02]}}
+      volumes: {data: {}}
+      """
+                    .formatted(skep.image("nginx"), IDLE)
                 + "E\nskep up --timeout 60s")
         .ok();
     in(2, "shop_db", "echo 1 >/data/a; echo 2 >/up/b; echo 3 >/anon/c");

@@ -141,20 +141,19 @@ final class OrderedDeploysTest {
   }
 
   private Result up(String project, String services, String flags) {
-    var script =
-        """
+    return skep.host(3)
+        .exec(
+            LIMIT,
+            "sh",
+            "-c",
+            """
         mkdir -p /srv/%1$s && cd /srv/%1$s && cat >compose.yaml <<'END'
         x-base: &base {image: "%2$s", stop_grace_period: 1s}
         services:
         %3$s
         END
         skep up %4$s
-        """;
-    return skep.host(3)
-        .exec(
-            LIMIT,
-            "sh",
-            "-c",
-            script.formatted(project, skep.image("nginx"), services.indent(2), flags));
+        """
+                .formatted(project, skep.image("nginx"), services.indent(2), flags));
   }
 }

@@ -34,7 +34,7 @@ final class ProjectRunner {
     }
   }
 
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String HOSTNAME = "hostname ";
 
   private final Tool tool;

@@ -100,8 +100,11 @@ final class SafeDeploysTest {
     var engine = "unix://" + lab.host(1).root().resolve("run/docker.sock");
     Result.of(Operator.LIMIT, List.of("./example-images", engine, lab.registry())).ok();
     var guestbook = Project.copy(lab, Path.of("../examples/guestbook"));
-    var rename = "sed -Ei 's#(image:|FROM) #&%s/library/#' compose.yaml web/Dockerfile";
-    guestbook.type(rename.formatted(lab.registry())).ok();
+    guestbook
+        .type(
+            "sed -Ei 's#(image:|FROM) #&%s/library/#' compose.yaml web/Dockerfile"
+                .formatted(lab.registry()))
+        .ok();
     return guestbook;
   }
 

@@ -147,7 +147,7 @@ public final class TieWarnings {
     var located = group.located(facts);
     var target =
         Stream.concat(located.stream().map(found -> found.home().nodeId()), group.data().stream())
-            .filter(group.allowed()::contains)
+            .filter(id -> group.allowed().contains(id))
             .findFirst()
             .orElse(group.allowed().getFirst());
     return located.stream()

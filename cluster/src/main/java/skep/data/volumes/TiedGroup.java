@@ -137,7 +137,7 @@ public record TiedGroup(
           .flatMap(last -> LastNodes.node(state, last).stream())
           .filter(node -> node.spec().availability() != Availability.DRAIN)
           .map(Node::id)
-          .filter(allowed::contains)
+          .filter(id -> allowed.contains(id))
           .forEach(data::add);
     }
     return new TiedGroup(List.of(service), new TreeSet<>(), allowed, data);
@@ -196,7 +196,7 @@ public record TiedGroup(
     members.stream()
         .flatMap(member -> state.tasksOfService(member.id()).values().stream())
         .filter(other -> other.isLive() && !other.name().equals(task.name()))
-        .filter(other -> other.nodeId().filter(allowed::contains).isPresent())
+        .filter(other -> other.nodeId().filter(id -> allowed.contains(id)).isPresent())
         .sorted(BY_AGE)
         .forEach(other -> newest.put(other.name(), other));
     var own = state.service(task.serviceId()).flatMap(service -> lastNode(state, service));

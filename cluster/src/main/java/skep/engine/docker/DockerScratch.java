@@ -155,6 +155,7 @@ record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
     if (Fields.or(state.getRunning(), false)) {
       return Optional.empty();
     }
+    @SuppressWarnings("JdkObsolete") // frames arrive on another thread
     var output = new StringBuffer();
     try (var frames =
         new ResponseStream<Frame>(frame -> output.append(new String(frame.getPayload(), UTF_8)))) {

@@ -51,7 +51,7 @@ final class ImageCheck {
         var blob =
             new BufferedInputStream(
                 new DigestInputStream(tar, hasher) {
-                  /// Skipped bytes belong to the digest too.
+                  // Skipped bytes belong to the digest too.
                   @Override
                   public long skip(long count) throws IOException {
                     return IOUtils.skip(this, count);

@@ -36,6 +36,7 @@ import skep.spec.BackupOptions;
 /// The command of a verification, with a real Engine and real restic.
 @Tag("slow")
 @Timeout(180)
+@SuppressWarnings("NullAway.Init") // set before each test needs them
 class VerifyCommandTest {
   private static final String SWARM = "verify-test";
 

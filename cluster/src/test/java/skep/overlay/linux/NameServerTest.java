@@ -9,6 +9,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -163,7 +164,6 @@ class NameServerTest {
         .isEqualTo("Code[code=5, isOurs=false]");
   }
 
-  /// @param name `STACK_ALIAS`
   @Test
   void a_compose_service_is_reached_before_any_task_is_healthy() throws IOException {
     service("store_setup", 1, "", "store");
@@ -218,7 +218,9 @@ class NameServerTest {
     world.report(next.id(), TaskState.STARTING, "");
     assertThat(ask(next, "cache")).isEqualTo("store_cache.1");
     assertThat(ask(old, "cache")).isEqualTo("store_cache.1");
-    assertThat(OverlayRouter.places(world.state(), "store_cache").get("store").backends())
+    assertThat(
+            Objects.requireNonNull(OverlayRouter.places(world.state(), "store_cache").get("store"))
+                .backends())
         .extracting(OverlayTask::id)
         .containsExactly(old.id());
   }
@@ -253,7 +255,10 @@ class NameServerTest {
 
   /// The tasks behind a service's virtual address, in the rules of a client's node.
   private List<String> balanced(String service) {
-    var vip = OverlayRouter.places(world.state(), service).get("store").virtualIps().getFirst();
+    var vip =
+        Objects.requireNonNull(OverlayRouter.places(world.state(), service).get("store"))
+            .virtualIps()
+            .getFirst();
     var node = task(service, 1).nodeId().orElseThrow();
     return VirtualIpRules.of(OverlayRouter.table(world.state()), node)
         .backends()

@@ -82,7 +82,7 @@ record VolumeHistory(
     }
     if (!added.isEmpty()) {
       var removed = added.keySet().stream().filter(key -> "".equals(added.get(key))).toList();
-      removed.forEach(added::remove);
+      removed.forEach(key -> added.remove(key));
       context
           .api()
           .post(
