@@ -33,7 +33,8 @@ public final class StatusTexts {
   private static final Pattern VOLUMES =
       Pattern.compile("^volume (\\S+)(?: is on [^,;]+ and volume (\\S+) on )?");
   private static final Pattern DEPENDENCY = Pattern.compile("^waits for ([^\\s,]+),? ");
-  private static final Pattern START_TIMEOUT = Pattern.compile("^not healthy within ([^\\s:]+)");
+  private static final Pattern START_TIMEOUT =
+      Pattern.compile("^not (?:healthy|ready) within ([^\\s:]+)");
   private static final Pattern EXIT =
       Pattern.compile("^task: non-zero exit \\((-?\\d+)\\)(?:$|(: dockerexec: unhealthy))");
 
@@ -83,7 +84,7 @@ public final class StatusTexts {
       return TaskCause.of(CauseKind.ENDED_WITH_NODE);
     } else if (err.isEmpty()) {
       return TaskCause.of(CauseKind.NONE);
-    } else if (err.startsWith("not healthy yet: ")) {
+    } else if (err.startsWith("not healthy yet: ") || err.startsWith("not ready yet: ")) {
       return err.endsWith(NO_RETRIES_LEFT)
           ? TaskCause.of(CauseKind.NOT_HEALTHY_YET, TaskCause.RETRIES_USED)
           : TaskCause.of(CauseKind.NOT_HEALTHY_YET);

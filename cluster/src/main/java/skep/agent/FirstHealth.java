@@ -50,7 +50,7 @@ final class FirstHealth {
     var start =
         container.changedAt().isAfter(Instant.EPOCH) ? container.changedAt() : status.timestamp();
     var age = Duration.between(start, now);
-    var reason = reason(task, container, age);
+    var reason = reason(task, container, age, ProbeRunner.isPortMissing(task, seen));
     boolean isNews =
         reason.cause().equals(status.cause())
             ? !reason.text().equals(status.err()) && !isPausing(seen.reportedAt(), age, now)
@@ -58,18 +58,20 @@ final class FirstHealth {
     return isNews ? Optional.of(reason) : Optional.empty();
   }
 
-  private static TaskReason reason(Task task, TaskContainer container, Duration age) {
+  private static TaskReason reason(
+      Task task, TaskContainer container, Duration age, boolean isPortMissing) {
+    var state = isPortMissing ? "not ready" : "not healthy";
     var check = container.failedCheck();
     var timeout = StartTimeout.of(task.serviceLabels()).orElseThrow();
     if (age.compareTo(timeout) >= 0) {
       var time = GoDuration.format(timeout);
-      var text = "not healthy within " + time + (check.isEmpty() ? "" : ": " + check);
+      var text = state + " within " + time + (check.isEmpty() ? "" : ": " + check);
       return TaskReason.of(CauseKind.START_TIMEOUT, text, time);
     }
     if (check.isEmpty()) {
       return TaskReason.NONE;
     }
-    var text = "not healthy yet: " + check;
+    var text = state + " yet: " + check;
     return container.health() == TaskContainer.Health.UNHEALTHY
         ? TaskReason.of(
             CauseKind.NOT_HEALTHY_YET, text + StatusTexts.NO_RETRIES_LEFT, TaskCause.RETRIES_USED)

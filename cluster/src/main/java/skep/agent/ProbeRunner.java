@@ -82,6 +82,12 @@ final class ProbeRunner {
         .orElse(seen);
   }
 
+  /// Whether the failed check of this observation is the one that [#withReadiness] put there.
+  static boolean isPortMissing(Task task, Observation seen) {
+    var why = HandoverOrders.of(task).awaited().missing(seen.listening());
+    return seen.container().filter(container -> container.failedCheck().equals(why)).isPresent();
+  }
+
   /// Why a started task without a health check is not ready; empty if it is.
   private static Optional<String> missingPort(Task task, Observation seen) {
     if (seen.status().state() != TaskState.STARTING

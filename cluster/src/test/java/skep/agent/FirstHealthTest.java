@@ -23,9 +23,11 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 import skep.model.TaskSpec;
+import skep.orchestrator.AwaitedPorts;
 import skep.overlay.Overlay;
 import skep.reconcile.CauseChecks;
 import skep.session.AgentMessage;
+import skep.session.HandoverOrders;
 import skep.sim.SimLoop;
 import skep.sim.SimScheduler;
 import skep.spec.StartTimeout;
@@ -109,6 +111,22 @@ class FirstHealthTest implements AgentListener {
 
   private void assertStatus(TaskState state, String error) {
     assertThat(status().state() + " " + status().err()).isEqualTo(state + " " + error);
+  }
+
+  private static Task awaitingPort() {
+    return new HandoverOrders(Optional.empty(), new AwaitedPorts(List.of("80/tcp"))).in(task("1m"));
+  }
+
+  @Test
+  void without_a_health_check_it_is_not_ready() {
+    managers.assign(awaitingPort());
+    world.runFor(ofSeconds(1));
+    engine.health(ID, Health.NONE);
+    world.runFor(ofSeconds(20));
+    assertStatus(TaskState.STARTING, "not ready yet: not listening on 80/tcp");
+
+    world.runFor(ofMinutes(2));
+    assertStatus(TaskState.FAILED, "not ready within 1m0s: not listening on 80/tcp");
   }
 
   @Test
