@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -92,28 +93,38 @@ public final class TaskRows {
     var names = resolves && !tasks.isEmpty() ? nodeNames(context) : Map.<String, String>of();
     boolean cuts = !arguments.isOn("--no-trunc") && !arguments.text("--format").equals("wide");
     var clock = OutputFlags.isIso(arguments) ? Instant.MIN : context.pacer().now();
-    OutputFlags.list(context, arguments, listing(tasks, names, clock, cuts));
-    if (resolves && tasks.stream().anyMatch(task -> !task.stack().isEmpty())) {
-      warnOfHolds(context, tasks);
+    var ofUp = servicesOfUp(context, tasks);
+    var upIds = ofUp.stream().map(Service::id).collect(Collectors.toSet());
+    OutputFlags.list(context, arguments, listing(tasks, upIds, names, clock, cuts));
+    if (resolves) {
+      ofUp.forEach(service -> warnOfHold(context, service));
+    }
+  }
+
+  /// The services of these tasks that `skep up` made.
+  private static List<Service> servicesOfUp(CommandContext context, List<Task> tasks) {
+    if (tasks.stream().allMatch(task -> task.stack().isEmpty())) {
+      return List.of();
+    }
+    var ids = tasks.stream().map(Task::serviceId).collect(Collectors.toSet());
+    try {
+      return context
+          .list(Service.class, ApiPath.of("services").filter("label", ComposeLabels.MARK))
+          .stream()
+          .filter(service -> ids.contains(service.id()))
+          .toList();
+    } catch (ApiException _) {
+      return List.of(); // A worker may know only its own tasks.
     }
   }
 
   /// The tasks of a held update are old ones that run, and show nothing of it.
-  private static void warnOfHolds(CommandContext context, List<Task> tasks) {
-    var ids = tasks.stream().map(Task::serviceId).collect(Collectors.toSet());
-    try {
-      for (var service :
-          context.list(Service.class, ApiPath.of("services").filter("label", ComposeLabels.MARK))) {
-        service
-            .hold()
-            .filter(hold -> hold.serving().isPresent() && ids.contains(service.id()))
-            .ifPresent(
-                hold ->
-                    context.warn(SafeText.line(service.name() + ": the update " + hold.message())));
-      }
-    } catch (ApiException _) {
-      // A worker may know only its own tasks.
-    }
+  private static void warnOfHold(CommandContext context, Service service) {
+    service
+        .hold()
+        .filter(hold -> hold.serving().isPresent())
+        .ifPresent(
+            hold -> context.warn(SafeText.line(service.name() + ": the update " + hold.message())));
   }
 
   /// A worker does not know the other nodes: their ids have to do.
@@ -131,12 +142,18 @@ public final class TaskRows {
 
   /// Sorted by name, newest first; older tasks of the same slot are indented.
   ///
+  /// @param upIds services whose live tasks come first, because one may outlast its successor
   /// @param now `Instant.MIN`: times are shown as they are
   private static Listing<Task> listing(
-      List<Task> tasks, Map<String, String> nodeNames, Instant now, boolean cuts) {
+      List<Task> tasks,
+      Set<String> upIds,
+      Map<String, String> nodeNames,
+      Instant now,
+      boolean cuts) {
     var sorted = new ArrayList<>(tasks);
     sorted.sort(
         Comparator.comparing(Task::name, NaturalOrder.ORDER)
+            .thenComparing(task -> !(task.isLive() && upIds.contains(task.serviceId())))
             .thenComparing(Task::createdAt, Comparator.reverseOrder())
             .thenComparing(Task::id));
     var newest = new TreeMap<String, String>();
