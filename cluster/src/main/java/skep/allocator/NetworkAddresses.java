@@ -17,6 +17,7 @@ import skep.model.Service;
 import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.NetworkAttachment;
+import skep.overlay.table.ReachedNetworks;
 import skep.store.ClusterState;
 
 /// Allocator of addresses in overlay networks during one pass: none is given twice.
@@ -132,7 +133,8 @@ public final class NetworkAddresses {
     }
   }
 
-  /// One virtual address for each network of the service; existing ones are kept.
+  /// One virtual address for each network of the service; existing ones are kept, also in the
+  /// [ReachedNetworks] of an earlier version.
   ///
   /// @throws NoneFree when a network is full
   List<VirtualIp> virtualIps(Service service) throws NoneFree {
@@ -144,6 +146,12 @@ public final class NetworkAddresses {
     for (var id : service.spec().taskTemplate().networkIds()) {
       var old = known.stream().filter(ip -> ip.networkId().equals(id)).findFirst();
       ips.add(old.isPresent() ? old.get() : new VirtualIp(id, next(id).getFirst()));
+    }
+    var reached = ReachedNetworks.of(state, service).ids();
+    for (var ip : known) {
+      if (reached.contains(ip.networkId()) && !ips.contains(ip)) {
+        ips.add(ip);
+      }
     }
     return ips;
   }

@@ -73,7 +73,8 @@ final class SlotKeeper {
   /// Creates the first task of a free slot.
   void fill(Slot slot, String cause) {
     if (!isPassFull()) {
-      create(slot, new Start(Optional.empty(), 0), cause);
+      var kept = new ServingVersion(inputs.state(), service, slot).ofFreeSlot();
+      create(slot, kept, new Start(Optional.empty(), 0), cause);
     }
   }
 
@@ -248,6 +249,12 @@ final class SlotKeeper {
   }
 
   private Task create(Slot slot, Start start, String cause) {
+    var kept = new ServingVersion(inputs.state(), service, slot).ofSuccessor();
+    return create(slot, kept, start, cause);
+  }
+
+  /// @param kept a task whose version the new one gets
+  private Task create(Slot slot, Optional<Task> kept, Start start, String cause) {
     var now = inputs.now();
     var task =
         new Task(
@@ -266,8 +273,7 @@ final class SlotKeeper {
             TaskState.READY,
             start.notBefore().filter(now::isBefore),
             start.failures());
-    var kept = slot.newest().filter(_ -> Slot.isUpdateGivenUp(service));
-    if (kept.filter(old -> service.isOutdated(old, inputs.state()::node)).isPresent()) {
+    if (kept.isPresent()) {
       var old = kept.get();
       task =
           task.withSpec(old.spec()).withEndpoint(old.endpoint()).withSpecVersion(old.specVersion());

@@ -26,6 +26,7 @@ import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
+import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.PortStatus;
@@ -36,6 +37,7 @@ import skep.model.Volume.Storage;
 import skep.orchestrator.AwaitedPorts;
 import skep.orchestrator.LostContact;
 import skep.orchestrator.UpdateOrder;
+import skep.overlay.table.OverlayRouter;
 import skep.routing.IngressRouter;
 
 /// How the tasks of a `skep up` service are replaced. Specs are given as JSON with `'` for `"`.
@@ -402,6 +404,132 @@ final class HandoverTest {
         .singleElement()
         .asString()
         .contains("40081");
+  }
+
+  private static String network(String name, String alias) {
+    return "'Networks':[{'Target':'%s','Aliases':['%s']}]".formatted(name, alias);
+  }
+
+  /// For each network its aliases and virtual addresses: `a [old] [10.0.1.2]`.
+  private List<String> names() {
+    return OverlayRouter.places(world.state(), "web").entrySet().stream()
+        .map(e -> e.getKey() + " " + e.getValue().aliases() + " " + e.getValue().virtualIps())
+        .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a | a [new, old] [10.0.1.2] | a [new] [10.0.1.2]",
+        "b | a [old] [10.0.1.2]      | b [new] [10.0.2.2]"
+      })
+  void the_old_version_keeps_its_names_until_it_is_replaced(String to, String kept, String last) {
+    world.network("a", "10.0.1.0/24", false).network("b", "10.0.2.0/24", false);
+    start(1, "", network("a", "old"), PORT);
+    world.update("web", _ -> spec("web", 1, "", network(to, "new"), PORT));
+    world.report(successor().id(), TaskState.FAILED, "boom");
+    finish();
+    assertThat(names()).contains(kept);
+
+    world.report("t1", TaskState.FAILED, "boom");
+    finish();
+    assertThat(names()).contains(kept);
+
+    world.image("web", "v3");
+    finish();
+    assertThat(names()).containsExactly(last);
+    assertThat(web().endpoint().orElseThrow().virtualIps()).hasSize(1);
+  }
+
+  @Test
+  void after_a_failed_update_a_new_replica_gets_the_version_that_serves() {
+    start(1, "", "", PORT);
+    failUpdate();
+
+    world.put(web().withSpec(web().spec().withMode(ServiceMode.replicated(2))));
+    finish();
+    assertThat(live()).isEqualTo("t1 v1 RUNNING, t3 v1 RUNNING");
+
+    world.image("web", "v3");
+    finish();
+    assertThat(live()).matches("t\\d+ v3 RUNNING, t\\d+ v3 RUNNING");
+  }
+
+  @Test
+  void after_a_failed_update_a_global_slot_gets_the_version_that_serves() {
+    start(0, "", "", PORT);
+    failUpdate();
+    finish();
+
+    world.availability("n1", Availability.DRAIN);
+    finish();
+    world.availability("n1", Availability.ACTIVE);
+    finish();
+    assertThat(live()).isEqualTo("t3 v1 RUNNING");
+
+    world.nodes("n2");
+    finish();
+    assertThat(live()).isEqualTo("t3 v1 RUNNING, t4 v1 RUNNING");
+  }
+
+  @Test
+  void a_node_that_the_old_version_excludes_does_not_get_it() {
+    start(0, "", "'Placement':{'Constraints':['node.id==n1']}", PORT);
+    world.update("web", _ -> spec("web", 0, "", "", PORT));
+    failUpdate();
+
+    world.nodes("n2");
+    finish();
+    assertThat(live()).isEqualTo("t1 v1 RUNNING, t3 v2 RUNNING");
+  }
+
+  private void timeOut(String successor) {
+    world.report(successor, TaskState.STARTING, "");
+    world.settle();
+    world.pass(Duration.ofMinutes(15));
+    world.report(successor, TaskState.FAILED, "not ready within 15m0s");
+    finish();
+    assertThat(status().state()).isEqualTo(UpdateStatus.PAUSED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"crash, v1", "node, v1", "data, v2", "stop-first, v2"})
+  void an_old_task_that_died_returns_when_its_successor_fails(String kind, String version) {
+    start(1, kind.equals("data") ? VOLUME : "", "", kind.equals("stop-first") ? "" : PORT);
+    world.nodes("n2").image("web", "v2");
+    if (kind.equals("node")) {
+      world.availability("n1", Availability.PAUSE);
+    }
+    var next = successor().id();
+    world.pass(MONITOR);
+    prepare(next);
+
+    switch (kind) {
+      case "node" -> world.nodeState("n1", NodeState.DOWN);
+      case "stop-first" -> world.report("t1", TaskState.SHUTDOWN, "");
+      default -> world.report("t1", TaskState.FAILED, "boom");
+    }
+    world.settle();
+    timeOut(next);
+
+    assertThat(live()).matches("t\\d+ " + version + " RUNNING");
+  }
+
+  @Test
+  void a_version_that_keeps_crashing_does_not_return() {
+    start(1, "", "", PORT);
+    world.report("t1", TaskState.FAILED, "boom");
+    finish();
+    world.image("web", "v2");
+    prepare("t3");
+    world.pass(MONITOR);
+
+    world.report("t2", TaskState.FAILED, "boom");
+    world.settle();
+    timeOut("t3");
+
+    assertThat(live()).isEqualTo("t4 v2 RUNNING");
   }
 
   private void failUpdate() {

@@ -19,7 +19,6 @@ import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
-import skep.model.TaskSpec.NetworkTarget;
 import skep.overlay.table.OverlayTable.OverlayContainer;
 import skep.overlay.table.OverlayTable.OverlayMember;
 import skep.overlay.table.OverlayTable.OverlayNetwork;
@@ -104,10 +103,14 @@ public final class OverlayRouter {
   public static SortedMap<String, OverlayService> places(ClusterState state, String serviceId) {
     var places = new TreeMap<String, OverlayService>();
     var service = state.service(serviceId);
-    var ids = service.map(each -> each.reachedSpec().taskTemplate().networkIds()).orElse(List.of());
+    if (service.isEmpty()) {
+      return places;
+    }
+    var networks = ReachedNetworks.of(state, service.get());
+    var ids = networks.ids();
     if (!ids.isEmpty()) {
       var tasks = Tasks.of(state, service.get());
-      ids.forEach(id -> places.put(id, service(id, service.get(), tasks)));
+      ids.forEach(id -> places.put(id, service(id, service.get(), networks.aliasesIn(id), tasks)));
     }
     return places;
   }
@@ -197,15 +200,12 @@ public final class OverlayRouter {
         .toList();
   }
 
-  private static OverlayService service(String network, Service service, Tasks tasks) {
+  private static OverlayService service(
+      String network, Service service, List<String> aliases, Tasks tasks) {
     return new OverlayService(
         service.id(),
         service.name(),
-        service.reachedSpec().taskTemplate().networks().stream()
-            .filter(target -> target.target().equals(network))
-            .map(NetworkTarget::aliases)
-            .flatMap(List::stream)
-            .toList(),
+        aliases,
         service.endpoint().stream()
             .flatMap(endpoint -> endpoint.virtualIps().stream())
             .filter(ip -> ip.networkId().equals(network))
