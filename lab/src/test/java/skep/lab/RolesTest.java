@@ -119,7 +119,8 @@ final class RolesTest {
             Manager docker-node01 demoted in the swarm.
             Manager docker-node02 demoted in the swarm.\
             """);
-    assertThat(demoted.stderr())
+    // If the first one led, the second demotion may begin while it hands over.
+    assertThat(demoted.stderr().replaceAll("warning: no leader: .*\n", ""))
         .startsWith("managers 3 -> 2, can lose 1 -> 0\nmanagers 2 -> 1, can lose 0 -> 0\n");
     assertThat(row("docker-node03")).contains(" Leader ");
     var last = skep.typed(3, "node demote docker-node03");
