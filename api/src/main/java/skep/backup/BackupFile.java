@@ -106,7 +106,7 @@ public final class BackupFile {
 
   /// Why a daemon with this heap limit would refuse to restore the backup.
   public static Optional<String> sizeWarning(Backup backup, long heapBytes) {
-    long bytes = ModelJson.bytes(backup).length + REQUEST_BYTES;
+    long bytes = (long) ModelJson.bytes(backup).length + REQUEST_BYTES;
     if (bytes <= Limits.restoreBytesMax(heapBytes)) {
       return Optional.empty();
     }

@@ -126,10 +126,9 @@ public final class BackupRequests {
     var labelled = BackupLabels.all(new VolumeFacts(state));
     for (var backup : state.all(VolumeBackup.KIND).values()) {
       // A stack's secrets are removed together with the labels that name them.
+      var now = labelled.get(backup.id());
       boolean hasEnded =
-          backup.isFromLabels()
-              && !(labelled.get(backup.id()) instanceof BackupOptions now
-                  && now.values().containsValue(secret.name()));
+          backup.isFromLabels() && (now == null || !now.values().containsValue(secret.name()));
       if (Stream.concat(
               backup.plan().filter(plan -> plan.schedule().isPresent() && !hasEnded).stream(),
               backup.run().map(BackupRun::plan).stream())
