@@ -63,7 +63,8 @@ final class ProjectRunner {
       inProject("cp -a /srv/probe .\n" + GeneratedProject.FILES).ok();
     }
     inProject("cat >compose.yaml <<'END'\n" + project.file() + "END").ok();
-    var up = tool.program + " up -d";
+    // Without its name, skep would take the project for the previous seed's, renamed.
+    var up = tool == Tool.SKEP ? "skep up -d -p " + project.name() : "docker-compose up -d";
     outcome =
         switch (step) {
           case FIRST_UP, UP_AGAIN, CHANGE_APP, CHANGE_DB, FAIL, REPAIR -> inProject(up);
