@@ -11,6 +11,11 @@
   <artifactId>skep-lab</artifactId>
   <name>skep lab</name>
 
+  <properties>
+    <!-- The classes share one lab, and the demo's ports. -->
+    <skep.test.forks>1</skep.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.assertj</groupId>

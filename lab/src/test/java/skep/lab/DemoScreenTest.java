@@ -12,12 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `skep demo` of the packaged program on a terminal, as a user without root. Needs no hosts.
 @Tag("lab")
-@ExtendWith(DemoPorts.class)
 final class DemoScreenTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Several real hosts on this machine, owned by this JVM from `up` to `close`. The first test JVM
-/// takes the lab `SKEP_LAB_NUMBER`, the second the next one. While a person or another JVM has that
-/// lab, tests are skipped.
+/// Several real hosts on this machine, owned by this JVM from `up` to `close`. There is one lab of
+/// a number (`SKEP_LAB_NUMBER`): while a person or another JVM has it, tests are skipped.
 ///
 /// @param hosts h1, h2, ... in order
 /// @param registry `address:port` of the registry that serves the test images
@@ -83,21 +82,7 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
 
   /// Runs the lab script.
   static Result run(Duration limit, List<String> arguments) {
-    return Result.of(limit, Stream.concat(command().stream(), arguments.stream()).toList());
-  }
-
-  private static List<String> command() {
-    int fork = Integer.getInteger("skep.fork", 1);
-    if (fork == 1) {
-      return List.of(script());
-    }
-    int number = Integer.parseInt(System.getenv().getOrDefault("SKEP_LAB_NUMBER", "0")) + fork - 1;
-    var directory = System.getenv().getOrDefault("SKEP_LAB_DIR", "");
-    return List.of(
-        "env",
-        "SKEP_LAB_NUMBER=" + number,
-        "SKEP_LAB_DIR=" + (directory.isEmpty() ? "" : Path.of(directory) + "-" + number),
-        script());
+    return Result.of(limit, Stream.concat(Stream.of(script()), arguments.stream()).toList());
   }
 
   private static Host host(String name) {

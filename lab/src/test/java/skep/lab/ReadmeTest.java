@@ -8,12 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The README's first service, typed as it stands there, in a swarm of simulated containers. Only
 /// the address of the node is another.
-@ExtendWith(DemoPorts.class)
 final class ReadmeTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -11,14 +11,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The interactive shell at a real terminal, over a swarm that lives in a process: what a tutorial
 /// has its reader type, and what only a terminal shows. Tests share the swarm; each leaves it with
 /// no service.
 @Tag("lab")
-@ExtendWith(DemoPorts.class)
 final class ReplTest {
   private static final Duration START = Duration.ofSeconds(40);
   private static final String PROMPT = "^local ●3/3 ›";

@@ -9,12 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What one command costs from the installed launcher, asking a daemon. Only CPU time is checked: a
 /// wall clock on a busy machine measures the machine.
-@ExtendWith(DemoPorts.class)
 final class StartUpTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
