@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// The dashboard on a terminal of tmux's over three managers: everything is done at its keyboard.
 @Tag("lab")
+@Tag("slow")
 final class DashTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration MOVED = Duration.ofSeconds(60);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 /// Connections to published ports that go through the tunnels of three real hosts, whose kernels
 /// may lack WireGuard: then the program `wireguard-go` answers for the kernel.
 @Tag("lab")
+@Tag("slow")
 final class EncryptedPortsTest {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final String UPDATE = "swarm update --encrypt-ports";

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// A real etcd of three members on three hosts. Its health check needs a quorum, so the members
 /// must find each other by hostname before any is healthy.
 @Tag("lab")
+@Tag("slow")
 final class EtcdTest {
   private static final Duration CONVERGED = Duration.ofSeconds(60);
   private static final List<Integer> HOSTS = List.of(1, 2, 3);

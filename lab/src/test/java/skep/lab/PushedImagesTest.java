@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// An image goes from the operator's Docker over SSH to a manager, and from there to a worker and
 /// to one that joins later. Until it joins, the Engine of host 3 is the operator's.
 @Tag("lab")
+@Tag("slow")
 final class PushedImagesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// A swarm tutorial as its reader goes through it: logged in by ssh on three real hosts, everything
 /// typed into the interactive shell, with `docker` in front of each line.
 @Tag("lab")
+@Tag("slow")
 final class ReplTutorialTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static Skep skep;

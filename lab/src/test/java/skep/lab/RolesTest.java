@@ -17,6 +17,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// manager, a worker and a manager.
 @TestMethodOrder(OrderAnnotation.class)
 @Tag("lab")
+@Tag("slow")
 final class RolesTest {
   private static final String ID = "[0-9a-z]{25}";
   private static final String REFUSED = "Error response from daemon: ";

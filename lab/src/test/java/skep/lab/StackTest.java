@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// file: by skep as the stack `ours`, and by Docker's own client as `theirs`.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("lab")
+@Tag("slow")
 final class StackTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static final Duration CONVERGED = Duration.ofSeconds(60);

@@ -148,7 +148,7 @@ final class UpFilesTest {
   }
 
   @Test
-  @Tag("lab") // It sends 101MiB to three managers.
+  @Tag("slow") // It sends 101MiB to three managers.
   void a_large_file_that_the_stack_has_is_not_asked_about_again() throws IOException {
     sparse("big/model", 101L << 20);
     up("model", "'./big:/x:ro'", "", "y").exits(0);
