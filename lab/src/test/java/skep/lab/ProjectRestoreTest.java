@@ -16,28 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// The disaster: a swarm is lost, and its project comes back from its directory and the
 /// repository's credentials. Host 1 is the lost swarm. Host 2 has S3 and the new swarm.
 @Tag("slow")
+@SuppressWarnings("NullAway.Init") // set before each test needs them
 final class ProjectRestoreTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(100);
   private static final String TOKEN = "only-in-the-swarm-4711";
-
-  /// The database is in the volume that its image declares.
-  private static final String COMPOSE =
-      """
-      services:
-        db:
-          image: %s
-        web:
-          image: %s
-          stop_grace_period: 1s
-          volumes: ["./uploads:/up", "thumbs:/thumbs", "cache:/cache"]
-          secrets: [token]
-      volumes: {thumbs: {}, cache: {}}
-      secrets:
-        token: {external: true}
-        restic: {environment: RESTIC}
-        s3-id: {environment: S3_ID}
-        s3-key: {environment: S3_KEY}
-      """;
 
   private static final String SETTINGS =
       """
@@ -85,7 +67,24 @@ final class ProjectRestoreTest {
     Operator.at(home).skep("bootstrap", "apply", "--yes", "root@" + lab.host(host).address()).ok();
     var script =
         "mkdir -p /srv/shop/uploads; cd /srv/shop; echo seed >uploads/seed; cat >compose.yaml <<'END'\n%sEND"
-            .formatted(COMPOSE.formatted(lab.image("postgres"), lab.image("nginx")));
+            .formatted(
+                """
+      services:
+        db:
+          image: %s
+        web:
+          image: %s
+          stop_grace_period: 1s
+          volumes: ["./uploads:/up", "thumbs:/thumbs", "cache:/cache"]
+          secrets: [token]
+      volumes: {thumbs: {}, cache: {}}
+      secrets:
+        token: {external: true}
+        restic: {environment: RESTIC}
+        s3-id: {environment: S3_ID}
+        s3-key: {environment: S3_KEY}
+      """
+                    .formatted(lab.image("postgres"), lab.image("nginx")));
     lab.host(host).exec("sh", "-ec", script).ok();
   }
 
@@ -145,14 +144,18 @@ final class ProjectRestoreTest {
         "skep swarm backup --repo s3:$S3/state --password-secret shop_restic --schedule @daily"
             + " --s3-key-id-secret shop_s3-id --s3-key-secret shop_s3-key";
     assertThat(sh(2, plan + " && skep swarm backup").ok()).contains("the swarm's state");
-    var restore =
-        """
+    assertThat(
+            sh(
+                    2,
+                    """
         set -e; skep swarm leave --force; echo "$RESTIC" >/root/password
         export AWS_ACCESS_KEY_ID=$S3_ID AWS_SECRET_ACCESS_KEY=$S3_KEY
         skep swarm restore --repo s3:$S3/state --passphrase-file /root/password --advertise-addr %s
         skep secret ls
-        """;
-    assertThat(sh(2, restore.formatted(lab.host(2).address())).ok()).contains("shop_restic");
+        """
+                        .formatted(lab.host(2).address()))
+                .ok())
+        .contains("shop_restic");
   }
 
   private static String addSettings() {
