@@ -20,6 +20,7 @@ import skep.node.Demo;
 import skep.shell.Run;
 
 /// The client's side, in a swarm whose containers have no files.
+@Tag("lab") // Five daemons run in real time, for more than 15 s.
 final class UpFilesTest {
   @AutoClose private static Demo demo;
 
