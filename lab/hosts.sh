@@ -103,7 +103,10 @@ ensure_switch() {
   spawn "$dir/switch.pid" "$dir/switch.log" \
     unshare --net --fork --kill-child env "SKEP_LAB=$dir" sleep infinity
   wait_for 5 has_child "$(<"$dir/switch.pid")" || die "the switch did not start: $dir/switch.log"
-  in_switch sh -ec "ip link set lo up; ip link add br0 type bridge; ip addr add $net.1/24 dev br0
+  # A bridge without an address of its own takes that of a port. It would change with a power cut,
+  # and the other hosts would not reach the registry until their ARP entries expire.
+  in_switch sh -ec "ip link set lo up; ip link add br0 address 02:77:00:00:01:00 type bridge
+    ip addr add $net.1/24 dev br0
     ip link set br0 up; for f in /proc/sys/net/bridge/bridge-nf-call-*; do echo 0 >\$f; done" \
     2>>"$dir/switch.log" || die "the bridge was not made: $dir/switch.log"
   ip link add "$name" type veth peer name machine netns "$(<"$dir/switch.pid")"
