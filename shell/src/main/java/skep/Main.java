@@ -22,6 +22,7 @@ import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Terminals;
 import skep.shell.kit.UserError;
+import skep.shell.kit.WorkingDirectory;
 import skep.view.SafeText;
 
 /// The program's entry point.
@@ -40,7 +41,7 @@ public final class Main {
     if (words.length == 3 && words[0].equals("__copier")) {
       System.exit(CopierProcess.run(words[1], words[2]));
     }
-    var environment = Utf8Arguments.environment(System.getenv());
+    var environment = WorkingDirectory.verified(Utf8Arguments.environment(System.getenv()));
     var out = new ProcessOutput(FileDescriptor.out);
     var console =
         new Console(

@@ -52,14 +52,27 @@ public final class ProjectName {
             || !options.source().environment().getOrDefault("COMPOSE_PROJECT_NAME", "").isEmpty();
     this.directory =
         isExplicit ? Optional.empty() : ComposeApp.namingDirectory(options).map(Path::of);
-    this.logical = directory.flatMap(this::nameBehindLink).orElse(physical);
+    this.logical = directory.flatMap(real -> nameBehindLink(options, real)).orElse(physical);
     this.origin =
         isExplicit ? VolumeHistory.EXPLICIT : directory.map(ProjectName::identity).orElse(IN_FILE);
     this.stack = logical;
   }
 
+  /// Compose's name for a project that neither a flag nor a variable names.
+  ///
+  /// @throws ComposeException when there is no project
+  public static String inCompose(ProjectOptions options) throws ComposeException {
+    var physical = ComposeApp.name(options);
+    var source = options.source();
+    return source.directory().equals(source.environment().get("PWD"))
+        ? physical
+        : ComposeApp.namingDirectory(options)
+            .flatMap(real -> nameBehindLink(options, Path.of(real)))
+            .orElse(physical);
+  }
+
   /// As in Compose, `$PWD` counts if it is the working directory. Paths in the files stay real.
-  private Optional<String> nameBehindLink(Path real) {
+  private static Optional<String> nameBehindLink(ProjectOptions options, Path real) {
     var source = options.source();
     var shown = source.environment().getOrDefault("PWD", "");
     try {
@@ -120,6 +133,16 @@ public final class ProjectName {
   ///
   /// @throws UserError if several stacks claim the name
   public void follow(VolumeCensus swarm) {
+    followQuietly(swarm);
+    if (!stack.equals(logical)) {
+      context.warn(
+          "note: project %1$s goes on as stack %2$s; `name: %2$s` in the Compose file says so for good"
+              .formatted(logical, stack));
+    }
+  }
+
+  /// The same without a note.
+  public void followQuietly(VolumeCensus swarm) {
     if (origin.equals(VolumeHistory.EXPLICIT)) {
       return;
     }
@@ -136,11 +159,6 @@ public final class ProjectName {
             "choose one with -p, or with name: in the Compose file; nothing was changed");
       }
       earlier.forEach(name -> goOnAs(swarm, name));
-    }
-    if (!stack.equals(logical)) {
-      context.warn(
-          "note: project %1$s goes on as stack %2$s; `name: %2$s` in the Compose file says so for good"
-              .formatted(logical, stack));
     }
   }
 

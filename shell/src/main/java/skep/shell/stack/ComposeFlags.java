@@ -23,6 +23,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.kit.WorkingDirectory;
 
 /// Flags that name compose files, and the reader of these files. Warnings go to stderr.
 public final class ComposeFlags {
@@ -46,7 +47,7 @@ public final class ComposeFlags {
   public static Source source(CommandContext context, Arguments arguments, List<String> files) {
     return new Source(
         files,
-        Path.of("").toAbsolutePath().toString(),
+        WorkingDirectory.of(context.console().environment()).toString(),
         new TreeMap<>(context.console().environment()),
         arguments.texts(PROFILE.name()),
         new LocalFiles());
