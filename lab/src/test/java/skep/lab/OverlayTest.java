@@ -276,6 +276,11 @@ final class OverlayTest {
         "no node has a bridge of it",
         () ->
             HOSTS.stream().allMatch(host -> !skep.shell(host, "ip -br link").ok().contains("sk-")));
+    assertThat(HOSTS)
+        .allSatisfy(
+            host ->
+                assertThat(skep.shell(host, "nft list tables").ok())
+                    .doesNotContain("bridge skep", "skep_vxlan"));
     docker("network rm app other vault in");
   }
 }

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.base.ProcessResult;
@@ -67,7 +66,6 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   private static final Duration PART = Duration.ofSeconds(3);
   private static final int ENGINE_SECONDS = 15;
-  private static final Pattern RULES = Pattern.compile("chain (rules_[0-9a-f]{8}) ");
 
   private final Engine engine;
   private final String nodeId;
@@ -598,13 +596,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     var bridges = engine.networks();
     var host =
         Subprocess.system("ip", "-o", "-d", "-batch", "-").input("link show\naddr show\n").run();
-    if (!host.isOk() && table.networks().isEmpty()) {
+    if (!isInstalled("ip") && table.networks().isEmpty()) {
       // Without iproute2, nothing was ever built.
       return NodeNetworks.parse(ask(bridges), "", "", "", "");
     }
-    var guard =
-        Subprocess.system("nft", "list table inet skep_vxlan; list table bridge skep").run();
-    var rules = RULES.matcher(guard.stdout());
     var fdb = done(Subprocess.system("bridge", "fdb", "show").run());
     deleteStaleEntries(fdb);
     return NodeNetworks.parse(
@@ -612,7 +607,12 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         done(host),
         fdb,
         Files.exists(NAMESPACE) ? done(inside("", "ip", "-o", "addr", "show")) : "",
-        guard.isOk() && rules.find() ? rules.group(1) : "");
+        OverlayPlan.Rules.versionOf(nftTable("bridge skep"), nftTable("inet skep_vxlan")));
+  }
+
+  /// Empty if it does not exist. One table at a time: nft 1.0.6 finds only the last of several.
+  private static String nftTable(String name) {
+    return Subprocess.system("nft", "list table " + name).run().stdout();
   }
 
   /// A failure is not a problem: an entry may have expired or been learned again meanwhile.

@@ -67,7 +67,20 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
   }
 
   /// @param version identifies the rules when they are loaded; empty: no rules are needed
-  public record Rules(String version, String text) {}
+  public record Rules(String version, String text) {
+    private static final Pattern VERSION = Pattern.compile("chain (rules_[0-9a-f]{8}) ");
+
+    /// The version that is loaded, from the listings of both tables. If one of them was deleted or
+    /// flushed, it is a version that no plan has, so the rest is replaced or removed.
+    public static String versionOf(String bridgeTable, String vxlanTable) {
+      if (bridgeTable.isEmpty() && vxlanTable.isEmpty()) {
+        return "";
+      }
+      var version = VERSION.matcher(bridgeTable);
+      boolean hasRules = bridgeTable.contains("drop") && vxlanTable.contains("drop");
+      return hasRules && version.find() ? version.group(1) : "incomplete";
+    }
+  }
 
   /// @param table of all nodes, or of this one only
   public static OverlayPlan of(

@@ -401,4 +401,18 @@ class OverlayPlanTest {
               cannot: subnet 10.0.1.0/24 of network app overlaps this node's own 10.0.1.7/16 on eth0
             """);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', '', ''",
+    "chain across { drop } chain rules_0123abcd { }, chain guard { drop }, rules_0123abcd",
+    "chain across { drop } chain rules_0123abcd { }, '', incomplete",
+    "chain across { drop } chain rules_0123abcd { }, chain guard { }, incomplete",
+    "chain across { } chain rules_0123abcd { }, chain guard { drop }, incomplete",
+    "'', chain guard { drop }, incomplete"
+  })
+  void rules_count_as_loaded_only_while_both_tables_have_them(
+      String bridge, String vxlan, String version) {
+    assertThat(OverlayPlan.Rules.versionOf(bridge, vxlan)).isEqualTo(version);
+  }
 }
