@@ -11,13 +11,14 @@ public final class ContextFlag {
 
   /// The line with the flag in front, where the choice of the swarm reads it. Words that go to a
   /// container, and values of other flags, stay where they are.
-  public static List<String> first(List<String> line) {
-    if (!isIn(line) || line.getFirst().startsWith("-")) {
-      return line;
+  public static List<String> first(List<String> typed) {
+    if (!isIn(typed) || typed.getFirst().startsWith("-")) {
+      return typed;
     }
-    var table = Commands.table(line);
+    var table = Commands.table(typed);
+    var line = table.verbFirst(typed);
     int length = table.isNoun(line.getFirst()) ? 2 : 1;
-    var found = table.find(line.subList(0, length));
+    var found = table.find(line.subList(0, Math.min(length, line.size())));
     if (found.isEmpty()
         || found.get().positionals().isPassedOn()
         || found.get().option(FLAG).isPresent()) {

@@ -49,6 +49,12 @@ public final class Listing<T> {
     return this;
   }
 
+  /// A field of any type that no table shows.
+  public Listing<T> field(String field, Function<T, Value> value) {
+    columns.add(new Column<>(field, "", true, value));
+    return this;
+  }
+
   /// A field that is true or false. Tables show it as `*` in their first column.
   public Listing<T> marked(String field, Predicate<T> isMarked) {
     columns.add(new Column<>(field, "", true, object -> Value.of(isMarked.test(object))));

@@ -1,7 +1,10 @@
 package skep.shell.kit;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// One command. Parser, help, completion and manual pages are made from this.
 ///
@@ -72,6 +75,13 @@ public record Command(
       return this;
     }
 
+    /// @param names as for [#lacks], which comes first if it is called too
+    /// @param reason why they make no sense here, and what to do
+    public Builder refuses(String names, String reason) {
+      lacking = lacking.plus(Lacking.of(names), reason);
+      return this;
+    }
+
     public Builder examples(String... lines) {
       examples = List.of(lines);
       return this;
@@ -116,8 +126,19 @@ public record Command(
   ///
   /// @param values names of flags that take a value
   /// @param switches names of flags that do not
-  public record Lacking(List<String> values, List<String> switches) {
-    public static final Lacking NOTHING = new Lacking(List.of(), List.of());
+  /// @param reasons by name, for the flags that skep is not going to have
+  public record Lacking(List<String> values, List<String> switches, Map<String, String> reasons) {
+    public static final Lacking NOTHING = new Lacking(List.of(), List.of(), Map.of());
+
+    Lacking plus(Lacking more, String reason) {
+      var all = new TreeMap<>(reasons);
+      more.values.forEach(name -> all.put(name, reason));
+      more.switches.forEach(name -> all.put(name, reason));
+      return new Lacking(
+          Stream.concat(values.stream(), more.values.stream()).toList(),
+          Stream.concat(switches.stream(), more.switches.stream()).toList(),
+          all);
+    }
 
     /// @param names separated by spaces; a switch ends with `!`
     public static Lacking of(String names) {
@@ -127,7 +148,8 @@ public record Command(
           all.stream()
               .filter(name -> name.endsWith("!"))
               .map(name -> name.substring(0, name.length() - 1))
-              .toList());
+              .toList(),
+          Map.of());
     }
   }
 

@@ -138,6 +138,10 @@ public final class CommandLineReader {
     if (!lacking.values().contains(name) && !lacking.switches().contains(name)) {
       return;
     }
+    var reason = lacking.reasons().get(name);
+    if (reason != null) {
+      throw UserError.usage("%s has no %s".formatted(command.fullName(), name), reason);
+    }
     var nearest = ClosestWord.of(name, command.options().stream().map(Option::name).toList());
     throw UserError.usage(
         name + " is not supported by skep yet",

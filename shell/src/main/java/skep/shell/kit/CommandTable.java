@@ -8,7 +8,22 @@ import java.util.Optional;
 /// All commands, in the order help lists them.
 ///
 /// @param nouns the summary of each word that groups commands
-public record CommandTable(Map<String, String> nouns, List<Command> commands) {
+/// @param grammars by noun, for those that have more than verbs
+public record CommandTable(
+    Map<String, String> nouns, List<Command> commands, Map<String, NounGrammar> grammars) {
+
+  public CommandTable(Map<String, String> nouns, List<Command> commands) {
+    this(nouns, commands, Map.of());
+  }
+
+  public NounGrammar grammar(String noun) {
+    return grammars.getOrDefault(noun, NounGrammar.PLAIN);
+  }
+
+  /// The line with a noun's own flags behind its verb.
+  public List<String> verbFirst(List<String> words) {
+    return words.isEmpty() ? words : grammar(words.getFirst()).verbFirst(words);
+  }
 
   public CommandTable {
     commands = List.copyOf(commands);

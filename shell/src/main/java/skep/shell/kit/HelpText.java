@@ -43,8 +43,14 @@ public final class HelpText {
   /// Help of a noun: its verbs.
   public static String of(CommandTable table, String noun) {
     var out = new StringBuilder();
-    out.append("Usage:  skep ").append(noun).append(" COMMAND\n\n");
-    out.append(table.nouns().getOrDefault(noun, "")).append("\n\nCommands:\n");
+    var flags = table.grammar(noun).flags();
+    out.append("Usage:  skep ").append(noun).append(flags.isEmpty() ? "" : " [OPTIONS]");
+    out.append(" COMMAND\n\n").append(table.nouns().getOrDefault(noun, "")).append('\n');
+    if (!flags.isEmpty()) {
+      out.append("\nOptions:\n");
+      rows(out, flags.stream().map(HelpText::row).toList());
+    }
+    out.append("\nCommands:\n");
     rows(
         out,
         table.under(noun).stream()

@@ -42,6 +42,11 @@ public final class MergedLog {
 
     /// Ends a line that is printed in part, before something else is printed.
     default void endLine() {}
+
+    /// Whether a followed log ends now. Asked after each line, and each second.
+    default boolean isOver() {
+      return false;
+    }
   }
 
   private MergedLog(CommandContext context, Arguments arguments, Lines lines) {
@@ -91,7 +96,7 @@ public final class MergedLog {
     try (var feed = opened()) {
       // An error means that the reader has gone, as with `| head`. This also flushes what was
       // shown.
-      while (!context.console().out().checkError()) {
+      while (!context.console().out().checkError() && !lines.isOver()) {
         var line = feed.next(POLL);
         if (line.isPresent()) {
           var read = ModelJson.read(LogLine.class, line.get());

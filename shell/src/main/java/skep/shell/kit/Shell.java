@@ -35,7 +35,7 @@ public final class Shell {
   /// Runs one command line and returns its exit code.
   public int run(List<String> words) {
     try {
-      return dispatch(words);
+      return dispatch(table.verbFirst(words));
     } catch (PassedOnExit e) {
       return e.code();
     } catch (UserError e) {
@@ -132,6 +132,10 @@ public final class Shell {
             : table.firstWords();
     var name = "skep " + String.join(" ", path);
     var parent = isNested ? "skep " + path.getFirst() : "skep";
+    var instead = isNested ? table.grammar(path.getFirst()).absent().get(path.getLast()) : null;
+    if (instead != null) {
+      throw UserError.usage("there is no %s: %s".formatted(name, instead), "");
+    }
     if (path.getFirst().startsWith("-")) {
       throw UserError.usage(
           "unknown flag: " + path.getFirst(), "put a command's flags after it; see 'skep --help'");

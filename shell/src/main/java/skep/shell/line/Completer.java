@@ -117,7 +117,7 @@ public final class Completer {
     while (skipped < words.size() && SWALLOWED.contains(words.get(skipped))) {
       skipped++;
     }
-    var own = words.subList(skipped, words.size());
+    var own = table.verbFirst(words.subList(skipped, words.size()));
     return matching(candidates(own, current, names), current);
   }
 

@@ -1,0 +1,54 @@
+package skep.shell.kit;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import skep.shell.kit.Command.Option;
+
+/// What may follow a noun besides its verbs.
+///
+/// @param flags may stand before the verb. Every verb has them too, but may use their letters for
+///   other flags: `compose -f a.yaml logs -f`
+/// @param absent verbs that Docker has here, and for each what to do instead
+public record NounGrammar(List<Option> flags, Map<String, String> absent) {
+  static final NounGrammar PLAIN = new NounGrammar(List.of(), Map.of());
+
+  /// Moves the leading flags behind the verb, under their long names. A line without a verb, or
+  /// with an unknown flag before it, loses the flags that are known.
+  ///
+  /// @param words the noun is the first
+  List<String> verbFirst(List<String> words) {
+    var moved = new ArrayList<String>();
+    int at = 1;
+    for (; at < words.size() && !flags.isEmpty(); at++) {
+      var word = words.get(at);
+      var flag = flags.stream().filter(each -> isWordOf(each, word)).findFirst();
+      if (flag.isEmpty()) {
+        break;
+      }
+      var name = flag.get().name();
+      var rest = word.substring(word.startsWith("--") ? name.length() : 2);
+      if (!rest.isEmpty() || flag.get().isSwitch()) {
+        moved.add(name + (rest.isEmpty() ? "=true" : rest.startsWith("=") ? rest : "=" + rest));
+      } else if (++at < words.size()) {
+        moved.addAll(List.of(name, words.get(at)));
+      }
+    }
+    if (at == 1) {
+      return words;
+    }
+    var line = new ArrayList<>(words.subList(0, 1));
+    if (at < words.size()) {
+      line.add(words.get(at));
+      line.addAll(moved);
+      line.addAll(words.subList(at + 1, words.size()));
+    }
+    return line;
+  }
+
+  private static boolean isWordOf(Option flag, String word) {
+    return word.equals(flag.name())
+        || word.startsWith(flag.name() + "=")
+        || (!flag.letter().isEmpty() && word.startsWith(flag.letter()));
+  }
+}
