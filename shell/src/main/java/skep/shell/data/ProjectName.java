@@ -122,7 +122,7 @@ public final class ProjectName {
   }
 
   /// The options that read the project as its stack.
-  ProjectOptions options() {
+  public ProjectOptions options() {
     return stack.equals(physical)
         ? options
         : new ProjectOptions(

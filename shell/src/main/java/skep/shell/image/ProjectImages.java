@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import skep.client.PushedImages.ImageUse;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.StackSpecs;
@@ -29,14 +31,27 @@ public final class ProjectImages {
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
   private final CommandContext context;
+  private final ComposeApp app;
   private final BuildGraph graph;
   private final boolean isQuiet;
+
+  /// Names of the images that are built only if neither the swarm nor this machine has them.
+  private final Set<String> reusable = new TreeSet<>();
 
   /// @param isQuiet whether the builder's output is shown only when it fails, even on a terminal
   public ProjectImages(CommandContext context, ComposeApp app, boolean isQuiet) {
     this.context = context;
+    this.app = app;
     this.graph = BuildGraph.of(app);
     this.isQuiet = isQuiet;
+  }
+
+  /// @param reuses whether an earlier build will do for a service
+  public ProjectImages reusing(Predicate<String> reuses) {
+    app.builds().entrySet().stream()
+        .filter(build -> reuses.test(build.getKey()))
+        .forEach(build -> reusable.add(ImageName.complete(build.getValue().image())));
+    return this;
   }
 
   /// The specs with their images pinned. Nothing is pushed until all builds have succeeded.
@@ -45,12 +60,45 @@ public final class ProjectImages {
   /// @param others pins the images that are not built
   public StackSpecs pinned(StackSpecs specs, boolean isDry, UnaryOperator<StackSpecs> others) {
     var services = pinnedExcept(graph.builds().keySet(), specs, others);
+    var open = new TreeSet<>(graph.builds().keySet());
+    if (!reusable.isEmpty()) {
+      var pushed = SwarmImages.read(context).images().stream().map(ImageUse::image).toList();
+      for (var name : reusable) {
+        pushed.stream()
+            .filter(image -> image.hasTag(name))
+            .forEach(
+                image -> {
+                  pin(services, name, name + "@" + image.digest());
+                  open.remove(name);
+                });
+      }
+    }
     if (isDry) {
-      describe();
-    } else if (!graph.builds().isEmpty()) {
-      buildAndPush().forEach((name, reference) -> pin(services, name, reference));
+      describe(open);
+    } else if (!open.isEmpty()) {
+      buildAndPush(open).forEach((name, reference) -> pin(services, name, reference));
     }
     return specs.withServices(services);
+  }
+
+  /// Removes the name of a built image in the swarm and on this machine.
+  public static void remove(CommandContext context, String image) {
+    var name = ImageName.complete(image);
+    if (SwarmImages.read(context).images().stream().anyMatch(use -> use.image().hasTag(name))) {
+      context.api().delete(SwarmImages.path().with("name", name));
+    }
+    try (var docker = new DockerCli(context.console())) {
+      if (isLocal(docker, name)) {
+        var removal = docker.run("image", "rm", name);
+        context.warn(
+            removal.isOk()
+                ? "Removing image " + name
+                : "warning: %s stays on this machine: %s"
+                    .formatted(name, removal.output().strip()));
+      }
+    } catch (IOException e) {
+      throw new UserError(Exit.FAILED, "cannot remove %s: %s".formatted(name, e.getMessage()), "");
+    }
   }
 
   /// The same for `--no-build`. An earlier build that the swarm no longer has, as after `down`, is
@@ -121,18 +169,18 @@ public final class ProjectImages {
     return ImageName.complete(service.at(IMAGE).text());
   }
 
-  private void describe() {
-    if (graph.builds().isEmpty()) {
+  private void describe(Set<String> images) {
+    if (images.isEmpty()) {
       return;
     }
     var swarm = SwarmImages.read(context);
-    graph
-        .builds()
-        .forEach(
-            (name, build) ->
-                context.line(
-                    "would build %s for %s, and update its services if it has changed"
-                        .formatted(name, String.join(", ", platforms(build, swarm)))));
+    var builds = new TreeMap<>(graph.builds());
+    builds.keySet().retainAll(images);
+    builds.forEach(
+        (name, build) ->
+            context.line(
+                "would build %s for %s, and update its services if it has changed"
+                    .formatted(name, String.join(", ", platforms(build, swarm)))));
   }
 
   private static List<String> platforms(ComposeBuild build, SwarmImages swarm) {
@@ -149,7 +197,7 @@ public final class ProjectImages {
     return chosen;
   }
 
-  private Map<String, String> buildAndPush() {
+  private Map<String, String> buildAndPush(Set<String> images) {
     var name = "the images";
     try (var docker = new DockerCli(context.console());
         var names = new LocalNames(docker)) {
@@ -157,14 +205,22 @@ public final class ProjectImages {
       var builder =
           new ImageBuilder(
               context, docker, names, graph, context.console().isTerminal() && !isQuiet);
-      var order = graph.byDependsOn();
+      var built = new LinkedHashMap<String, List<LocalVariant>>();
+      var order = new ArrayList<ComposeBuild>();
+      for (var build : graph.byDependsOn()) {
+        name = ImageName.complete(build.image());
+        if (images.contains(name) && reusable.contains(name) && isLocal(docker, name)) {
+          built.put(name, pusher.usable(name, pusher.fromEngine(name, true)));
+        } else if (images.contains(name)) {
+          order.add(build);
+        }
+      }
       order.forEach(build -> platforms(build, pusher.swarm()));
       // The classic store holds one platform under a name. This machine's comes last, and stays.
       var ofNodes =
           BuildPlatforms.ofNodes(pusher.swarm().usable()).stream()
               .sorted(Comparator.comparing(names::isOwn))
               .toList();
-      var built = new LinkedHashMap<String, List<LocalVariant>>();
       for (var ofNode : ofNodes) {
         for (var build : order) {
           name = ImageName.complete(build.image());

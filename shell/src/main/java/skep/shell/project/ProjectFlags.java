@@ -8,14 +8,14 @@ import skep.shell.kit.CommandContext;
 import skep.shell.stack.ComposeFlags;
 
 /// Docker Compose's flags that select a project.
-final class ProjectFlags {
-  static final Option FILE =
+public final class ProjectFlags {
+  public static final Option FILE =
       Option.many(
           "--file", "-f", "Compose file (default: the nearest compose.yaml, and its override)");
-  static final Option NAME =
+  public static final Option NAME =
       Option.value(
           "--project-name", "-p", "string", "Name of the stack (default: name: or the directory)");
-  static final Option DIRECTORY =
+  public static final Option DIRECTORY =
       Option.value(
           "--project-directory",
           "string",
@@ -24,7 +24,7 @@ final class ProjectFlags {
   private ProjectFlags() {}
 
   /// @param services the only ones wanted; none: all
-  static ProjectOptions options(
+  public static ProjectOptions options(
       CommandContext context, Arguments arguments, List<String> services) {
     return new ProjectOptions(
         ComposeFlags.source(context, arguments, arguments.texts(FILE.name())),

@@ -48,13 +48,15 @@ public final class UpCommand {
   private final CommandContext context;
   private final Arguments arguments;
   private final DataGuard data;
+  private final UpVariant variant;
   private final ComposeApp app;
   private final boolean isDry;
   private final boolean prunes;
   private final Duration answerLimit;
   private final boolean hasTimeout;
 
-  private UpCommand(CommandContext context, Arguments arguments) {
+  private UpCommand(CommandContext context, Arguments arguments, UpVariant variant) {
+    this.variant = variant;
     this.context = context;
     this.arguments = withDefaultTimeout(arguments);
     this.hasTimeout = arguments.values().containsKey("--timeout");
@@ -64,7 +66,7 @@ public final class UpCommand {
     try {
       var options = ProjectFlags.options(context, arguments, arguments.positionals());
       this.data = DataGuard.open(context, this.arguments, options);
-      this.app = data.app();
+      this.app = variant.adjusted(data.app());
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);
     }
@@ -108,7 +110,12 @@ public final class UpCommand {
         .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")
         .examples(
             "skep up", "skep up --dry-run", "skep up -f compose.yaml -f production.yaml -p shop")
-        .runs((context, arguments) -> new UpCommand(context, arguments).run());
+        .runs((context, arguments) -> run(context, arguments, UpVariant.PLAIN));
+  }
+
+  /// @param arguments with the flags of [#command]
+  public static Exit run(CommandContext context, Arguments arguments, UpVariant variant) {
+    return new UpCommand(context, arguments, variant).run();
   }
 
   private static Arguments withDefaultTimeout(Arguments arguments) {
@@ -139,11 +146,14 @@ public final class UpCommand {
         name -> arguments.isOn("--force-recreate") && isNamed(name),
         earlier ->
             StackDeploy.changedServices(StackDeploy.send(context, earlier, false, true)).keySet());
-    specs = files.specs();
+    specs = withoutWithheld(files.specs());
+    boolean isWhole = specs.services().size() == app.specs().services().size();
     var plan = plan(specs, deployed, spared, canSpare);
     files.showPlan();
     var shown = new UpPlan(app.name(), plan, deployed);
-    shown.show(context, isDry, files.upToDate());
+    if (isWhole || !plan.changes().isEmpty()) {
+      shown.show(context, isDry, files.upToDate());
+    }
     BackupWarnings.print(context, specs, app.omitted().isEmpty());
     files.send(isDry);
     if (isDry) {
@@ -165,12 +175,23 @@ public final class UpCommand {
     if (arguments.isOn("--no-wait")) {
       return Exit.OK;
     }
-    var exit = StackDeploy.await(context, arguments, specs, changes, restarted, !hasTimeout);
+    var exit =
+        StackDeploy.await(
+            context, arguments, specs, changes, restarted, !hasTimeout, variant::isFarEnough);
     if (exit != Exit.OK) {
       return exit;
     }
-    files.verify();
-    return ProjectUrls.print(context, arguments, specs, answerLimit);
+    if (isWhole) {
+      files.verify();
+    }
+    return variant.checksUrls() ? ProjectUrls.print(context, arguments, specs, answerLimit) : exit;
+  }
+
+  private StackSpecs withoutWithheld(StackSpecs specs) {
+    variant.prepared(specs);
+    var services = new TreeMap<>(specs.services());
+    services.keySet().removeIf(variant::withholds);
+    return specs.withServices(services);
   }
 
   /// A service that hands its data to a renamed one goes also without `--remove-orphans`.
@@ -211,6 +232,7 @@ public final class UpCommand {
     return arguments.isOn("--no-build")
         ? ProjectImages.withoutBuilding(context, app, deployed, isDry, resolved)
         : new ProjectImages(context, app, arguments.isOn("--quiet"))
+            .reusing(variant::reusesImage)
             .pinned(app.specs(), isDry, resolved);
   }
 
@@ -270,8 +292,11 @@ public final class UpCommand {
   private List<String> checkOrphans(List<Service> deployed, boolean canSpare) {
     var others = new TreeSet<String>();
     deployed.forEach(service -> others.add(service.name()));
-    others.removeAll(app.specs().services().keySet());
-    var omitted = others.stream().filter(name -> app.omitted().contains(name)).toList();
+    others.removeIf(name -> app.specs().services().containsKey(name) && !variant.withholds(name));
+    var omitted =
+        others.stream()
+            .filter(name -> app.omitted().contains(name) || variant.withholds(name))
+            .toList();
     if (prunes && !omitted.isEmpty() && !canSpare) {
       throw UserError.usage(
           "with these managers --remove-orphans would also remove %s, which this run leaves out"

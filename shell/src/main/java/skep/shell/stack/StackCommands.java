@@ -173,7 +173,7 @@ public final class StackCommands {
     var changed = new RevisionCommands("stack").rollBack(context, arguments);
     return changed.isEmpty() || arguments.isOn("--detach")
         ? Exit.OK
-        : StackWait.run(context, arguments, stack, changed, Set.of(), false);
+        : StackWait.run(context, arguments, stack, changed, Set.of(), false, _ -> false);
   }
 
   /// No error, as with Docker: scripts remove stacks that may not be there.

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
@@ -34,6 +35,7 @@ import skep.shell.service.ImageResolver;
 import skep.shell.service.RegistryAuth;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader
@@ -84,20 +86,22 @@ public final class StackDeploy {
     FirewallWarnings.print(context, specs.services().keySet());
     return arguments.isOn("--detach")
         ? Exit.OK
-        : await(context, arguments, specs, changes, new TreeMap<>(), false);
+        : await(context, arguments, specs, changes, new TreeMap<>(), false, _ -> false);
   }
 
   /// Waits for the changed services of the files, and for those that are not settled.
   ///
   /// @param more ids by name of further services to wait for
   /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
+  /// @param isFarEnough whether the wait for a service ends before it has converged
   public static Exit await(
       CommandContext context,
       Arguments arguments,
       StackSpecs specs,
       StackChanges changes,
       SortedMap<String, String> more,
-      boolean awaitsStarts) {
+      boolean awaitsStarts,
+      Predicate<ServiceHealth> isFarEnough) {
     var names = specs.services().keySet();
     var awaited = changedServices(changes);
     awaited.putAll(more);
@@ -116,7 +120,13 @@ public final class StackDeploy {
     return awaited.isEmpty()
         ? Exit.OK
         : StackWait.run(
-            context, arguments, specs.stack(), awaited, optional(services), awaitsStarts);
+            context,
+            arguments,
+            specs.stack(),
+            awaited,
+            optional(services),
+            awaitsStarts,
+            isFarEnough);
   }
 
   /// Whether other services await the completion of the service with this spec.

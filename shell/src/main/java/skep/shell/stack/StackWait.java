@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import skep.model.Service.UpdateStatus;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -19,7 +20,7 @@ import skep.view.ServiceHealth.ServiceState;
 
 /// Waits for all services of a stack at once, with one line for each: redrawn in place on a
 /// terminal, else printed when it changes. Not thread-safe.
-final class StackWait {
+public final class StackWait {
   /// Progress of one service.
   private static final class Row implements ProgressDisplay {
     private final ConvergenceWait wait;
@@ -60,10 +61,15 @@ final class StackWait {
       state = line;
     }
 
-    void poll() {
+    void poll(Predicate<ServiceHealth> isFarEnough) {
       try {
-        isDone = wait.poll();
+        isDone = wait.poll() || wait.health().filter(isFarEnough).isPresent();
       } catch (UserError e) {
+        if (wait.health().filter(isFarEnough).isPresent()) {
+          state = "started, then failed: " + e.getMessage();
+          isDone = true;
+          return;
+        }
         state = (isOptional ? "failed, but is not required: " : "failed: ") + e.getMessage();
         isDone = true;
         hasFailed = !isOptional;
@@ -76,10 +82,13 @@ final class StackWait {
   private final boolean isQuiet;
   private final ProgressScreen screen;
   private final StartDeadline starts;
+  private final Predicate<ServiceHealth> isFarEnough;
   private final SortedMap<String, Row> rows = new TreeMap<>();
 
-  private StackWait(CommandContext context, Arguments arguments) {
+  private StackWait(
+      CommandContext context, Arguments arguments, Predicate<ServiceHealth> isFarEnough) {
     this.context = context;
+    this.isFarEnough = isFarEnough;
     this.isQuiet = arguments.isOn("--quiet");
     this.starts = new StartDeadline(context.pacer().now(), ConvergenceWait.timeout(arguments));
     this.screen = new ProgressScreen(context.console(), isQuiet);
@@ -88,15 +97,17 @@ final class StackWait {
   /// @param services ids by name
   /// @param optional names of those that may fail
   /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
+  /// @param isFarEnough whether the wait for a service ends before it has converged
   /// @throws UserError when one of them fails or the time is up
-  static Exit run(
+  public static Exit run(
       CommandContext context,
       Arguments arguments,
       String stack,
       SortedMap<String, String> services,
       Set<String> optional,
-      boolean awaitsStarts) {
-    var wait = new StackWait(context, arguments);
+      boolean awaitsStarts,
+      Predicate<ServiceHealth> isFarEnough) {
+    var wait = new StackWait(context, arguments, isFarEnough);
     services.forEach((name, id) -> wait.rows.put(name, new Row(context, id)));
     wait.rows.forEach((name, row) -> row.isOptional = optional.contains(name));
     var psCommand = "`skep stack ps " + stack + "`";
@@ -159,7 +170,7 @@ final class StackWait {
   }
 
   private void poll(Row row) {
-    row.poll();
+    row.poll(isFarEnough);
     var health = row.wait.health();
     if (row.hasFailed) {
       health.ifPresent(failed -> starts.forget(failed.service().id()));

@@ -1,0 +1,39 @@
+package skep.shell.project;
+
+import skep.compose.ComposeApp;
+import skep.compose.StackSpecs;
+import skep.view.ServiceHealth;
+
+/// The points at which `skep compose up` and `run` differ from `skep up`. Services are given by
+/// their names in the swarm.
+public interface UpVariant {
+  UpVariant PLAIN = new UpVariant() {};
+
+  /// Applies flags to the project as it was read.
+  default ComposeApp adjusted(ComposeApp app) {
+    return app;
+  }
+
+  /// Whether an earlier build of the service's image will do.
+  default boolean reusesImage(String service) {
+    return false;
+  }
+
+  /// Whether the service gets its image, files, networks and secrets, but is not deployed.
+  default boolean withholds(String service) {
+    return false;
+  }
+
+  /// Receives the final specs, with the withheld services.
+  default void prepared(StackSpecs specs) {}
+
+  /// Whether the wait for a service ends before it has converged.
+  default boolean isFarEnough(ServiceHealth health) {
+    return false;
+  }
+
+  /// Whether the application is asked, and its URL printed.
+  default boolean checksUrls() {
+    return true;
+  }
+}
