@@ -32,6 +32,7 @@ import skep.data.copier.CopierCalls.RunCall;
 import skep.data.copier.CopierCalls.SendCall;
 import skep.data.copier.CopierCalls.SendEvent;
 import skep.data.copier.VolumeCopier.PauseExceededException;
+import skep.data.copier.WatchedVolumes.WatchSettings;
 import skep.data.copier.WholeCopy.CopiedVolume;
 import skep.model.ModelJson;
 import skep.transfer.Connections;
@@ -43,6 +44,7 @@ public final class CopierServer {
 
   private final StoreDisk disk;
   private final InstantSource clock;
+  private final WatchSettings watchSettings;
   private final RoundSender.Freezer freezer;
   private final ProgramRunner programs;
   private final Map<Path, CopyStore> stores = new HashMap<>();
@@ -57,13 +59,15 @@ public final class CopierServer {
   ///
   /// @param directory for the files that end with a reboot; no other copier may use it
   public CopierServer(Path directory) throws IOException {
-    this(directory, new StoreDisk(), InstantSource.system());
+    this(directory, new StoreDisk(), InstantSource.system(), WatchSettings.DEFAULT);
   }
 
-  CopierServer(Path directory, StoreDisk disk, InstantSource clock) throws IOException {
+  CopierServer(Path directory, StoreDisk disk, InstantSource clock, WatchSettings watchSettings)
+      throws IOException {
     Freeze.thawRecorded(directory);
     this.disk = disk;
     this.clock = clock;
+    this.watchSettings = watchSettings;
     this.freezer = new RoundSender.Freezer(directory, new ReentrantLock());
     this.programs = new ProgramRunner(directory.resolve("secrets"));
   }
@@ -167,8 +171,9 @@ public final class CopierServer {
     if (connection == null) {
       throw new IOException("lost the connection to the target node");
     }
-    try (var receiver = connection.stream()) {
-      var result = new RoundSender(call, daemon, receiver, freezer, clock).run();
+    try (var receiver = connection.stream();
+        var watched = new WatchedVolumes(watchSettings)) {
+      var result = new RoundSender(call, daemon, receiver, freezer, clock, watched).run();
       RoundMessages.write(daemon, new SendEvent(SendEvent.Kind.DONE, 0, ModelJson.write(result)));
     } catch (PauseExceededException e) {
       var why = String.valueOf(e.getMessage());

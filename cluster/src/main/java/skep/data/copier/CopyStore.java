@@ -223,15 +223,19 @@ final class CopyStore {
   /// whole copy, else a duplicate of the whole copy. It shares no file with the whole copy.
   ///
   /// @param bytes that the round will need in all
-  Path draft(String name, long bytes, Guard guard) throws IOException {
+  /// @param entries files and directories, likewise
+  Path draft(String name, long bytes, long entries, Guard guard) throws IOException {
     var unused = unused(name);
     if (!unused.isEmpty()) {
       removeAll(unused.subList(1, unused.size()));
-      disk.requireRoom(root, bytes - TreeSize.of(unused.getFirst(), guard).bytes());
+      var present = TreeSize.of(unused.getFirst(), guard);
+      disk.requireRoom(root, bytes - present.bytes());
+      disk.requireInodes(root, entries - present.entries());
       return unused.getFirst();
     }
     var whole = whole(name);
     disk.requireRoom(root, Math.max(bytes, whole.map(WholeCopy::bytes).orElse(0L)));
+    disk.requireInodes(root, entries);
     var seed = temporary();
     try {
       if (whole.isPresent()) {

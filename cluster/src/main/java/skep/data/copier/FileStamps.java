@@ -1,7 +1,6 @@
 package skep.data.copier;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -11,18 +10,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -51,10 +46,6 @@ final class FileStamps {
 
   /// Writes through a memory map never change the times there.
   private static final Set<String> UNTIMED = Set.of("tmpfs", "ramfs");
-
-  private static final int TYPE_BITS = 0170000;
-  private static final int DIRECTORY = 0040000;
-  private static final int REGULAR = 0100000;
 
   /// Pairs of a path's hash and its stamp.
   private final long[] pairs;
@@ -89,22 +80,23 @@ final class FileStamps {
   }
 
   /// The stamps of a volume's files.
-  static FileStamps of(Path directory, WritableMaps maps, Guard guard) throws IOException {
+  ///
+  /// @param only empty for all files
+  static FileStamps of(Path directory, Optional<ChangeList> only, WritableMaps maps, Guard guard)
+      throws IOException {
     if (isUntimed(directory)) {
       return NONE;
     }
     var settled = FileTime.from(maps.time().minus(SETTLE_TIME));
     var pairs = LongStream.builder();
-    walk(
+    visit(
         directory,
-        0,
+        only,
         guard,
         (_, key, stat) -> {
-          long inode = field(stat, "ino", Long.class);
-          var changed = field(stat, "ctime", FileTime.class);
-          if (changed.compareTo(settled) < 0 && !maps.inodes().contains(inode)) {
-            long stamp = mix(mix(key, inode), changed.to(TimeUnit.NANOSECONDS));
-            pairs.add(key).add(mix(stamp, field(stat, "size", Long.class)));
+          if (stat.changed().compareTo(settled) < 0 && !maps.inodes().contains(stat.inode())) {
+            long stamp = mix(mix(key, stat.inode()), stat.changed().to(TimeUnit.NANOSECONDS));
+            pairs.add(key).add(mix(stamp, stat.size()));
           }
         });
     return new FileStamps(pairs.build().limit(2L * FILES_MAX).toArray());
@@ -129,6 +121,27 @@ final class FileStamps {
             .toArray());
   }
 
+  /// The stamps of the files that are in a list, or of those that are not.
+  FileStamps select(Path directory, ChangeList list, boolean isListed) {
+    var keys =
+        list.paths().keySet().stream().mapToLong(path -> key(directory, path)).sorted().toArray();
+    var selected = new long[isListed ? Math.min(2 * keys.length, pairs.length) : pairs.length];
+    int length = 0;
+    for (int i = 0; i < pairs.length && length < selected.length; i += 2) {
+      if ((Arrays.binarySearch(keys, pairs[i]) >= 0) == isListed) {
+        selected[length++] = pairs[i];
+        selected[length++] = pairs[i + 1];
+      }
+    }
+    return new FileStamps(Arrays.copyOf(selected, length));
+  }
+
+  FileStamps plus(FileStamps others) {
+    var all = Arrays.copyOf(pairs, Math.min(pairs.length + others.pairs.length, 2 * FILES_MAX));
+    System.arraycopy(others.pairs, 0, all, pairs.length, all.length - pairs.length);
+    return new FileStamps(all);
+  }
+
   private long[] sorted(int column) {
     return IntStream.range(0, pairs.length / 2)
         .mapToLong(i -> pairs[2 * i + column])
@@ -138,17 +151,19 @@ final class FileStamps {
 
   /// Makes rsync check the content of all other files in a copy. One with hard links is unlinked,
   /// because rsync writes in place, and the names may be separate files at the source by now.
-  void invalidateOthers(Path copy, Guard guard) throws IOException {
+  ///
+  /// @param only empty for all files
+  void invalidateOthers(Path copy, Optional<ChangeList> only, Guard guard) throws IOException {
     var current = sorted(0);
-    walk(
+    visit(
         copy,
-        0,
+        only,
         guard,
         (file, key, stat) -> {
           if (Arrays.binarySearch(current, key) >= 0) {
             return;
           }
-          if (field(stat, "nlink", Integer.class) > 1) {
+          if (stat.links() > 1) {
             Files.delete(file);
           } else {
             Files.setLastModifiedTime(file, STALE);
@@ -182,29 +197,48 @@ final class FileStamps {
 
   @FunctionalInterface
   private interface FileAction {
-    void accept(Path file, long key, Map<String, Object> stat) throws IOException;
+    void accept(Path file, long key, FileStat stat) throws IOException;
   }
 
   /// Visits regular files, and follows no link below `directory`.
-  private static void walk(Path directory, long parentKey, Guard guard, FileAction action)
+  private static void visit(
+      Path directory, Optional<ChangeList> only, Guard guard, FileAction action)
       throws IOException {
-    try (var entries = Files.newDirectoryStream(directory)) {
-      for (var entry : entries) {
-        guard.check();
-        try {
-          var stat = Files.readAttributes(entry, "unix:mode,ino,nlink,ctime,size", NOFOLLOW_LINKS);
-          switch (field(stat, "mode", Integer.class) & TYPE_BITS) {
-            case DIRECTORY -> walk(entry, key(parentKey, entry), guard, action);
-            case REGULAR -> action.accept(entry, key(parentKey, entry), stat);
-            default -> {} // rsync compares these completely
-          }
-        } catch (NoSuchFileException | NotDirectoryException changedMeanwhile) {
-          // It gets no stamp.
+    if (only.isEmpty()) {
+      walk(directory, 0, guard, action);
+      return;
+    }
+    for (var path : only.get().paths().keySet()) {
+      guard.check();
+      if (ChangeList.isRealDirectory(directory, RawPaths.parent(path))) {
+        var file = RawPaths.resolve(directory, path);
+        var stat = FileStat.of(file).filter(FileStat::isRegular);
+        if (stat.isPresent()) {
+          action.accept(file, key(directory, path), stat.get());
         }
       }
-    } catch (DirectoryIteratorException e) {
-      throw e.getCause();
     }
+  }
+
+  /// rsync compares the other types of files completely.
+  private static void walk(Path directory, long parentKey, Guard guard, FileAction action)
+      throws IOException {
+    FileStat.list(
+        directory,
+        guard,
+        (entry, stat) -> {
+          if (stat.isDirectory()) {
+            walk(entry, key(parentKey, entry), guard, action);
+          } else if (stat.isRegular()) {
+            action.accept(entry, key(parentKey, entry), stat);
+          }
+        });
+  }
+
+  private static long key(Path directory, String path) {
+    return path.isEmpty()
+        ? 0
+        : key(key(directory, RawPaths.parent(path)), RawPaths.resolve(directory, path));
   }
 
   /// A name's text depends on the locale unless it is ASCII; a URI has its bytes.
@@ -226,9 +260,5 @@ final class FileStamps {
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
     return z ^ (z >>> 31);
-  }
-
-  private static <T> T field(Map<String, Object> stat, String name, Class<T> type) {
-    return type.cast(Objects.requireNonNull(stat.get(name)));
   }
 }

@@ -13,18 +13,24 @@ import skep.model.ModelJson;
 /// What the two ends of a round say. Nodes of different releases exchange these.
 ///
 ///     sender                                      receiver
-///     RoundOffer                                  an empty text
-///     RoundStep with a pass, stamps, rsync ...    ... rsync, Exit     (repeated)
+///     RoundOffer                                  TAKES_LISTS, or an empty text
+///     RoundStep with a pass, stamps,
+///       a ChangeList if it is listed, rsync ...   ... rsync, Exit     (repeated)
 ///     RoundStep with an instant, records          WholeCopy
 ///       or an empty RoundStep                     an empty text
 final class RoundMessages {
+  /// Earlier releases respond to an offer with an empty text, and ignore this one.
+  static final String TAKES_LISTS = "lists";
+
   private RoundMessages() {}
 
   /// @param firstUserId of the source's `userns-remap`
+  /// @param entries files and directories of all volumes; 0 from earlier releases
   @Json
   record RoundOffer(
       @Json.Property("Offered") List<CopiedVolume> volumes,
-      @Json.Property("FirstUserID") int firstUserId) {
+      @Json.Property("FirstUserID") int firstUserId,
+      @Json.Property("Entries") long entries) {
     RoundOffer {
       volumes = Fields.list(volumes);
     }
@@ -44,7 +50,8 @@ final class RoundMessages {
   record VolumePass(
       @Json.Property("Volume") String volume,
       @Json.Property("Capabilities") String capabilities,
-      @Json.Property("Sparse") boolean isSparse) {
+      @Json.Property("Sparse") boolean isSparse,
+      @Json.Property("Listed") boolean isListed) {
     VolumePass {
       volume = Fields.text(volume);
       capabilities = Fields.text(capabilities);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.commons.io.output.ProxyOutputStream;
@@ -57,7 +58,7 @@ final class RoundReceiver {
     try (var _ = store.lockForRound(call.name())) {
       try {
         long bytes = volumes.stream().mapToLong(CopiedVolume::bytes).sum();
-        receive(store.draft(call.name(), bytes, guard), volumes);
+        receive(store.draft(call.name(), bytes, offer.entries(), guard), volumes);
       } catch (IOException e) {
         // A draft shortens the next round over the network, but the services need the space more.
         var disk = store.disk();
@@ -71,7 +72,7 @@ final class RoundReceiver {
 
   private void receive(Path draft, List<CopiedVolume> volumes) throws IOException {
     open(draft);
-    sender.writeText("");
+    sender.writeText(RoundMessages.TAKES_LISTS);
     var step = RoundMessages.read(sender, RoundStep.class);
     for (; step.pass().isPresent(); step = RoundMessages.read(sender, RoundStep.class)) {
       pass(CopyStore.tree(draft), step.pass().get());
@@ -123,17 +124,37 @@ final class RoundReceiver {
     }
     var directory = tree.resolve(pass.volume());
     var now = FileStamps.read(sender.in());
-    var unchanged = now.sameIn(stamps.getOrDefault(pass.volume(), FileStamps.NONE));
-    unchanged.invalidateOthers(directory, sender::requireConnected);
-    try (var rsync = Rsync.server(directory, pass.capabilities(), pass.isSparse(), guard)) {
+    var before = stamps.getOrDefault(pass.volume(), FileStamps.NONE);
+    var only = Optional.<ChangeList>empty();
+    var unlisted = FileStamps.NONE;
+    if (pass.isListed()) {
+      var list = ChangeList.read(sender.in());
+      remove(directory, list);
+      only = Optional.of(list);
+      unlisted = before.select(directory, list, false);
+      before = before.select(directory, list, true);
+    }
+    var unchanged = now.sameIn(before);
+    unchanged.invalidateOthers(directory, only, sender::requireConnected);
+    try (var rsync = Rsync.server(directory, pass, guard)) {
       var exit = Chunks.exchange(rsync, sender, _ -> {});
       if (!Files.isDirectory(directory, NOFOLLOW_LINKS)) {
         throw new IOException("protocol error: a volume is not a directory");
       }
       boolean isClean = exit.code() == 0 || exit.code() == Rsync.VANISHED;
-      stamps.put(pass.volume(), isClean ? now : unchanged);
+      stamps.put(pass.volume(), unlisted.plus(isClean ? now : unchanged));
       var _ = exit.code() == 0 ? complete.add(pass.volume()) : complete.remove(pass.volume());
       RoundMessages.write(sender, exit);
+    }
+  }
+
+  private void remove(Path directory, ChangeList list) throws IOException {
+    for (var entry : list.paths().entrySet()) {
+      sender.requireConnected();
+      if (entry.getValue()
+          && ChangeList.isRealDirectory(directory, RawPaths.parent(entry.getKey()))) {
+        Directories.deleteTree(RawPaths.resolve(directory, entry.getKey()));
+      }
     }
   }
 

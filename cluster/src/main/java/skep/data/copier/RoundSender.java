@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import skep.client.TransferStream;
 import skep.data.copier.ChildProcess.Guard;
@@ -31,6 +33,9 @@ import skep.text.GoDuration;
 final class RoundSender {
   private static final int LIVE_PASSES_MAX = 4;
 
+  /// For a clean pass over a large volume, and for a freeze whose list has missed nothing.
+  private static final int ATTEMPTS_MAX = 3;
+
   /// Another live pass would not shorten the last one noticeably.
   private static final Duration SHORT_PASS = Duration.ofMillis(500);
 
@@ -41,9 +46,14 @@ final class RoundSender {
   private final TransferStream receiver;
   private final Freezer freezer;
   private final InstantSource clock;
+  private final WatchedVolumes watched;
   private final Guard connected;
   private final Set<String> sparse = new HashSet<>();
   private long sentBytes;
+
+  /// By the clock of the files.
+  private Instant frozenAt = Instant.EPOCH;
+
   private long reportedNanos = System.nanoTime();
 
   /// @param directory of the record of a freeze
@@ -55,12 +65,14 @@ final class RoundSender {
       TransferStream daemon,
       TransferStream receiver,
       Freezer freezer,
-      InstantSource clock) {
+      InstantSource clock,
+      WatchedVolumes watched) {
     this.call = call;
     this.daemon = daemon;
     this.receiver = receiver;
     this.freezer = freezer;
     this.clock = clock;
+    this.watched = watched;
     this.connected = ((Guard) daemon::requireConnected).and(receiver::requireConnected);
   }
 
@@ -72,22 +84,37 @@ final class RoundSender {
       receiver.readText();
       return new CopyRound.Result(Optional.empty(), sentBytes, 0);
     }
-    if (call.hasWriters()) {
-      var needed = livePasses();
-      if (needed.compareTo(call.maxPause()) > 0) {
-        throw new PauseExceededException(
-            "the copy was given up: it needs a freeze of about %s, and the limit is %s; raise"
-                    .formatted(rounded(needed), GoDuration.format(call.maxPause()))
-                + " --max-pause");
-      }
-    }
-    var last = lastPass();
+    var last = call.hasWriters() ? consistentPass() : lastPass();
     RoundMessages.write(receiver, new RoundStep(Optional.empty(), Optional.of(last.instant())));
     for (var volume : call.volumes()) {
       sendRecord(volume.record());
     }
     var copy = RoundMessages.read(receiver, WholeCopy.class);
     return new CopyRound.Result(Optional.of(copy), sentBytes, last.pause().toMillis());
+  }
+
+  /// A freeze that has copied only listed changes counts once the whole tree confirms the list.
+  private LastPass consistentPass() throws IOException {
+    for (int i = 0; i < ATTEMPTS_MAX && watched.needsWholePass(); i++) {
+      var _ = livePass();
+    }
+    for (int attempt = 1; ; attempt++) {
+      var needed = livePasses();
+      if (needed.compareTo(call.maxPause()) > 0) {
+        throw new PauseExceededException(
+            "the copy was given up: it needs a freeze of about %s%s, and the limit is %s; raise"
+                    .formatted(
+                        rounded(needed), watched.explanation(), GoDuration.format(call.maxPause()))
+                + " --max-pause");
+      }
+      var last = lastPass();
+      if (watched.hadAllUntil(frozenAt, connected)) {
+        return last;
+      }
+      if (attempt == ATTEMPTS_MAX) {
+        watched.giveUp("files change without an inotify event");
+      }
+    }
   }
 
   private static String rounded(Duration time) {
@@ -97,16 +124,22 @@ final class RoundSender {
   private void offer() throws IOException {
     var _ = Rsync.program();
     var volumes = new ArrayList<CopiedVolume>();
+    var sizes = new HashMap<LocalVolume, TreeSize>();
     for (var volume : call.volumes()) {
       volume.requireDirectory();
       var size = TreeSize.of(volume.directory(), connected);
+      sizes.put(volume, size);
       volumes.add(volume.described().withBytes(size.bytes()));
       if (size.hasHoles()) {
         sparse.add(volume.name());
       }
     }
-    RoundMessages.write(receiver, new RoundOffer(volumes, call.firstUserId()));
-    receiver.readText();
+    long entries = sizes.values().stream().mapToLong(TreeSize::entries).sum();
+    RoundMessages.write(receiver, new RoundOffer(volumes, call.firstUserId(), entries));
+    boolean takesLists = receiver.readText().equals(RoundMessages.TAKES_LISTS);
+    if (call.mode() == CopyRound.Mode.FROZEN && call.hasWriters()) {
+      sizes.forEach((volume, size) -> watched.consider(volume, size, takesLists));
+    }
   }
 
   /// Repeats passes while they get shorter. Returns the time of the shortest, which predicts the
@@ -160,6 +193,7 @@ final class RoundSender {
     var timeout = ChildProcess.thread(() -> closeReceiverAfter(call.maxPause()));
     try (freeze) {
       freeze.await();
+      frozenAt = Instant.now();
       pass(maps, false, connected.and(freeze::requireTime));
       freeze.requireUnbroken();
     } catch (IOException e) {
@@ -188,14 +222,29 @@ final class RoundSender {
   /// @param isLive whether files may change under rsync, which it reports as errors
   private void pass(WritableMaps maps, boolean isLive, Guard guard) throws IOException {
     for (var volume : call.volumes()) {
-      var stamps = FileStamps.of(volume.directory(), maps, guard);
+      var list = watched.next(volume, isLive, guard);
+      var stamps = FileStamps.of(volume.directory(), list, maps, guard);
       boolean isSparse = sparse.contains(volume.name());
-      try (var rsync = Rsync.client(volume.directory(), isSparse, guard)) {
-        var pass = new VolumePass(volume.name(), Rsync.capabilities(rsync), isSparse);
+      var names = freezer.directory().resolve("names-" + UUID.randomUUID());
+      if (list.isPresent()) {
+        list.get().writeNames(names);
+      }
+      try (var rsync = Rsync.client(volume.directory(), list.map(_ -> names), isSparse, guard)) {
+        var pass =
+            new VolumePass(volume.name(), Rsync.capabilities(rsync), isSparse, list.isPresent());
         RoundMessages.write(receiver, new RoundStep(Optional.of(pass), Optional.empty()));
         stamps.write(receiver.out());
+        if (list.isPresent()) {
+          list.get().write(receiver.out());
+        }
         var here = Chunks.exchange(rsync, receiver, this::sent);
-        check(volume, here, RoundMessages.read(receiver, ProgramExit.class), isLive);
+        var there = RoundMessages.read(receiver, ProgramExit.class);
+        check(volume, here, there, isLive);
+        if (here.code() == Rsync.PARTIAL || there.code() == Rsync.PARTIAL) {
+          watched.hadErrors(volume, list);
+        }
+      } finally {
+        Files.deleteIfExists(names);
       }
     }
   }

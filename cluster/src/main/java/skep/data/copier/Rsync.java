@@ -5,8 +5,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import skep.data.copier.ChildProcess.Guard;
+import skep.data.copier.RoundMessages.VolumePass;
 
 /// The command lines of rsync. Both ends talk through their standard streams.
 final class Rsync {
@@ -34,7 +36,10 @@ final class Rsync {
   private Rsync() {}
 
   /// The sending end. Read {@link #capabilities} first.
-  static ChildProcess client(Path directory, boolean isSparse, Guard guard) throws IOException {
+  ///
+  /// @param names a file with the paths to send; empty for all
+  static ChildProcess client(Path directory, Optional<Path> names, boolean isSparse, Guard guard)
+      throws IOException {
     var command =
         new ArrayList<>(
             List.of("sh", "-c", "exec \"$@\" 3<&0 4>&1 </dev/null >&2", "sh", program()));
@@ -43,6 +48,9 @@ final class Rsync {
     if (isSparse) {
       command.add("--sparse");
     }
+    names.ifPresent(
+        file ->
+            command.addAll(List.of("--from0", "--files-from=" + file, "--ignore-missing-args")));
     command.addAll(List.of("--no-inc-recursive", "--blocking-io", "-e", REMOTE_SHELL, "./", "a:."));
     return new ChildProcess(command, directory, Map.of(), guard);
   }
@@ -69,12 +77,16 @@ final class Rsync {
 
   /// The receiving end. The peer chooses no option and no path. Without incremental recursion
   /// (`i`), rsync checks the whole list of files before it writes any.
-  static ChildProcess server(Path directory, String capabilities, boolean isSparse, Guard guard)
-      throws IOException {
-    if (!capabilities.matches("[A-Za-hj-z]{0,32}")) {
+  static ChildProcess server(Path directory, VolumePass pass, Guard guard) throws IOException {
+    if (!pass.capabilities().matches("[A-Za-hj-z]{0,32}")) {
       throw new IOException("protocol error: invalid capabilities of rsync");
     }
-    var options = "-lHogDtpAXr" + (isSparse ? "S" : "") + "e." + capabilities;
+    var options =
+        "-lHogDtpAX"
+            + (pass.isListed() ? "dR" : "r")
+            + (pass.isSparse() ? "S" : "")
+            + "e."
+            + pass.capabilities();
     var command = new ArrayList<>(List.of("rsync", "--server", options, "--numeric-ids"));
     command.addAll(BOTH_ENDS);
     command.addAll(List.of(".", "."));

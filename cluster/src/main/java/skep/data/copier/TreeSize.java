@@ -14,7 +14,8 @@ import skep.data.copier.ChildProcess.Guard;
 /// What the files in a directory take on disk.
 ///
 /// @param hasHoles whether a file is sparse; rsync keeps holes only in a slower mode
-record TreeSize(long bytes, boolean hasHoles) {
+/// @param entries of any type
+record TreeSize(long bytes, boolean hasHoles, long entries, long directories) {
   private static final int BLOCK_BYTES = 512;
   private static final int HOLE_BYTES_MIN = 4096;
 
@@ -22,15 +23,23 @@ record TreeSize(long bytes, boolean hasHoles) {
   static TreeSize of(Path directory, Guard guard) throws IOException {
     long bytes = 0;
     boolean hasHoles = false;
+    long entries = 0;
+    long directories = 0;
     if (Files.isDirectory(directory)) {
-      var command =
-          List.of("find", ".", "-type", "f", "-exec", "stat", "-c", "%b %s %h", "{}", "+");
+      var command = List.of("find", ".", "-exec", "stat", "-c", "%b %s %h %f", "{}", "+");
       try (var find = new ChildProcess(command, directory, Map.of(), guard);
           var lines = new BufferedReader(new InputStreamReader(find.stdout(), US_ASCII))) {
         find.stdin().close();
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
           var fields = line.split(" ", -1);
-          if (fields.length == 3 && !fields[2].isEmpty()) {
+          if (fields.length != 4 || fields[3].isEmpty()) {
+            continue;
+          }
+          entries++;
+          int type = Integer.parseInt(fields[3], 16) & FileStat.TYPE_BITS;
+          if (type == FileStat.DIRECTORY) {
+            directories++;
+          } else if (type == FileStat.REGULAR) {
             long allocated = Long.parseLong(fields[0]) * BLOCK_BYTES;
             bytes += allocated / Math.max(1, Long.parseLong(fields[2]));
             hasHoles |= Long.parseLong(fields[1]) - allocated >= HOLE_BYTES_MIN;
@@ -39,6 +48,6 @@ record TreeSize(long bytes, boolean hasHoles) {
         var _ = find.await();
       }
     }
-    return new TreeSize(bytes, hasHoles);
+    return new TreeSize(bytes, hasHoles, entries, directories);
   }
 }

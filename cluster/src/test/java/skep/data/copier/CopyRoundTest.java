@@ -85,7 +85,7 @@ class CopyRoundTest extends CopierFixture {
   }
 
   /// Few names, equal sizes and one time, so that changes collide. A step that cannot apply fails.
-  private static String randomChanges(Random random) {
+  static String randomChanges(Random random) {
     var steps =
         List.of(
             "echo %3$d >%1$s; touch -d 2001-01-01 %1$s",
@@ -130,7 +130,7 @@ class CopyRoundTest extends CopierFixture {
     }
   }
 
-  private static void unchecked(Path in, String script) {
+  static void unchecked(Path in, String script) {
     try {
       sh(in, script);
     } catch (IOException e) {
@@ -244,14 +244,14 @@ class CopyRoundTest extends CopierFixture {
       var params =
           Map.of(VolumeCopier.COPY_PARAM, each.copy(), VolumeCopier.VOLUMES_PARAM, each.volumes());
       var volume = new CopiedVolume("db", Optional.empty(), new TreeMap<>(), 0);
-      var pass = new VolumePass(each.passed(), each.capabilities(), false);
+      var pass = new VolumePass(each.passed(), each.capabilities(), false, false);
       assertThatThrownBy(
               () -> {
                 try (var stream =
                     source
                         .transfers()
                         .open(new TransferRequest("n2", VolumeCopier.TRANSFER, params))) {
-                  RoundMessages.write(stream, new RoundOffer(List.of(volume), 0));
+                  RoundMessages.write(stream, new RoundOffer(List.of(volume), 0, 0));
                   stream.readText();
                   RoundMessages.write(stream, new RoundStep(Optional.of(pass), Optional.empty()));
                   FileStamps.NONE.write(stream.out());

@@ -24,6 +24,7 @@ import skep.client.ImageVolumes;
 import skep.client.TransferGrant;
 import skep.client.TransferRequest;
 import skep.client.VolumeUsage;
+import skep.data.copier.WatchedVolumes.WatchSettings;
 import skep.engine.EngineData;
 import skep.engine.EngineVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -45,6 +46,9 @@ public final class TestCopier implements AutoCloseable {
   private final Map<String, EngineData.VolumePlace> places = new ConcurrentHashMap<>();
   private final List<Thread> calls = new CopyOnWriteArrayList<>();
   private volatile CopierServer server;
+
+  /// From the next {@link #restart} on.
+  volatile WatchSettings watchSettings = WatchSettings.DEFAULT;
 
   final List<EngineData.RunningUser> running = new CopyOnWriteArrayList<>();
   volatile int firstUserId;
@@ -145,7 +149,7 @@ public final class TestCopier implements AutoCloseable {
 
   private CopierServer server(StoreDisk disk) throws IOException {
     var directory = Files.createDirectories(root.resolve("run"));
-    return new CopierServer(directory, disk, () -> Instant.now().plus(clockAhead));
+    return new CopierServer(directory, disk, () -> Instant.now().plus(clockAhead), watchSettings);
   }
 
   private DaemonDialer.Connection dial() throws IOException {
