@@ -1100,6 +1100,7 @@ complete -c skep -n '__skep_typed up' -s p -l project-name -x -d 'Name of the st
 complete -c skep -n '__skep_typed up' -l pull -x -d 'Ask registries for newer images (always, missing, never; default missing)'
 complete -c skep -n '__skep_typed up' -s q -l quiet -d 'Suppress progress output'
 complete -c skep -n '__skep_typed up' -l remove-orphans -d 'Remove services that are no longer in the files'
+complete -c skep -n '__skep_typed up' -l reset -d 'Drop what was set by command and is not in the files'
 complete -c skep -n '__skep_typed up' -l restore -d 'First restore the volumes and secrets that the swarm lacks'
 complete -c skep -n '__skep_typed up' -l restore-from -x -d 'With --restore: ID of the swarm that made the backups'
 complete -c skep -n '__skep_typed up' -l restore-skip -x -d 'With --restore: start this volume as it is, or empty'

@@ -39,6 +39,7 @@ public final class SpecDifference {
     labels.remove(ServiceConverter.IMAGE_LABEL);
     return full.with("Labels", new Value.Fields(labels))
         .with("SkepForm", Value.nothing())
+        .with("SkepSetByCommand", Value.nothing())
         .with(CONTAINER + "Env", keyed(full.at(CONTAINER + "Env"), ""))
         .with(CONTAINER + "Secrets", keyed(full.at(CONTAINER + "Secrets"), "File.Name"))
         .with(CONTAINER + "Configs", keyed(full.at(CONTAINER + "Configs"), "File.Name"))

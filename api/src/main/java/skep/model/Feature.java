@@ -61,9 +61,10 @@ public record Feature(String name, int level) {
   public static final Feature PROJECT_BACKUPS = new Feature("the backups of a project", 31);
   public static final Feature STATE_BACKUPS =
       new Feature("a backup of the swarm in a repository", 32);
+  public static final Feature COMMAND_CHANGES = new Feature("keeping changes by command", 33);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 32;
+  public static final int LEVEL = 33;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -15,6 +15,8 @@ import java.util.TreeMap;
 /// @param dependsOn what must be the case before its first tasks start: a condition by the name of
 ///   another service (skep's field)
 /// @param form how a client of Docker's API gave the spec, for its own responses (skep's field)
+/// @param setByCommand names of the settings that commands have changed since the last deployment
+///   of its stack, or that this has kept (skep's field)
 @Json
 @RecordBuilder
 public record ServiceSpec(
@@ -26,7 +28,8 @@ public record ServiceSpec(
     @Json.Property("RollbackConfig") Optional<UpdateConfig> rollbackConfig,
     @Json.Property("EndpointSpec") EndpointSpec endpointSpec,
     @Json.Property("SkepDependsOn") SortedMap<String, DependencyCondition> dependsOn,
-    @Json.Property("SkepForm") List<String> form)
+    @Json.Property("SkepForm") List<String> form,
+    @Json.Property("SkepSetByCommand") List<String> setByCommand)
     implements ServiceSpecBuilder.With {
 
   @Json.Creator
@@ -40,6 +43,31 @@ public record ServiceSpec(
     endpointSpec = Fields.or(endpointSpec, EndpointSpec.NONE);
     dependsOn = Fields.map(dependsOn);
     form = Fields.list(form);
+    setByCommand = Fields.list(setByCommand);
+  }
+
+  /// The spec of a service that no command has changed.
+  public ServiceSpec(
+      String name,
+      SortedMap<String, String> labels,
+      TaskSpec taskTemplate,
+      ServiceMode mode,
+      Optional<UpdateConfig> updateConfig,
+      Optional<UpdateConfig> rollbackConfig,
+      EndpointSpec endpointSpec,
+      SortedMap<String, DependencyCondition> dependsOn,
+      List<String> form) {
+    this(
+        name,
+        labels,
+        taskTemplate,
+        mode,
+        updateConfig,
+        rollbackConfig,
+        endpointSpec,
+        dependsOn,
+        form,
+        List.of());
   }
 
   /// The spec of a service that waits for no other.

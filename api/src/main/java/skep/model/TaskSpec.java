@@ -71,6 +71,11 @@ public record TaskSpec(
     return equals(other) || CanonicalSpec.of(this).equals(CanonicalSpec.of(other));
   }
 
+  /// The one form of all templates that are {@link #isEquivalent equivalent} to this.
+  public TaskSpec canonical() {
+    return CanonicalSpec.of(this);
+  }
+
   public TaskSpec withImage(String image) {
     return withContainerSpec(containerSpec.withImage(image));
   }

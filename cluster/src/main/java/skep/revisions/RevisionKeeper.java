@@ -70,7 +70,7 @@ public final class RevisionKeeper {
   private static boolean isChange(ClusterState before, Service service) {
     return before
         .service(service.id())
-        .map(old -> !Revisions.kept(old.spec()).equals(Revisions.kept(service.spec())))
+        .map(old -> !Revisions.isSame(old.spec(), service.spec()))
         .orElseGet(() -> !Revisions.group(before, service).isEmpty());
   }
 

@@ -39,7 +39,7 @@ public final class Revisions {
   static Optional<ServiceRevision> implied(ClusterState state, Service service, Instant changedAt) {
     var stored = stored(state, service.id());
     var spec = kept(service.spec());
-    if (!stored.isEmpty() && stored.getLast().spec().equals(spec)) {
+    if (!stored.isEmpty() && isSame(stored.getLast().spec(), spec)) {
       return Optional.empty();
     }
     long stackNumber =
@@ -64,6 +64,11 @@ public final class Revisions {
   /// The part of a spec that a revision keeps. A restart or a new login is not a revision.
   static ServiceSpec kept(ServiceSpec spec) {
     return spec.withTaskTemplate(spec.taskTemplate().redacted().withForceUpdate(0));
+  }
+
+  /// Whether both are one revision. That a file takes over what a command had set is no change.
+  static boolean isSame(ServiceSpec one, ServiceSpec other) {
+    return kept(one).withSetByCommand(other.setByCommand()).equals(kept(other));
   }
 
   /// The services of the service's stack, or the service alone.

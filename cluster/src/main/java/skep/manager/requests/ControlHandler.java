@@ -45,6 +45,7 @@ import skep.model.Webhook.Notice;
 import skep.orchestrator.Capacity;
 import skep.routing.IngressRouter;
 import skep.routing.SourceAddresses;
+import skep.spec.CommandChanges;
 import skep.store.Draft;
 import skep.text.ImageName;
 import skep.view.GroupView;
@@ -351,7 +352,9 @@ public final class ControlHandler {
 
   private String createService(ServiceSpec asked) {
     cluster();
-    var given = withReferences(ImageRules.pinned(draft.state(), asked), VersionChoice.CREATED);
+    var given =
+        withReferences(ImageRules.pinned(draft.state(), asked), VersionChoice.CREATED)
+            .withSetByCommand(List.of());
     ServiceSpecCheck.check(given);
     if (draft.state().serviceIds().containsKey(given.name())) {
       throw ControlException.rpc(
@@ -377,7 +380,7 @@ public final class ControlHandler {
     var given =
         update.isRollback()
             ? replacing(service, update.spec(), VersionChoice.UNCHANGED)
-            : replacing(service, update.spec());
+            : recorded(service, replacing(service, update.spec()));
     ServiceSpecCheck.check(given);
     if (!given.name().equals(service.spec().name())) {
       throw ControlException.rpc(Kind.UNIMPLEMENTED, "renaming services is not supported");
@@ -399,6 +402,21 @@ public final class ControlHandler {
       new DeployOrder(before, draft, this).updated(service.stack());
     }
     return service.id();
+  }
+
+  /// The spec with the names of what commands have set, for `skep up`. A deployment brings its own.
+  /// An older manager would drop them.
+  private ServiceSpec recorded(Service service, ServiceSpec given) {
+    var state = draft.state();
+    if (service.stack().isEmpty() || !state.managersWithout(Feature.COMMAND_CHANGES).isEmpty()) {
+      return given.withSetByCommand(List.of());
+    }
+    return isInDeployment
+        ? given
+        : CommandChanges.recorded(
+            service.spec(),
+            given,
+            id -> state.object(Network.KIND, id).map(Network::name).orElse(id));
   }
 
   void changeService(Service service, ServiceSpec given, boolean isRollback) {

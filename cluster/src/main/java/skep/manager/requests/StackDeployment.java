@@ -67,7 +67,15 @@ final class StackDeployment {
     // A renamed service needs the ports and routes that it had under its old name.
     var names = wanted.services().stream().map(ServiceSpec::name).toList();
     prune(Service.KIND, names);
-    wanted.services().forEach(this::service);
+    // A port or route that moves is free only when its earlier service has been changed.
+    var refused = new ArrayList<ServiceSpec>();
+    for (var spec : wanted.services()) {
+      if (!isAccepted(spec)) {
+        refused.add(spec);
+      }
+    }
+    refusals.clear();
+    refused.forEach(this::service);
     refuse();
     new DeployOrder(before, draft, handler)
         .deployed(wanted.stack(), names)
@@ -268,6 +276,16 @@ final class StackDeployment {
     }
   }
 
+  private boolean isAccepted(ServiceSpec spec) {
+    int refused = refusals.size();
+    int warned = warnings.size();
+    service(spec);
+    if (refusals.size() > refused) {
+      warnings.subList(warned, warnings.size()).clear();
+    }
+    return refusals.size() == refused;
+  }
+
   private void service(ServiceSpec spec) {
     var known = present(Service.KIND, spec.name()).filter(this::isOwn);
     if (known.isEmpty()) {
@@ -296,6 +314,11 @@ final class StackDeployment {
     }
     boolean isRetry =
         ComposeLabels.isMarked(spec.labels()) && UpdatePlan.isUnfinished(draft.state(), old);
+    if (details.isEmpty() && !spec.setByCommand().containsAll(old.spec().setByCommand())) {
+      // The files now say what a command had set, so it goes when its line does.
+      var names = old.spec().setByCommand().stream().filter(spec.setByCommand()::contains).toList();
+      draft.put(old.withSpec(old.spec().withSetByCommand(names)));
+    }
     if (details.isEmpty() && isRetry) {
       changes.add(
           new StackChange(

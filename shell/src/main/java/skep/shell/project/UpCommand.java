@@ -95,6 +95,7 @@ public final class UpCommand {
                 "Ask registries for newer images (always, missing, never; default missing)"),
             ConvergenceWait.QUIET,
             flag("--remove-orphans", "", "Remove services that are no longer in the files"),
+            KeptChanges.RESET,
             ProjectRestore.RESTORE,
             ProjectRestore.FROM,
             ProjectRestore.SKIP,
@@ -145,8 +146,12 @@ public final class UpCommand {
     files.keepEarlierForms(
         name -> arguments.isOn("--force-recreate") && isNamed(name),
         earlier ->
-            StackDeploy.changedServices(StackDeploy.send(context, earlier, false, true)).keySet());
-    specs = withoutWithheld(files.specs());
+            StackDeploy.changedServices(
+                    StackDeploy.send(context, kept(earlier).specs(), false, true))
+                .keySet());
+    var kept = kept(withoutWithheld(files.specs()));
+    kept.show(context);
+    specs = kept.specs();
     boolean isWhole = specs.services().size() == app.specs().services().size();
     var plan = plan(specs, deployed, spared, canSpare);
     files.showPlan();
@@ -161,6 +166,7 @@ public final class UpCommand {
       return Exit.OK;
     }
     data.handOver();
+    specs = kept(kept.files()).specs();
     boolean isForced = arguments.isOn("--force-recreate");
     var restarts =
         UpRestarts.of(
@@ -192,6 +198,10 @@ public final class UpCommand {
     var services = new TreeMap<>(specs.services());
     services.keySet().removeIf(variant::withholds);
     return specs.withServices(services);
+  }
+
+  private KeptChanges kept(StackSpecs specs) {
+    return KeptChanges.read(context, specs, arguments.isOn(KeptChanges.RESET.name()));
   }
 
   /// A service that hands its data to a renamed one goes also without `--remove-orphans`.
@@ -279,7 +289,7 @@ public final class UpCommand {
             .toList();
     if (!older.isEmpty()) {
       context.warn(
-          "warning: skep on %s is too old for Compose's rules, so updates do not wait for depends_on and services run by Swarm's rules; `skep bootstrap apply` upgrades it"
+          "warning: skep on %s is too old for Compose's rules, so updates do not wait for depends_on and services run by Swarm's rules; `up` also drops what was set by command; `skep bootstrap apply` upgrades it"
               .formatted(String.join(", ", older)));
     } else {
       OlderAgents.warning(nodes).ifPresent(context::warn);
