@@ -91,7 +91,7 @@ public final class AtomicFile {
 
   /// Renames a file or directory atomically, and syncs the directory of `to`.
   public static Path rename(Path from, Path to) throws IOException {
-    sync(renameUnsynced(from, to).toAbsolutePath().resolveSibling("."));
+    sync(ProcessDirectory.absolute(renameUnsynced(from, to)).resolveSibling("."));
     return to;
   }
 

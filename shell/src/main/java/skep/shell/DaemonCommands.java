@@ -26,6 +26,7 @@ import skep.shell.kit.Shell;
 import skep.shell.kit.SystemPacer.InterruptiblePacer;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
+import skep.shell.names.ShortNames;
 import skep.template.Template;
 import skep.template.Template.FormatLimit;
 
@@ -147,7 +148,7 @@ final class DaemonCommands implements CommandHandler {
             (to, command) -> onScreen(output, to, command));
     var words = call.words();
     if (words.getFirst().equals(Program.COMPLETE)) {
-      return new ShellCompletion(table(), console, () -> names(swarm))
+      return new ShellCompletion(table(), console, () -> names(swarm, call.project()))
           .run(words.subList(1, words.size()));
     }
     try (var api = new DaemonReads(swarm, console::warn, () -> follow(permit), output)) {
@@ -161,7 +162,7 @@ final class DaemonCommands implements CommandHandler {
               },
               NO_NODE,
               version);
-      return new Shell(table(), context).run(words);
+      return new Shell(table(), context, ShortNames.resolver(call.project())).run(words);
     }
   }
 
@@ -191,7 +192,7 @@ final class DaemonCommands implements CommandHandler {
     }
   }
 
-  private Names names(ReadAccess swarm) {
+  private Names names(ReadAccess swarm, LauncherProject project) {
     var copy = swarm.copy().orElseThrow(() -> new ElsewhereException("this node is not a manager"));
     var names = known;
     if (!names.isOf(copy)) {
@@ -200,13 +201,15 @@ final class DaemonCommands implements CommandHandler {
     }
     var byKind = names.byKind();
     var live = LiveNames.of(copy.objects(), copy.leader());
-    return new Names(
-        kind -> {
-          if (kind == Names.Kind.CONTEXT) {
-            throw new ElsewhereException("contexts are files of the operator");
-          }
-          return byKind.computeIfAbsent(kind, live::of);
-        });
+    var all =
+        new Names(
+            kind -> {
+              if (kind == Names.Kind.CONTEXT) {
+                throw new ElsewhereException("contexts are files of the operator");
+              }
+              return byKind.computeIfAbsent(kind, live::of);
+            });
+    return all.withProject(() -> project.stackIf(all.of(Names.Kind.STACK)::containsKey));
   }
 
   /// The names that were asked for in one state of the swarm. Computing them scans all tasks.

@@ -25,6 +25,8 @@ import skep.shell.line.LineShell;
 import skep.shell.line.LineShell.LocalShell;
 import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
+import skep.shell.names.ProjectFinder;
+import skep.shell.names.ShortNames;
 import skep.shell.prompt.HistoryFile;
 import skep.tui.live.Dashboard;
 import skep.tui.model.Popup;
@@ -88,7 +90,9 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   @Override
   public List<Popup.Candidate> complete(String line) {
     var completer = new Completer(table, Shell.GLOBALS, lines.builtinSummaries());
-    return completer.complete(line, line.length(), names()).stream()
+    return completer
+        .complete(line, line.length(), ShellCompletion.inProject(names(), context))
+        .stream()
         .map(DashboardCommands::candidate)
         .toList();
   }
@@ -121,7 +125,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
             context.daemonStarter(),
             context.nodeEntry(),
             context.release());
-    return new Shell(table, own).run(words);
+    return new Shell(table, own, ShortNames.resolver(ProjectFinder.LOCAL)).run(words);
   }
 
   private Names names() {

@@ -14,16 +14,19 @@ import skep.shell.DaemonCommands.ElsewhereException;
 /// @param program identity of the jar that the launcher would start
 /// @param isFromAfar whether it comes over a connection of a context
 /// @param isTerminal whether standard output is one
+/// @param project of the operator's directory
 /// @param environment variables that say how the terminal is to be written to
 /// @param words of the command
 record LauncherLine(
     String program,
     boolean isFromAfar,
     boolean isTerminal,
+    LauncherProject project,
     Map<String, String> environment,
     List<String> words) {
   private static final String PROGRAM = "program";
   private static final String CONTEXT = "context";
+  private static final String PROJECT = "project";
   private static final String TERMINAL = "terminal";
 
   /// Names of zones in the tz database. The other forms of `TZ` mean one thing to Java and another
@@ -46,6 +49,7 @@ record LauncherLine(
     var program = environment.remove(PROGRAM);
     boolean isFromAfar = environment.remove(CONTEXT) != null;
     boolean isTerminal = environment.remove(TERMINAL) != null;
+    var project = environment.remove(PROJECT);
     if (isTerminal) {
       // else its size would be asked of the daemon's own terminal
       environment.putIfAbsent("COLUMNS", "0");
@@ -54,6 +58,7 @@ record LauncherLine(
         program == null ? "" : program,
         isFromAfar,
         isTerminal,
+        new LauncherProject(project == null ? "" : project),
         environment,
         entries.subList(gap + 1, entries.size() - 1));
   }

@@ -34,6 +34,8 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.Pacer;
 import skep.shell.kit.Shell;
 import skep.shell.kit.SystemPacer;
+import skep.shell.names.ProjectFinder;
+import skep.shell.names.ShortNames;
 import skep.shell.prompt.JLinePager;
 import skep.shell.system.BootUnit;
 import skep.shell.system.DaemonService;
@@ -90,7 +92,11 @@ public final class Program {
     var first = words.isEmpty() ? "" : words.getFirst();
     if (first.equals(COMPLETE)) {
       var names = new DaemonNames(client(), console.environment(), startedNanos);
-      return new ShellCompletion(table(), console, names::get).run(words.subList(1, words.size()));
+      return new ShellCompletion(
+              table(),
+              console,
+              () -> ShellCompletion.inProject(names.get(), context(console, new SystemPacer())))
+          .run(words.subList(1, words.size()));
     }
     if (first.equals(TRAIN)) {
       return train(words.size() > 1 ? words.get(1) : "");
@@ -119,7 +125,9 @@ public final class Program {
   /// @param own where it prints
   /// @param pacer how it is interrupted
   int command(List<String> words, Console own, Pacer pacer) {
-    return new Shell(Commands.table(words), context(own, pacer)).run(words);
+    return new Shell(
+            Commands.table(words), context(own, pacer), ShortNames.resolver(ProjectFinder.LOCAL))
+        .run(words);
   }
 
   /// The same program for another daemon, or with another console.

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
@@ -24,7 +25,9 @@ import skep.shell.kit.UserError;
 import skep.shell.line.Builtins.Builtin;
 import skep.shell.line.LineShell;
 import skep.shell.line.LineShell.CommandRunner;
+import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
+import skep.shell.names.CurrentProject;
 import skep.shell.prompt.Repl;
 import skep.shell.prompt.Repl.ReplParts;
 import skep.shell.prompt.SwarmConnection;
@@ -63,7 +66,7 @@ final class ScriptsAndPrompt {
   private LineShell lines() {
     var swarm = new CurrentContext(faces, SystemPacer::new);
     var lines = new LineShell(faces.table(), swarm, new ProcessShell());
-    lines.add(swarm.builtin());
+    swarm.builtins().forEach(lines::add);
     return lines;
   }
 
@@ -130,7 +133,12 @@ final class ScriptsAndPrompt {
     private static final String FLAG = "--context";
 
     private final Supplier<Pacer> pacers;
-    private final Map<String, String> environment;
+    private volatile Map<String, String> environment;
+
+    /// Commands of jobs that run now. They share this process's directory.
+    private AtomicInteger inJobs = new AtomicInteger();
+
+    private boolean isJob;
 
     /// Each with its own connection, which stays.
     private final Map<DaemonEndpoint, Program> all = new HashMap<>();
@@ -182,7 +190,40 @@ final class ScriptsAndPrompt {
     }
 
     @Override
+    public Optional<String> project() {
+      return CurrentProject.name(environment);
+    }
+
+    @Override
+    public Names inProject(Names names) {
+      var program = now();
+      return ShellCompletion.inProject(
+          names, program.context(here(program.console()), pacers.get()));
+    }
+
+    /// The console in the directory that `cd` has chosen.
+    private Console here(Console console) {
+      return new Console(
+          console.out(),
+          console.err(),
+          console.isTerminal(),
+          environment,
+          console.keyboard(),
+          console.pager());
+    }
+
+    @Override
     public int run(List<String> line, Console console) {
+      int weight = isJob ? 1 : 0;
+      inJobs.addAndGet(weight);
+      try {
+        return runInContext(line, here(console));
+      } finally {
+        inJobs.addAndGet(-weight);
+      }
+    }
+
+    private int runInContext(List<String> line, Console console) {
       var words = ContextFlag.first(line);
       var first = words.isEmpty() ? "" : words.getFirst();
       if (first.equals(FLAG) && words.size() < 3) {
@@ -205,18 +246,33 @@ final class ScriptsAndPrompt {
     public synchronized CommandRunner fork() {
       var fork = new CurrentContext(faces, pacers);
       fork.all.putAll(all);
+      fork.environment = environment;
+      fork.inJobs = inJobs;
+      fork.isJob = true;
       return fork;
     }
 
     @Override
     public List<Builtin> builtins() {
-      return List.of(builtin());
+      return List.of(
+          new Builtin("cd", "[DIRECTORY]", "Change the directory, and so the project", this::cd),
+          builtin());
     }
 
     /// `use CONTEXT`
     Builtin builtin() {
       return new Builtin(
           "use", "CONTEXT", "Ask another swarm from now on, in this shell or script", this::use);
+    }
+
+    private int cd(List<String> words, Console console) {
+      if (isJob || inJobs.get() > 0) {
+        throw UserError.usage(
+            "cd would also change the directory of " + (isJob ? "the shell" : "a job"),
+            "run it in the foreground, while `jobs` lists none");
+      }
+      environment = ChangeDirectory.run(words, environment);
+      return Exit.OK.code();
     }
 
     private int use(List<String> words, Console console) {

@@ -13,13 +13,16 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.shell.context.DaemonEndpoint;
+import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Shell;
+import skep.shell.kit.UserError;
 import skep.shell.line.Completer;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
+import skep.shell.names.CurrentProject;
 import skep.watch.SwarmWatch;
 
 /// `skep __complete -- WORD... CURRENT`: what bash, zsh and fish ask at Tab. One candidate a line,
@@ -141,6 +144,22 @@ final class ShellCompletion {
       long used = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
       return Math.max(LEAST_MS, timeout - RESERVED_MS - used);
     }
+  }
+
+  /// These names, with the project of the command's directory.
+  static Names inProject(Names names, CommandContext context) {
+    return names.withProject(
+        () -> {
+          var name = CurrentProject.name(context.console().environment());
+          if (name.isEmpty() || names.of(Names.Kind.STACK).containsKey(name.get())) {
+            return name;
+          }
+          try {
+            return CurrentProject.stack(context);
+          } catch (ApiException | UnreachableException | UserError _) {
+            return name;
+          }
+        });
   }
 
   /// Names as they are now.

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.Subprocess;
+import skep.client.ApiClient;
 import skep.node.Demo;
 
 /// `launch.sh` has the daemon of a real swarm run what only reads. In Java's place is a program
@@ -98,6 +99,43 @@ class LauncherTest {
       assertThat(nosuch.exit()).as(shell).isEqualTo(3);
       assertThat(nosuch.err()).as(shell).contains("no such");
     }
+  }
+
+  /// The daemon answers where the project's name is plain to see, and leaves the rest to a JVM.
+  @Test
+  void short_names_count_for_the_daemon(@TempDir Path temporary) throws Exception {
+    var root = temporary.toRealPath();
+    var file = Files.createDirectories(root.resolve("shop/src")).resolveSibling("compose.yaml");
+    var services = "services:\n  web: {image: web}\n";
+    Files.writeString(file, services);
+    Run.live(ApiClient.unix(swarm.socket()), "up --no-wait --pull never -f " + file).exits(0);
+    Files.createSymbolicLink(root.resolve("link"), root.resolve("shop"));
+    var found = new Result(0, "shop_web\n", "");
+
+    assertThat(inspect(root, "shop", "web")).isEqualTo(found);
+    assertThat(inspect(root, "shop/src", "web")).isEqualTo(found);
+    assertThat(inspect(root, "shop", "db").err()).endsWith("services of project shop: web\n");
+    assertThat(inspect(root, ".", "web").exit()).isEqualTo(3);
+    assertThat(in(root.resolve("shop"), "__complete -- why w").out()).startsWith("web\t");
+    assertThat(inspect(root, "link", "web").exit()).isEqualTo(JAVA);
+    assertThat(inspect(root, "link", "shop_web")).isEqualTo(found);
+
+    for (var name : List.of("name: blog", "name: ${NAME}", "'name': blog")) {
+      Files.writeString(file, services + name);
+      assertThat(inspect(root, "shop", "web").exit()).as(name).isEqualTo(JAVA);
+    }
+    Files.writeString(root.resolve("compose.yml"), services + "name: shop");
+    assertThat(inspect(root, ".", "web")).isEqualTo(found);
+    Files.writeString(root.resolve(".env"), "COMPOSE_PROJECT_NAME=blog");
+    assertThat(inspect(root, ".", "web").exit()).isEqualTo(JAVA);
+  }
+
+  private static Result inspect(Path root, String path, String name) throws Exception {
+    return in(root.resolve(path).normalize(), "service inspect -f {{.Spec.Name}} " + name);
+  }
+
+  private static Result in(Path path, String line) throws Exception {
+    return run("env -C %1$s PWD=%1$s dash".formatted(path), line.split(" "));
   }
 
   @ParameterizedTest

@@ -21,6 +21,8 @@ import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.kit.Pacer;
 import skep.shell.kit.Shell;
+import skep.shell.names.ProjectFinder;
+import skep.shell.names.ShortNames;
 import skep.text.ShellWords;
 
 /// One command line and what came of it, with a clock that only waiting moves.
@@ -102,8 +104,16 @@ public final class Run implements Pacer, NodeEntry {
         new Console(run.stream(run.out), run.stream(run.err), isTerminal, environment, keyboard);
     var context =
         new CommandContext(console, api, run, () -> run.started.add("daemon"), run, () -> "1.2.3");
-    run.exit = new Shell(table, context).run(ShellWords.split(line));
+    run.exit =
+        new Shell(table, context, ShortNames.resolver(ProjectFinder.LOCAL))
+            .run(ShellWords.split(line));
     return run;
+  }
+
+  /// With this table and these variables.
+  public static Run with(
+      CommandTable table, FakeApi api, Map<String, String> environment, String line) {
+    return of(table, api, line, false, FakeKeyboard.NOBODY, environment);
   }
 
   /// With a table of this one command.

@@ -43,6 +43,13 @@ final class SharedToolsTest {
         "AtomicFile|DirectoryStorage|VolumeDirectory|BackupDownload");
   }
 
+  /// After `cd`, the JVM's own absolute paths are wrong.
+  @Test
+  void commands_make_paths_absolute_by_process_directory() throws IOException {
+    assertThat(sourcesWith("(?s)package skep\\.(shell|tui|bootstrap).*\\.toAbsolutePath\\("))
+        .containsExactly("UninstallCommand.java"); // The class path is relative to the start.
+  }
+
   @Test
   void sha256_comes_from_hashes() {
     onlyIn("MessageDigest\\.getInstance|DigestUtils\\.(sha256.*|get.*)|Hashing\\..*", "Hashes");

@@ -38,7 +38,7 @@ if [ -S "$socket" ] && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null;
   code=0
   # On Linux without modules, which take as long as all the rest. The BSDs and macOS have another
   # layout of socket addresses and another number for TIOCGWINSZ.
-  perl -e '
+  PWD=$PWD perl -e '
     $SIG{PIPE} = "IGNORE"; $SIG{ALRM} = sub { exit 99 }; alarm 2; $| = 1;
     ($socket, $jar, $context) = splice @ARGV, 0, 3;
     splice @ARGV, 0, 2 if $ARGV[0] eq "--context";
@@ -58,6 +58,24 @@ if [ -S "$socket" ] && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null;
       ioctl STDOUT, $linux ? 0x5413 : 0x40087468, $size = "\0" x 8;
       @ENV{"LINES", "COLUMNS"} = unpack "SS", $size if $ENV{TERM} && "$ENV{COLUMNS}" !~ /^\d+$/;
     }
+    # The project of this directory, for short names: "?" unless its name is plain to see.
+    sub text { local $/; -f $_[0] && open(P, "<", $_[0]) ? <P> : "" }
+    $steers = qr/COMPOSE_(PROJECT_NAME|FILE|ENV_FILES)/;
+    $isHard = grep(/^$steers/, keys %ENV) || text(".env") =~ $steers;
+    for ($up = ".", $dir = $ENV{PWD}; ; $up .= "/..", $dir =~ s{/[^/]*\z}{}) {
+      @files = grep -e, map "$up/$_", qw(compose.yaml compose.yml docker-compose.yml docker-compose.yaml);
+      last if @files or join(":", (stat $up)[0, 1]) eq join(":", (stat "$up/..")[0, 1]);
+    }
+    if (@files) {
+      $yaml = join "\n", map text($_), @files,
+        map { ("$up/$_.override.yaml", "$up/$_.override.yml") } "compose", "docker-compose";
+      @names = $yaml =~ /^name: +([a-z][a-z0-9_-]*) *$/mg;
+      $project = $names[0] // ($dir =~ m{/([a-z0-9][a-z0-9_-]*)\z} ? $1 : "?");
+      $isHard ||= @files > 1 || @names > 1 || @names != (() = $yaml =~ /^["\x27]?name\b/mg) ||
+        $yaml =~ /^<</m || $yaml !~ /^services:/m || text("$up/.env") =~ $steers;
+      for ($dir = $ENV{PWD}; $dir =~ m{/}; $dir =~ s{/[^/]*\z}{}) { $isHard ||= -l $dir }
+    }
+    push @set, "project=" . ($isHard ? "?" : $project // "");
     push @set, map "$_=$ENV{$_}", grep defined $ENV{$_},
       qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ);
     $line = join "", map "$_\0", @set, "", @ARGV;

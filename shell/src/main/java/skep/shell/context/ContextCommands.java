@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import skep.base.ProcessDirectory;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
@@ -125,7 +126,9 @@ public final class ContextCommands {
   /// Absolute path of the given ssh configuration, so that it works in any directory.
   public static String sshConfig(Arguments arguments) {
     var text = arguments.text("--ssh-config");
-    return text.isEmpty() || text.equals("none") ? text : Path.of(text).toAbsolutePath().toString();
+    return text.isEmpty() || text.equals("none")
+        ? text
+        : ProcessDirectory.absolute(Path.of(text)).toString();
   }
 
   private interface Action {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import skep.base.ProcessDirectory;
 import skep.shell.files.LocalFiles.LocalFile;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
@@ -26,7 +27,7 @@ record UntrackedFiles(LocalFiles local, List<Path> requested) {
 
   private static Path resolve(LocalFiles local, String text) {
     var inProject = local.project().resolve(Utf8Paths.of(text));
-    var path = Files.exists(inProject) ? inProject : Utf8Paths.of(text).toAbsolutePath();
+    var path = Files.exists(inProject) ? inProject : ProcessDirectory.absolute(Utf8Paths.of(text));
     if (text.isEmpty() || !Files.exists(path)) {
       throw new UserError(
           Exit.USAGE,

@@ -1,6 +1,7 @@
 package skep.shell.kit;
 
 import java.util.Locale;
+import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.template.Template.TemplateException;
@@ -35,6 +36,12 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
 
   public static Failure of(ApiException error) {
     return new Failure(exit(error), message(error), error.hint().orElse(""), true);
+  }
+
+  /// With this hint in place of its own, if something was not found and the hint is not empty.
+  Failure ifNotFound(Supplier<String> better) {
+    var other = exit == Exit.NOT_FOUND ? better.get() : "";
+    return other.isEmpty() ? this : new Failure(exit, text, other, fromDaemon);
   }
 
   /// Shows it on stderr.

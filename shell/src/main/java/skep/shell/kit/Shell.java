@@ -26,8 +26,15 @@ public final class Shell {
 
   private final CommandTable table;
   private final CommandContext context;
+  private final NameResolver names;
 
+  /// Takes names as they are typed.
   public Shell(CommandTable table, CommandContext context) {
+    this(table, context, NameResolver.NONE);
+  }
+
+  public Shell(CommandTable table, CommandContext context, NameResolver names) {
+    this.names = names;
     this.table = table;
     this.context = context;
   }
@@ -100,6 +107,24 @@ public final class Shell {
         command.positionals().isPassedOn()
             ? new Arguments(command, Map.of(), rest)
             : CommandLineReader.read(command, rest);
+    var resolved = names.resolve(context, arguments);
+    try {
+      int exit = execute(resolved.arguments());
+      boolean mayMiss = exit == Exit.NOT_FOUND.code() || exit == Exit.PARTLY_FAILED.code();
+      var hint = mayMiss && !wantsJson(words) ? resolved.hint().get() : "";
+      if (!hint.isEmpty()) {
+        context.warn("hint:  " + hint);
+      }
+      return exit;
+    } catch (UserError e) {
+      return show(words, Failure.of(e).ifNotFound(resolved.hint()));
+    } catch (ApiException e) {
+      return show(words, Failure.of(e).ifNotFound(resolved.hint()));
+    }
+  }
+
+  private int execute(Arguments arguments) {
+    var command = arguments.command();
     if (!command.isReading() || arguments.isOn("--follow")) {
       return command.handler().run(context, arguments).code();
     }

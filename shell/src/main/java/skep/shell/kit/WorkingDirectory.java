@@ -6,6 +6,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import skep.base.ProcessDirectory;
 
 /// The directory of a command. It is `$PWD` of the console's environment, because the JVM keeps the
 /// directory in which it started, also after `cd` at the prompt.
@@ -40,6 +41,6 @@ public final class WorkingDirectory {
   }
 
   private static Path ofProcess() {
-    return Path.of("").toAbsolutePath();
+    return ProcessDirectory.absolute(Path.of(""));
   }
 }

@@ -10,6 +10,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandTable;
 import skep.shell.line.Completer.Candidate;
+import skep.shell.names.NameSlots.NameForm;
 import skep.view.SafeText;
 
 /// Offers what can follow. Pure: the same table, names and text give the same candidates.
@@ -104,7 +105,7 @@ public final class Completer {
     if (flag.startsWith("--")) {
       return flag.endsWith("-file") || flag.equals("--file");
     }
-    return words.getFirst().equals("source")
+    return List.of("cd", "source").contains(words.getFirst())
         || command.filter(known -> known.positionals().usage().contains("FILE")).isPresent();
   }
 
@@ -184,7 +185,8 @@ public final class Completer {
     if (current.startsWith("-")) {
       return positions.flags(command, words);
     }
-    return positions.positional(command, given, words, names);
+    var offered = ProjectNames.offered(names, NameForm.of(command), !current.isEmpty());
+    return positions.positional(command, given, words, offered);
   }
 
   private static String longName(Command command, String word) {
@@ -304,8 +306,8 @@ public final class Completer {
         switch (word) {
           case "self" -> found.add(Candidate.of("self", "the node that is asked", "nodes"));
           case "NODE" -> found.addAll(names(Names.Kind.NODE, names));
-          case "SERVICE" -> found.addAll(services(isScale, names));
-          case "NETWORK", "VOLUME" -> {
+          case "SERVICE", "JOB" -> found.addAll(services(isScale, names));
+          case "NETWORK", "VOLUME", "SECRET", "CONFIG" -> {
             if (!command.path().getLast().equals("create")) {
               found.addAll(names(Names.Kind.valueOf(word), names));
             }
@@ -357,9 +359,12 @@ public final class Completer {
 
     /// @param flag by its long name
     /// @param current what is typed of the value
-    List<Candidate> of(Command command, String flag, String current, Names names) {
+    List<Candidate> of(Command command, String flag, String current, Names all) {
+      var names = ProjectNames.offered(all, NameForm.SHORT_OR_FULL, !current.isEmpty());
       return switch (flag) {
-        case "--filter" -> filter(command, current, names);
+        case "--filter" -> filter(command, current, current.startsWith("service=") ? names : all);
+        case "--secret", "--secret-add", "--secret-rm" -> plain(Names.Kind.SECRET, "", names);
+        case "--config", "--config-add", "--config-rm" -> plain(Names.Kind.CONFIG, "", names);
         case "--constraint", "--constraint-add", "--constraint-rm" -> constraint(current, names);
         case "--placement-pref", "--placement-pref-add" -> preference(names);
         case "--label-rm" ->
@@ -373,7 +378,8 @@ public final class Completer {
                 Candidate.of("table", "columns", "formats"),
                 Candidate.of("json", "one object per line", "formats"));
         case "--context" -> plain(Names.Kind.CONTEXT, "", names);
-        default -> choices(command, flag);
+        default ->
+            flag.endsWith("-secret") ? plain(Names.Kind.SECRET, "", names) : choices(command, flag);
       };
     }
 

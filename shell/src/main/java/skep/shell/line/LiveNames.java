@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import skep.model.RouteLabels;
+import skep.model.StoredFile;
 import skep.spec.DataMounts;
 import skep.view.NetworkHealth;
 import skep.view.ServiceHealth;
@@ -51,6 +52,8 @@ public final class LiveNames {
       case NETWORK -> networks(swarm, health().services());
       case STACK -> stacks(health().services());
       case VOLUME -> volumes(swarm);
+      case SECRET -> files(swarm.secrets().values());
+      case CONFIG -> files(swarm.configs().values());
       case TASK -> tasks();
       case ROUTE -> routes(swarm);
       case PORT -> ports(swarm);
@@ -128,6 +131,12 @@ public final class LiveNames {
           .filter(use -> !use.name().contains("{{"))
           .forEach(use -> names.putIfAbsent(use.name(), "used by " + service.name()));
     }
+    return names;
+  }
+
+  private static SequencedMap<String, String> files(Collection<? extends StoredFile> all) {
+    var names = new TreeMap<String, String>();
+    all.forEach(file -> names.put(file.name(), file.stack().isEmpty() ? "" : "of " + file.stack()));
     return names;
   }
 

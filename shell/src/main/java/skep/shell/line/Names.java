@@ -2,15 +2,23 @@ package skep.shell.line;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Names that exist now, each with what a person should know of it, by kind.
 ///
 /// @param source makes the names and descriptions of one kind, in the order to offer them; called
 ///   only for kinds that can stand at the cursor
-public record Names(Function<Kind, SequencedMap<String, String>> source) {
+/// @param project tells the stack whose objects have short names; called only where one may stand
+public record Names(
+    Function<Kind, SequencedMap<String, String>> source, Supplier<Optional<String>> project) {
   public static final Names NONE = new Names(Map.of());
+
+  public Names(Function<Kind, SequencedMap<String, String>> source) {
+    this(source, Optional::empty);
+  }
 
   public Names(Map<Kind, SequencedMap<String, String>> byKind) {
     this(kind -> byKind.getOrDefault(kind, new LinkedHashMap<>()));
@@ -23,6 +31,8 @@ public record Names(Function<Kind, SequencedMap<String, String>> source) {
     NETWORK("networks"),
     STACK("stacks"),
     VOLUME("volumes"),
+    SECRET("secrets"),
+    CONFIG("configs"),
     TASK("tasks"),
     /// Host names, perhaps with a path, that services answer.
     ROUTE("routes"),
@@ -43,6 +53,10 @@ public record Names(Function<Kind, SequencedMap<String, String>> source) {
     String group() {
       return group;
     }
+  }
+
+  public Names withProject(Supplier<Optional<String>> stack) {
+    return new Names(source, stack);
   }
 
   public SequencedMap<String, String> of(Kind kind) {

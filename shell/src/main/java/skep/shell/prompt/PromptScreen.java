@@ -52,6 +52,10 @@ final class PromptScreen implements AutoCloseable {
   private boolean isBusy;
   private boolean hasWelcomed;
   private int lastExit;
+
+  /// `:shop`; empty outside a project.
+  private String project = "";
+
   private Duration lastTook = Duration.ZERO;
 
   PromptScreen(Editor editor, Terminal terminal, ReplParts parts, boolean isAscii) {
@@ -156,7 +160,7 @@ final class PromptScreen implements AutoCloseable {
       }
       now = view;
     }
-    return LiveNames.of(now.objects(), parts.swarms().contexts());
+    return parts.swarms().inProject(LiveNames.of(now.objects(), parts.swarms().contexts()));
   }
 
   private static boolean isUnread(SwarmView view) {
@@ -179,7 +183,7 @@ final class PromptScreen implements AutoCloseable {
   String prompt() {
     PromptText prompt;
     synchronized (this) {
-      prompt = PromptText.of(view, reach.name(), Instant.now(), isAscii);
+      prompt = PromptText.of(view, reach.name() + project, Instant.now(), isAscii);
     }
     var style =
         switch (prompt.tone()) {
@@ -245,7 +249,9 @@ final class PromptScreen implements AutoCloseable {
   /// Shows what waited.
   void beforePrompt(int exit) {
     List<AttributedString> lines;
+    var name = parts.swarms().project();
     synchronized (this) {
+      project = name.map(it -> ":" + it).orElse("");
       lastExit = exit;
       lines = List.copyOf(waiting);
       waiting.clear();

@@ -6,6 +6,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.shell.kit.Console;
+import skep.shell.line.Names;
 import skep.watch.SwarmWatch;
 
 /// A swarm as the prompt reaches it.
@@ -38,5 +39,15 @@ public record SwarmConnection(String name, boolean isLocal, boolean isMember, Ap
 
     /// Names of all, with where each is.
     SequencedMap<String, String> contexts();
+
+    /// The project of the working directory.
+    default Optional<String> project() {
+      return Optional.empty();
+    }
+
+    /// These names, with the short ones of that project.
+    default Names inProject(Names names) {
+      return names;
+    }
   }
 }

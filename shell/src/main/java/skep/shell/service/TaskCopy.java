@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
+import skep.base.ProcessDirectory;
 import skep.client.TaskTransfers;
 import skep.client.TaskTransfers.PathStat;
 import skep.client.TransferStream;
@@ -94,7 +95,7 @@ public final class TaskCopy {
     if (source.name().isEmpty()) {
       throw UserError.usage("cannot copy a container's whole file system", "name a path below /");
     }
-    var target = Utf8Paths.of(to.path()).toAbsolutePath();
+    var target = ProcessDirectory.absolute(Utf8Paths.of(to.path()));
     if (Files.exists(target)) {
       if (!Files.isDirectory(target) && !Files.isRegularFile(target)) {
         throw new IOException("the destination is neither a file nor a directory");
@@ -126,7 +127,7 @@ public final class TaskCopy {
   }
 
   private void upload() throws IOException {
-    var typed = Utf8Paths.of(from.path()).toAbsolutePath();
+    var typed = ProcessDirectory.absolute(Utf8Paths.of(from.path()));
     var source = followsLink && Files.exists(typed) ? typed.toRealPath() : typed;
     var target = remote(to.inContainer(), true);
     var directory = target.path();

@@ -22,6 +22,7 @@ import skep.backup.BackupException;
 import skep.backup.BackupFile;
 import skep.backup.BackupSecret;
 import skep.base.AtomicFile;
+import skep.base.ProcessDirectory;
 import skep.client.ApiPath;
 import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmRequests.RestoreRequest;
@@ -162,7 +163,7 @@ public final class BackupCommands {
       try (var out = Channels.newOutputStream(channel)) {
         out.write(bytes);
         AtomicFile.sync(file);
-        AtomicFile.sync(file.toAbsolutePath().resolveSibling("."));
+        AtomicFile.sync(ProcessDirectory.absolute(file).resolveSibling("."));
       } catch (IOException e) {
         // a part of a backup is none, and would be in the way of the next one
         Files.deleteIfExists(file);

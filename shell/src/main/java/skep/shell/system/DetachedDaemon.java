@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import skep.base.ProcessDirectory;
 import skep.base.Subprocess;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -69,7 +70,7 @@ public final class DetachedDaemon implements DaemonStarter {
   }
 
   private static Process start(Path log) throws IOException {
-    Files.createDirectories(log.toAbsolutePath().getParent());
+    Files.createDirectories(ProcessDirectory.absolute(log).getParent());
     var shell =
         Subprocess.of(command())
             .stdout(Redirect.appendTo(log.toFile()))

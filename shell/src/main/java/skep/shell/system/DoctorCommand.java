@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -409,7 +410,7 @@ final class DoctorCommand {
     ///
     /// @throws IOException when that cannot be determined
     long free() throws IOException {
-      var place = state().toAbsolutePath();
+      var place = ProcessDirectory.absolute(state());
       while (!Files.exists(place) && place.getParent() != null) {
         place = place.getParent();
       }

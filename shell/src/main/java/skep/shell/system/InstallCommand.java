@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.base.AtomicFile;
+import skep.base.ProcessDirectory;
 import skep.bootstrap.run.RuntimeImage;
 import skep.shell.bootstrap.ProgramJar;
 import skep.shell.context.Contexts.UserDirectories;
@@ -60,7 +61,8 @@ final class InstallCommand {
   private static Exit run(
       CommandContext context, Arguments arguments, Supplier<CommandTable> table) {
     var given = arguments.text("--prefix");
-    var prefix = Path.of(given.isEmpty() ? DEFAULT_PREFIX : given).toAbsolutePath().normalize();
+    var prefix =
+        ProcessDirectory.absolute(Path.of(given.isEmpty() ? DEFAULT_PREFIX : given)).normalize();
     var texts = texts(prefix, table.get());
     boolean isService = arguments.isOn("--service");
     if (isService && !prefix.equals(Path.of(DEFAULT_PREFIX))) {

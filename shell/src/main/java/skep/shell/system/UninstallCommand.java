@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import skep.base.Directories;
+import skep.base.ProcessDirectory;
 import skep.base.Subprocess;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -79,7 +80,7 @@ final class UninstallCommand {
       var prefix =
           Optional.of(arguments.text("--prefix"))
               .filter(given -> !given.isEmpty())
-              .map(given -> Path.of(given).toAbsolutePath().normalize());
+              .map(given -> ProcessDirectory.absolute(Path.of(given)).normalize());
       return UninstallPlan.of(
           context.console().environment(), host, program, prefix, arguments.isOn("--purge"));
     } catch (InvalidPathException e) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.io.IOUtils;
 import skep.base.AtomicFile;
+import skep.base.ProcessDirectory;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
@@ -52,7 +53,7 @@ record BackupDownload(CommandContext context, String target) {
     if (isPipe()) {
       return toPipe(source.open());
     }
-    var file = Path.of(target).toAbsolutePath();
+    var file = ProcessDirectory.absolute(Path.of(target));
     var partial = partial(file);
     try (var _ = context.pacer().onInterrupt(() -> delete(partial));
         var channel = FileChannel.open(partial, WRITE)) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import skep.base.ProcessDirectory;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
 import skep.bootstrap.host.HostException;
@@ -80,7 +81,8 @@ final class RuntimeArchive {
 
   /// The output of tar, one character for each byte. GNU, BSD and BusyBox take these options.
   private static String tar(Path file, String mode, String... members) throws IOException {
-    var command = new ArrayList<>(List.of("tar", mode + "zf", file.toAbsolutePath().toString()));
+    var command =
+        new ArrayList<>(List.of("tar", mode + "zf", ProcessDirectory.absolute(file).toString()));
     command.addAll(List.of(members));
     var tar = Subprocess.of(command).charset(ISO_8859_1).timeout(Duration.ofMinutes(10)).run();
     if (!tar.isOk()) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.ProcessDirectory;
 import skep.base.Subprocess;
 import skep.bootstrap.plan.BootstrapPlan.Release;
 import skep.bootstrap.plan.Runtimes;
@@ -100,7 +101,7 @@ public final class RuntimeImage {
   /// Makes `target` a runtime from this Java, for all users. An equal one is left in place, because
   /// a daemon may run on it.
   public static void install(Path javaHome, Path target) throws IOException {
-    var parent = Files.createDirectories(target.toAbsolutePath().getParent());
+    var parent = Files.createDirectories(ProcessDirectory.absolute(target).getParent());
     var directory = Files.createTempDirectory(parent, ".skep");
     try {
       var image = directory.resolve("new");

@@ -20,6 +20,7 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import skep.base.Hashes;
+import skep.base.ProcessDirectory;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 
 /// Known keys of a host, and the check of the key that it sent. The connection continues only with
@@ -156,7 +157,7 @@ final class KnownHosts implements HostKeyRepository {
     if (file.toString().equals("/dev/null")) {
       return;
     }
-    var directory = Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow();
+    var directory = Optional.ofNullable(ProcessDirectory.absolute(file).getParent()).orElseThrow();
     if (!Files.exists(directory)) {
       Files.createDirectories(
           directory,

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import skep.base.ProcessDirectory;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
 import skep.bootstrap.inventory.HostEntry.Login;
@@ -115,7 +116,9 @@ public final class SshConfig {
   List<Path> sources() {
     return file.map(
             path ->
-                path.toString().equals("none") ? List.<Path>of() : List.of(path.toAbsolutePath()))
+                path.toString().equals("none")
+                    ? List.<Path>of()
+                    : List.of(ProcessDirectory.absolute(path)))
         .orElse(List.of(home.resolve(".ssh/config"), Path.of("/etc/ssh/ssh_config")));
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.tui.cells.Frame;
 import skep.tui.keys.KeyMap;
@@ -310,7 +311,7 @@ public final class Dashboard {
   }
 
   private void save(String name, List<String> lines) {
-    var file = Path.of(name).toAbsolutePath();
+    var file = ProcessDirectory.absolute(Path.of(name));
     try {
       Files.writeString(file, String.join("\n", lines) + "\n", UTF_8);
       post(new DashEvent.Noticed("saved to " + file));

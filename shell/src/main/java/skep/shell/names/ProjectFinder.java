@@ -1,0 +1,28 @@
+package skep.shell.names;
+
+import java.util.Optional;
+import skep.shell.kit.CommandContext;
+
+/// Tells the project of the user's directory. A daemon cannot read that directory, and has what the
+/// launcher tells it.
+public interface ProjectFinder {
+  /// Reads the directory of the command.
+  ProjectFinder LOCAL =
+      new ProjectFinder() {
+        @Override
+        public boolean mayExist(CommandContext context) {
+          return CurrentProject.name(context.console().environment()).isPresent();
+        }
+
+        @Override
+        public Optional<String> stack(CommandContext context) {
+          return CurrentProject.stack(context);
+        }
+      };
+
+  /// Asks no daemon.
+  boolean mayExist(CommandContext context);
+
+  /// See [CurrentProject#stack].
+  Optional<String> stack(CommandContext context);
+}

@@ -1,0 +1,113 @@
+package skep.shell.names;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import skep.client.ApiException;
+import skep.compose.StackSpecs;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.NameResolver;
+import skep.shell.kit.NameResolver.Resolved;
+import skep.shell.kit.UserError;
+import skep.view.NaturalOrder;
+
+/// Reads `web` as `shop_web` in the directory of project `shop`. An exact name comes first, then
+/// the project's, then the prefixes of ids that the command itself accepts. Used for one command.
+public final class ShortNames {
+  private final ProjectFinder finder;
+  private final CommandContext context;
+  private final Arguments arguments;
+
+  /// For each word that is neither a full nor a short name, what it was to be.
+  private final List<NameKind> unknown = new ArrayList<>();
+
+  private @Nullable Boolean mayHaveProject;
+  private String stack = "";
+
+  private ShortNames(ProjectFinder finder, CommandContext context, Arguments arguments) {
+    this.finder = finder;
+    this.context = context;
+    this.arguments = arguments;
+  }
+
+  public static NameResolver resolver(ProjectFinder finder) {
+    return (context, arguments) -> {
+      var names = new ShortNames(finder, context, arguments);
+      return new Resolved(NameSlots.map(arguments, names::full), names::hint);
+    };
+  }
+
+  public static boolean isDeployed(CommandContext context, String stack) {
+    return NameKind.STACK.exists(context, stack);
+  }
+
+  private String full(String word, List<NameKind> kinds) {
+    if (mayHaveProject == null) {
+      mayHaveProject = finder.mayExist(context);
+    }
+    if (!mayHaveProject || !word.matches("\\w[\\w.-]*")) {
+      return word;
+    }
+    try {
+      return kinds.stream().anyMatch(kind -> kind.exists(context, word))
+          ? word
+          : inProject(word, kinds).orElse(word);
+    } catch (ApiException _) {
+      return word; // The command meets the same refusal, or does without the list.
+    }
+  }
+
+  private Optional<String> inProject(String word, List<NameKind> kinds) {
+    if (stack.isEmpty()) {
+      stack = finder.stack(context).orElse("");
+    }
+    if (stack.isEmpty()) {
+      return Optional.empty();
+    }
+    for (var kind : kinds) {
+      var full =
+          kind == NameKind.SERVICE ? StackSpecs.serviceName(stack, word) : stack + "_" + word;
+      if (kind.isInProjects() && kind.exists(context, full)) {
+        if (NameSlots.deletes(arguments.command())) {
+          throw new UserError(
+              Exit.NOT_FOUND,
+              "no %s is named %s, and commands that delete need the full name"
+                  .formatted(kind.word(), word),
+              "in project %s that is %s; nothing was changed".formatted(stack, full));
+        }
+        return Optional.of(full);
+      }
+    }
+    unknown.add(kinds.getFirst());
+    return Optional.empty();
+  }
+
+  private String hint() {
+    if (unknown.isEmpty()) {
+      return "";
+    }
+    var kind = unknown.getFirst();
+    var prefix = stack + "_";
+    try {
+      var services = NameKind.servicesOf(context, stack);
+      if (services.isEmpty()) {
+        return "project %s is not deployed; `skep up` deploys it".formatted(stack);
+      }
+      var names =
+          (kind == NameKind.SERVICE ? services : kind.names(context, prefix))
+              .stream()
+                  .filter(name -> name.startsWith(prefix))
+                  .map(name -> name.substring(prefix.length()))
+                  .sorted(NaturalOrder.ORDER)
+                  .toList();
+      return names.isEmpty()
+          ? ""
+          : "the %ss of project %s: %s".formatted(kind.word(), stack, String.join(", ", names));
+    } catch (ApiException _) {
+      return "";
+    }
+  }
+}
