@@ -162,10 +162,17 @@ heap_limit() {
 small_g1="-XX:+UseG1GC -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=4 -XX:MinHeapFreeRatio=10
   -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=30000"
 
-# Only C2 uses the processor's AES instructions, so it gets the ciphers early, and all else late.
-fast_ciphers="-XX:CompileThresholdScaling=4 -XX:CompileCommand=quiet
-  -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.025
-  -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.025"
+# C2 takes 10 to 500 ms for a method, so it gets only what is called 200,000 times. Only C2 uses the
+# processor's AES instructions, so it gets the few small methods that lead to them at once.
+fast_ciphers="-XX:CompileThresholdScaling=4 -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
+  -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet
+  -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt*,0.002
+  -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002
+  -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.002"
+
+# At a random address, the JVM would rewrite most of an archive of classes into private memory. Not for the
+# proxy, whose native code faces the internet.
+in_place="-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
 
 options=
 case ${1-} in
@@ -181,7 +188,7 @@ daemon)
     $fast_ciphers
     -XX:ReservedCodeCacheSize=64m -XX:+UseCompactObjectHeaders -Xss512k -XX:TrimNativeHeapInterval=10000
     -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
+    $in_place -XX:-AOTRecordTraining"
   ;;
 __proxy)
   # Started by the daemon. It runs the same code for months, so C2 pays; it loads few classes, so an AOT
@@ -201,11 +208,12 @@ __proxy)
     --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
 __resolver)
-  # Started by the daemon, and idle while that runs: as small as possible.
+  # Started by the daemon, and idle while that runs: as small as possible. With compact headers it shares
+  # the JDK's archive of classes with the proxy.
   export MALLOC_ARENA_MAX=1
-  exec "$java" -XX:+UseSerialGC -Xms4m -Xmn1m -Xmx128m -Xss256k -XX:TieredStopAtLevel=1 \
-    -XX:CompileThresholdScaling=4 -XX:ReservedCodeCacheSize=8m -XX:-UsePerfData \
-    -XX:TrimNativeHeapInterval=60000 -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
+  exec "$java" -XX:+UseSerialGC -Xms4m -Xmn1m -Xmx128m -Xss256k -XX:TieredStopAtLevel=1 $in_place \
+    -XX:CompileThresholdScaling=20 -XX:ReservedCodeCacheSize=8m -XX:-UsePerfData -XX:+UseCompactObjectHeaders \
+    -XX:MinHeapFreeRatio=10 -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
     -XX:+ErrorFileToStderr --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
 __copier)
