@@ -351,6 +351,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
                     .stopContainerCmd(containerId)
                     .withTimeout(Math.toIntExact(grace.toSeconds()))
                     .exec();
+                exits.stopped(containerId);
               } catch (NotModifiedException alreadyStopped) {
                 return;
               }

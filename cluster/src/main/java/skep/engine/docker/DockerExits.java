@@ -53,6 +53,11 @@ final class DockerExits {
     return verdict ? container.interrupted() : container;
   }
 
+  /// The agent has stopped the container itself, so the Engine need not be asked.
+  void stopped(String containerId) {
+    verdicts.putIfAbsent(containerId, true);
+  }
+
   void forget(String containerId) {
     verdicts.remove(containerId);
   }

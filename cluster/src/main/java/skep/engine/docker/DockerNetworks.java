@@ -47,7 +47,7 @@ final class DockerNetworks {
 
   private final DockerClient client;
   private final String clusterId;
-  private volatile Optional<Path> containers = Optional.empty();
+  private Optional<Path> containers = Optional.empty();
 
   DockerNetworks(DockerClient client, String clusterId) {
     this.client = client;
@@ -277,7 +277,7 @@ final class DockerNetworks {
   }
 
   /// Where the engine has its containers' files.
-  private Path directory() {
+  private synchronized Path directory() {
     if (containers.isEmpty()) {
       containers = Optional.of(Path.of(client.infoCmd().exec().getDockerRootDir(), "containers"));
     }

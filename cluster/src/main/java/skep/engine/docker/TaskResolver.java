@@ -8,14 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import skep.model.ContainerSpec.DnsConfig;
 import skep.model.TaskSpec;
@@ -28,7 +27,7 @@ import skep.model.TaskSpec;
 record TaskResolver(Path file, String address) {
   private static final System.Logger LOG = System.getLogger(TaskResolver.class.getName());
   private static final String DOCKERS = "nameserver 127.0.0.11\n";
-  private static final int POLL_MILLIS = 5;
+  private static final Duration POLL = Duration.ofMillis(5);
 
   /// Docker's resolver forwards to the node's. A task with DNS servers of its own keeps Docker's
   /// resolver, which asks them from inside the container when the node's resolver refuses.
@@ -59,24 +58,22 @@ record TaskResolver(Path file, String address) {
 
   /// Rewrites the file while `start` runs, because a program may look up names at once.
   void during(Runnable start) {
-    var started = new CountDownLatch(1);
-    Thread.ofVirtual().start(() -> rewriteUntil(started));
+    var follower = Thread.ofVirtual().start(this::rewriteUntilInterrupted);
     try {
       start.run();
       rewrite();
     } finally {
-      started.countDown();
+      follower.interrupt();
     }
   }
 
-  private void rewriteUntil(CountDownLatch started) {
-    try {
-      boolean isWritable = true;
-      while (isWritable && !started.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-        isWritable = rewrite();
+  private void rewriteUntilInterrupted() {
+    try (var changes = new DirectoryChanges(file.resolveSibling("."), POLL)) {
+      while (rewrite()) {
+        changes.await();
       }
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      // The container has started.
     }
   }
 
