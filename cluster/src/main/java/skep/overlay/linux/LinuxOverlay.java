@@ -260,7 +260,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     return all;
   }
 
-  /// After the table has been saved, because the standby resolver exits without one.
+  /// Call after the table has been saved: the standby resolver serves that file.
   private void keepStandby() {
     if (table.networks().isEmpty() || !isPrepared) {
       return;

@@ -23,6 +23,9 @@ public final class StandbyResolver {
   private static final int PORT = 15353;
   private static final Duration POLL = Duration.ofMillis(250);
 
+  /// How long it stays without networks: a stack that was removed is often deployed again.
+  private static final Duration LINGER = Duration.ofMinutes(2);
+
   /// `socket` looks up the packet's destination, so the standby's port is tried by writing it into
   /// the packet. UDP is not tracked: a client that keeps its socket would stay with the resolver of
   /// its first query.
@@ -76,7 +79,7 @@ public final class StandbyResolver {
     return LinuxOverlay.inside(RULES, "nft", "-f", "-");
   }
 
-  /// Returns when the node has no networks or `isWanted` says no.
+  /// Returns when the node has had no networks for a while, or `isWanted` says no.
   ///
   /// @param tableFile see {@link LinuxOverlay#FILE}
   /// @throws IOException when a bug has ended the resolver
@@ -86,7 +89,11 @@ public final class StandbyResolver {
     var namespace = new NetworkNamespace(LinuxOverlay.NAMESPACE);
     try (var resolver = new OverlayResolver(nodeId, namespace, PORT, new Forwarder(), bug::set)) {
       var standby = new StandbyResolver(tableFile, resolver);
-      while (isWanted.getAsBoolean() && standby.follow()) {
+      long neededNanos = System.nanoTime();
+      while (isWanted.getAsBoolean() && System.nanoTime() - neededNanos < LINGER.toNanos()) {
+        if (standby.follow()) {
+          neededNanos = System.nanoTime();
+        }
         if (bug.get() != null) {
           throw new IOException("the resolver has ended", bug.get());
         }
@@ -102,7 +109,7 @@ public final class StandbyResolver {
     try {
       var now = List.of(version(tableFile), version(clientsFile), version(LinuxOverlay.NAMESPACE));
       if (now.equals(versions) && problems.isEmpty()) {
-        return true;
+        return !table.networks().isEmpty();
       }
       if (!now.equals(versions)) {
         versions = now;
@@ -112,7 +119,7 @@ public final class StandbyResolver {
         }
       }
     } catch (NoSuchFileException _) {
-      return false;
+      table = OverlayTable.EMPTY;
     } catch (IllegalArgumentException damaged) {
       LOG.log(Level.WARNING, "the standby resolver keeps its table: " + damaged.getMessage());
       return true;

@@ -13,6 +13,7 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import skep.overlay.table.OverlayTable;
 
 /// The nftables rules that balance connections to virtual addresses, in the format of `nft -f`.
@@ -122,6 +123,13 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
             .formatted(TABLE, generationChain(generation), PortTunnel.TO_HOST, WireGuard.DEVICE));
     appendChanges(text, NONE, generation);
     return text.toString();
+  }
+
+  /// A virtual address without tasks has a route, but no rules.
+  boolean hasSameRules(VirtualIpRules other) {
+    return legs.equals(other.legs)
+        && Stream.concat(backends.keySet().stream(), other.backends.keySet().stream())
+            .allMatch(vip -> backendsOf(vip).equals(other.backendsOf(vip)));
   }
 
   /// The changes from `before` to these rules.

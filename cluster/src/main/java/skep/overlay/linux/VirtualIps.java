@@ -38,7 +38,7 @@ final class VirtualIps {
     if (isRouted && !wanted.backends().keySet().equals(before.backends().keySet())) {
       isRouted = route(wanted.routes(before)).isEmpty();
     }
-    if (isLoaded && !wanted.equals(before)) {
+    if (isLoaded && !wanted.hasSameRules(before)) {
       var changed = load(wanted.change(before, generation, generation + 1));
       isLoaded = changed.isEmpty();
       if (isLoaded) {

@@ -251,7 +251,7 @@ class OverlayResolverTest {
   }
 
   @Test
-  void the_standby_follows_the_saved_table_until_there_is_none() throws IOException {
+  void the_standby_follows_the_saved_table_through_a_time_without_one() throws IOException {
     var file = directory.resolve(LinuxOverlay.FILE);
     var standby = new StandbyResolver(file, resolver);
     for (var service : List.of(API, WEB)) {
@@ -267,6 +267,14 @@ class OverlayResolverTest {
     assertThat(ask("web", DnsQuery.A)).isEqualTo(APP + "2");
     Files.delete(file);
     assertThat(standby.follow()).isFalse();
+    assertThat(standby.follow()).as("it stays without networks").isFalse();
+
+    var again = network("net2", "back", BACK, List.of(DB), List.of());
+    Files.write(file, ModelJson.bytes(new OverlayTable(2, List.of(), List.of(again))));
+    assertThat(standby.follow()).isTrue();
+    try (var client = client(BACK + "21")) {
+      assertThat(ask(client, BACK, "db", DnsQuery.A)).startsWith(BACK);
+    }
   }
 
   private void serve(List<OverlayService> inApp, boolean isBalanced) {

@@ -60,6 +60,20 @@ class VirtualIpsTest {
   }
 
   @Test
+  void a_service_changes_the_rules_only_when_it_has_tasks() {
+    var idle = rules();
+    var backends = new TreeMap<>(idle.backends());
+    var added = new VirtualIpRules.VirtualIp("n5000", "10.0.1.9");
+
+    backends.put(added, List.of());
+    assertThat(new VirtualIpRules(backends, idle.legs()).hasSameRules(idle)).isTrue();
+    assertThat(new VirtualIpRules(backends, new TreeSet<>()).hasSameRules(idle)).isFalse();
+    backends.put(added, List.of("10.0.1.21"));
+    assertThat(new VirtualIpRules(backends, idle.legs()).hasSameRules(idle)).isFalse();
+    assertThat(idle.hasSameRules(new VirtualIpRules(backends, idle.legs()))).isFalse();
+  }
+
+  @Test
   void routes_are_compared_with_what_is_there() {
     assertThat(rules("10.0.1.21").routes(""))
         .isEqualTo(
