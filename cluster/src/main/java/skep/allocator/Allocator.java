@@ -66,9 +66,7 @@ public final class Allocator implements Reconciler {
           .forEach(service -> ids.add(service.id()));
     }
     // An address may have become free.
-    inputs.state().waiting().values().stream()
-        .filter(task -> task.state() == TaskState.NEW && !task.spec().networks().isEmpty())
-        .forEach(task -> ids.add(task.serviceId()));
+    inputs.state().unattached().values().forEach(task -> ids.add(task.serviceId()));
     return ids;
   }
 

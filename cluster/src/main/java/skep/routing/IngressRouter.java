@@ -92,7 +92,8 @@ public final class IngressRouter {
   /// All HTTP routes of the swarm. None while a service publishes one of their ports: a proxy of
   /// the users' own keeps its work.
   public static List<HttpRoute> httpRoutes(ClusterState state) {
-    return httpPortOwner(state).isPresent() ? List.of() : wantedRoutes(state);
+    var wanted = wantedRoutes(state);
+    return wanted.isEmpty() || httpPortOwner(state).isEmpty() ? wanted : List.of();
   }
 
   /// The service that publishes a port on which the swarm would answer HTTP routes.
@@ -128,6 +129,9 @@ public final class IngressRouter {
       if (RouteLabels.areIn(service.reachedSpec().labels())) {
         asking.add(service);
       }
+    }
+    if (asking.isEmpty()) {
+      return List.of();
     }
     var shared = sharedLabels(state);
     asking.sort(Comparator.comparing(Service::createdAt).thenComparing(Service::id));

@@ -70,10 +70,8 @@ final class DataPlacement {
 
   /// The waiting tasks with mounts that this pass has to consider, by service and slot.
   static List<Task> candidates(Inputs inputs) {
-    boolean isNodeDirty = !inputs.dirty().nodes().isEmpty();
-    return inputs.state().waiting().values().stream()
+    return Scheduler.dueTasks(inputs).stream()
         .filter(task -> !task.spec().containerSpec().mounts().isEmpty())
-        .filter(task -> isNodeDirty || inputs.dirty().services().contains(task.serviceId()))
         .sorted(Comparator.comparing(Task::serviceName).thenComparingInt(Task::slot))
         .toList();
   }

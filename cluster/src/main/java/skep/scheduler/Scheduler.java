@@ -2,6 +2,7 @@ package skep.scheduler;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -131,13 +132,23 @@ public final class Scheduler implements Reconciler {
     return explanation;
   }
 
+  /// The live tasks without a node that this pass has to consider; those of a service by id.
+  static Collection<Task> dueTasks(Inputs inputs) {
+    var waiting = inputs.state().waiting();
+    if (waiting.isEmpty() || !inputs.dirty().nodes().isEmpty()) {
+      return waiting.values();
+    }
+    return inputs.dirty().services().stream()
+        .flatMap(id -> inputs.state().tasksOfService(id).values().stream())
+        .filter(task -> task.nodeId().isEmpty() && task.isLive())
+        .toList();
+  }
+
   /// Pending tasks by service, then spec version, in slot order.
   private static SortedMap<String, SortedMap<Long, List<Task>>> waitingGroups(Inputs inputs) {
-    boolean isNodeDirty = !inputs.dirty().nodes().isEmpty();
     var groups = new TreeMap<String, SortedMap<Long, List<Task>>>();
-    for (var task : inputs.state().waiting().values()) {
-      if (task.state() == TaskState.PENDING
-          && (isNodeDirty || inputs.dirty().services().contains(task.serviceId()))) {
+    for (var task : dueTasks(inputs)) {
+      if (task.state() == TaskState.PENDING) {
         groups
             .computeIfAbsent(task.serviceId(), absent -> new TreeMap<>())
             .computeIfAbsent(task.specVersion().index(), absent -> new ArrayList<>())

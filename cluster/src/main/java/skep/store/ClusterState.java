@@ -25,6 +25,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.FileVersion;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
+import skep.model.Task.TaskState;
 
 /// The swarm's replicated state at one revision. Immutable and persistent: a changed state shares
 /// almost all tree nodes with the previous one, so keeping an old state costs nothing, and any
@@ -191,6 +192,11 @@ public record ClusterState(
     return taskIndex.waiting;
   }
 
+  /// The {@link #waiting} tasks that have no addresses in their networks yet, by id.
+  public PSortedMap<String, Task> unattached() {
+    return taskIndex.unattached;
+  }
+
   /// By node id; absent without tasks.
   public PSortedMap<String, NodeReservations> usage() {
     return taskIndex.usage;
@@ -285,11 +291,13 @@ public record ClusterState(
       PSortedMap<String, PSortedMap<String, Task>> ofService,
       PSortedMap<String, PSortedMap<String, Task>> ofNode,
       PSortedMap<String, Task> waiting,
+      PSortedMap<String, Task> unattached,
       PSortedMap<String, NodeReservations> usage,
       PSortedMap<String, PSortedMap<String, Integer>> inNetworks) {
 
     static final TaskIndex EMPTY =
         new TaskIndex(
+            TreePMap.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
@@ -301,7 +309,10 @@ public record ClusterState(
       var byService = ClusterState.plus(ofService, task.serviceId(), id, task);
       if (task.nodeId().isEmpty()) {
         var more = task.isLive() ? waiting.plus(id, task) : waiting;
-        return new TaskIndex(byService, ofNode, more, usage, inNetworks);
+        boolean isUnattached =
+            task.isLive() && task.state() == TaskState.NEW && !task.spec().networks().isEmpty();
+        var lacking = isUnattached ? unattached.plus(id, task) : unattached;
+        return new TaskIndex(byService, ofNode, more, lacking, usage, inNetworks);
       }
       var node = task.nodeId().get();
       var used = usage;
@@ -309,14 +320,15 @@ public record ClusterState(
         used = used.plus(node, used.getOrDefault(node, NodeReservations.NONE).plus(task));
       }
       var byNode = ClusterState.plus(ofNode, node, id, task);
-      return new TaskIndex(byService, byNode, waiting, used, inNetworks(task, node, 1));
+      return new TaskIndex(byService, byNode, waiting, unattached, used, inNetworks(task, node, 1));
     }
 
     TaskIndex minus(Task task) {
       var id = task.id();
       var byService = ClusterState.minus(ofService, task.serviceId(), id);
       if (task.nodeId().isEmpty()) {
-        return new TaskIndex(byService, ofNode, waiting.minus(id), usage, inNetworks);
+        return new TaskIndex(
+            byService, ofNode, waiting.minus(id), unattached.minus(id), usage, inNetworks);
       }
       var node = task.nodeId().get();
       var used = usage;
@@ -325,7 +337,8 @@ public record ClusterState(
         used = left.tasks() == 0 ? used.minus(node) : used.plus(node, left);
       }
       var byNode = ClusterState.minus(ofNode, node, id);
-      return new TaskIndex(byService, byNode, waiting, used, inNetworks(task, node, -1));
+      return new TaskIndex(
+          byService, byNode, waiting, unattached, used, inNetworks(task, node, -1));
     }
 
     private PSortedMap<String, PSortedMap<String, Integer>> inNetworks(
