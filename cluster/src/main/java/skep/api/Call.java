@@ -57,9 +57,12 @@ public record Call(ApiRequest request, String id) {
 
   /// A response with a list of stored objects, which may be long.
   public ApiResponse list(Stream<?> objects) {
-    return JsonList.of(
-        request,
-        objects.map(isForDocker() ? DockerJson::writeForDocker : DockerJson::write).iterator());
+    return JsonList.of(request, objects.map(this::json).iterator());
+  }
+
+  /// `value` in the form that this client reads.
+  public String json(Object value) {
+    return isForDocker() ? DockerJson.writeForDocker(value) : DockerJson.write(value);
   }
 
   /// The object's version that the client read.

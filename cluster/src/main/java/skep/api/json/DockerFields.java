@@ -29,6 +29,7 @@ import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
+import skep.model.TaskSpec;
 
 /// Table of the fields of Docker's swarm objects: the value's type, when Docker's responses contain
 /// the field, and how skep treats it in a request. Fields that are not listed are skep's own.
@@ -263,7 +264,7 @@ final class DockerFields {
           field("Aliases", TEXTS),
           field("DriverOpts", TEXT_MAP));
 
-  private static final DockerType TASK_SPEC =
+  private static final Struct TASK_SPEC =
       struct(
           "TaskSpec",
           field("ContainerSpec", CONTAINER_SPEC).ifGiven(),
@@ -707,6 +708,7 @@ final class DockerFields {
           Map.entry(Config.class, FILE),
           Map.entry(Service.class, SERVICE),
           Map.entry(Task.class, TASK),
+          Map.entry(TaskSpec.class, TASK_SPEC),
           Map.entry(NetworkResource.class, NETWORK_OF_NODE));
 
   /// Docker's type of a body; empty for skep's own bodies.

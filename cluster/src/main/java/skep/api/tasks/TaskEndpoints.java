@@ -67,10 +67,12 @@ public final class TaskEndpoints {
                         && upToDate(filters, task))
             .filter(task -> filters.match(Task.KIND, task, labels(task)))
             .toList();
-    var shown = found.stream().map(task -> shown(task.redacted(), call));
-    return call.isForDocker() && found.size() <= TaskTexts.MAX
-        ? JsonList.of(call.request(), shown.map(taskTexts::text).iterator())
-        : call.list(shown);
+    var shown = found.stream().map(task -> shown(task, call));
+    var texts =
+        call.isForDocker() && found.size() <= TaskTexts.MAX
+            ? shown.map(task -> taskTexts.text(task.redacted()))
+            : shown.map(new TaskListWriter(call::json)::text);
+    return JsonList.of(call.request(), texts.iterator());
   }
 
   private Task shown(Task task, Call call) {
