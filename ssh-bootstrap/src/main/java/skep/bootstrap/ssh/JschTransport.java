@@ -24,6 +24,11 @@ import skep.bootstrap.host.RemoteHost.Stream;
 record JschTransport(List<SshConnector.Opened> hops) implements Transport {
   private static final int CHANNEL_TIMEOUT_MS = 20_000;
 
+  /// As in OpenSSH. With JSch's 128 kB, a download would wait for a round trip that often.
+  private static final int WINDOW_BYTES = 2 << 20;
+
+  private static final int PACKET_BYTES = 32 << 10;
+
   private Session session() {
     return hops.getLast().session();
   }
@@ -63,6 +68,8 @@ record JschTransport(List<SshConnector.Opened> hops) implements Transport {
       throws IOException, JSchException {
     var open = new OpenChannel(session(), channel, in, channel.getOutputStream(), errors);
     try {
+      channel.setLocalWindowSizeMax(WINDOW_BYTES);
+      channel.setLocalPacketSize(PACKET_BYTES);
       channel.connect(CHANNEL_TIMEOUT_MS);
       return open;
     } catch (JSchException e) {
