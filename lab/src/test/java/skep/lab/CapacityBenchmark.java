@@ -7,12 +7,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -60,7 +62,7 @@ public final class CapacityBenchmark {
     this.isSmall = isSmall;
   }
 
-  /// @param words `failover [TASKS]`, `small` or `compare`
+  /// @param words `failover [TASKS]`, `small`, `compare` or `creates [ROUNDS]`
   public static void main(String[] words) throws Exception {
     switch (words[0]) {
       case "failover" ->
@@ -71,9 +73,10 @@ public final class CapacityBenchmark {
         new CapacityBenchmark(false).pending("skep", SKEP);
         new CapacityBenchmark(false).pending("Swarm", DOCKER);
       }
+      case "creates" -> creates(words.length > 1 ? Integer.parseInt(words[1]) : 5);
       default ->
           throw new IllegalArgumentException(
-              "unknown part " + words[0] + " (valid: failover, small, compare)");
+              "unknown part " + words[0] + " (valid: failover, small, compare, creates)");
     }
   }
 
@@ -196,52 +199,110 @@ public final class CapacityBenchmark {
     }
   }
 
+  /// The times of {@link #pending} as a table of medians. The lists are read in the last round.
+  private static void creates(int rounds) {
+    var created = new HashMap<String, List<Double>>();
+    var listed = new HashMap<String, Double>();
+    for (int round = 1; round <= rounds; round++) {
+      for (var socket : List.of(SKEP, DOCKER)) {
+        var swarm = new CapacityBenchmark(false);
+        swarm.form(socket);
+        double seconds = swarm.createPending(socket);
+        note("round %d, %s: services created, s".formatted(round, socket), seconds);
+        created.computeIfAbsent(socket, _ -> new ArrayList<>()).add(seconds);
+        if (round == rounds) {
+          swarm.awaitPending(socket);
+          listed.put(socket, swarm.medianOfFiveGets(socket, "/tasks"));
+        }
+        swarm.leave(socket);
+      }
+    }
+    System.out.println("| | Swarm mode | skep | ratio |\n|---|---:|---:|---:|");
+    printRow(
+        "1,000 services are created",
+        socket -> SwarmBenchmark.median(created.getOrDefault(socket, List.of())));
+    printRow("`GET /tasks` of 10,000", socket -> listed.getOrDefault(socket, Double.NaN));
+  }
+
+  private static void printRow(String what, ToDoubleFunction<String> secondsBySocket) {
+    double theirs = secondsBySocket.applyAsDouble(DOCKER);
+    double ours = secondsBySocket.applyAsDouble(SKEP);
+    System.out.printf(
+        Locale.ROOT, "| %s | %.2f s | %.2f s | %.2f |%n", what, theirs, ours, ours / theirs);
+  }
+
+  private void form(String socket) {
+    if (socket.equals(SKEP)) {
+      skep.form("manager", "manager");
+      return;
+    }
+    var first = skep.host(1);
+    first.exec("docker", "swarm", "init", "--advertise-addr", first.address()).ok();
+    var token = first.exec("docker", "swarm", "join-token", "-q", "manager").ok();
+    for (int host : MANAGERS.subList(1, MANAGERS.size())) {
+      skep.host(host)
+          .exec("docker", "swarm", "join", "--token", token, first.address() + ":2377")
+          .ok();
+    }
+  }
+
+  /// skep's swarm ends when the next benchmark takes the hosts.
+  private void leave(String socket) {
+    if (socket.equals(DOCKER)) {
+      MANAGERS.forEach(
+          host -> skep.host(host).exec(TIMEOUT, "docker", "swarm", "leave", "--force"));
+    }
+  }
+
   /// Tasks that no node can take, so that both programs hold the same without containers.
+  ///
+  /// @return seconds until all services were accepted
+  private double createPending(String socket) {
+    long started = System.nanoTime();
+    create(socket, PENDING_TASKS, "\"node.labels.absent==true\"");
+    return seconds(started);
+  }
+
+  private void awaitPending(String socket) {
+    Await.within(
+        TIMEOUT,
+        "all tasks are pending",
+        () -> count(get(1, socket, "/tasks"), "\"State\":\"pending\"") == PENDING_TASKS);
+  }
+
+  private double medianOfFiveGets(String socket, String path) {
+    var times = new ArrayList<Double>();
+    for (int round = 0; round < 5; round++) {
+      long started = System.nanoTime();
+      get(1, socket, path);
+      times.add(seconds(started));
+    }
+    return SwarmBenchmark.median(times);
+  }
+
   private void pending(String name, String socket) throws InterruptedException {
     if (socket.equals(SKEP)) {
       skep.startDaemon(1);
       Thread.sleep(OBSERVATION);
       note("skep: RSS of a daemon in no swarm, MB", memory(1, Skep.DAEMON, "VmRSS"));
-      skep.form("manager", "manager");
+    }
+    form(socket);
+    if (socket.equals(SKEP)) {
       Thread.sleep(OBSERVATION);
       note("skep: RSS of an idle leader, MB", memory(1, Skep.DAEMON, "VmRSS"));
-    } else {
-      var first = skep.host(1);
-      first.exec("docker", "swarm", "init", "--advertise-addr", first.address()).ok();
-      var token = first.exec("docker", "swarm", "join-token", "-q", "manager").ok();
-      for (int host : MANAGERS.subList(1, MANAGERS.size())) {
-        skep.host(host)
-            .exec("docker", "swarm", "join", "--token", token, first.address() + ":2377")
-            .ok();
-      }
     }
     long started = System.nanoTime();
-    create(socket, PENDING_TASKS, "\"node.labels.absent==true\"");
-    note(name + ": services created, s", seconds(started));
-    Await.within(
-        TIMEOUT,
-        "all tasks are pending",
-        () -> count(get(1, socket, "/tasks"), "\"State\":\"pending\"") == PENDING_TASKS);
+    note(name + ": services created, s", createPending(socket));
+    awaitPending(socket);
     note(name + ": all tasks pending, s", seconds(started));
     for (var path : List.of("/tasks", "/services?status=true")) {
-      var times = new ArrayList<Double>();
-      for (int round = 0; round < 5; round++) {
-        started = System.nanoTime();
-        get(1, socket, path);
-        times.add(seconds(started));
-      }
-      note(
-          "%s: GET %s, median of 5, s".formatted(name, path),
-          times.stream().sorted().toList().get(2));
+      note("%s: GET %s, median of 5, s".formatted(name, path), medianOfFiveGets(socket, path));
     }
     Thread.sleep(OBSERVATION);
     var process = socket.equals(SKEP) ? Skep.DAEMON : "$(pgrep -x dockerd)";
     note(name + ": RSS of the leader, MB", memory(1, process, "VmRSS"));
     note(name + ": RSS of a follower, MB", memory(2, process, "VmRSS"));
-    if (socket.equals(DOCKER)) {
-      MANAGERS.forEach(
-          host -> skep.host(host).exec(TIMEOUT, "docker", "swarm", "leave", "--force"));
-    }
+    leave(socket);
   }
 
   /// Eight clients at a time.

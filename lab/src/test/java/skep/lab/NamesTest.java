@@ -2,6 +2,7 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,9 +21,11 @@ final class NamesTest {
   private static Skep skep;
 
   @BeforeAll
-  static void form() {
+  static void form() throws IOException {
     skep = Skep.onFreshHosts();
     skep.form("manager", "manager");
+    // Here, because a swarm of its own would double the report's time.
+    FootprintReport.write(skep);
     for (var network : List.of("front", "back")) {
       skep.shell(1, DOCKER + "network create -d overlay " + network).ok();
     }

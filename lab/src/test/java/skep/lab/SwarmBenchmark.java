@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
@@ -25,8 +26,11 @@ public final class SwarmBenchmark {
   private static final int SPREAD = 6;
   private static final String SERVICE = "bench";
 
+  /// The JVMs return freed memory every 10 s.
+  private static final Duration SETTLING = Duration.ofSeconds(12);
+
   private final Skep skep;
-  private final String wanted;
+  private final boolean isQuick;
   private final String image;
   private final Map<String, List<Double>> seconds = new TreeMap<>();
 
@@ -46,6 +50,20 @@ public final class SwarmBenchmark {
     }
   }
 
+  /// What only skep's processes use.
+  private enum Cost {
+    CPU_FIRST("CPU of skep on all hosts for the stack, s"),
+    CPU_AGAIN("the same when it is deployed again, s"),
+    MANAGER_PSS("PSS of skep on the manager, with a network and a route, MB"),
+    WORKER_PSS("the same on a worker, MB");
+
+    private final String words;
+
+    Cost(String words) {
+      this.words = words;
+    }
+  }
+
   /// One of the programs compared.
   private enum Side {
     ENGINES("run/docker.sock"),
@@ -59,40 +77,47 @@ public final class SwarmBenchmark {
     }
   }
 
-  private SwarmBenchmark(Skep skep, String wanted) {
+  private SwarmBenchmark(Skep skep, boolean isQuick) {
     this.skep = skep;
-    this.wanted = wanted;
-    // As docker's own client pins it, so that neither side asks the registry for each task.
-    this.image =
-        skep.host(1)
-            .exec("docker", "inspect", "-f", "{{index .RepoDigests 0}}", skep.image("nginx"))
-            .ok();
+    this.isQuick = isQuick;
+    this.image = FixedStack.image(skep);
   }
 
-  /// @param words rounds, and in how many of them hosts die, 5 and 3 unless given; a word that the
-  ///   wanted rows about starts contain
+  /// @param words rounds, and in how many of them hosts die, 5 and 3 unless given; `quick` leaves
+  ///   out the Engines alone and the row of 3 replicas
   public static void main(String[] words) {
     int rounds = words.length > 0 ? Integer.parseInt(words[0]) : 5;
     int deadly = words.length > 1 ? Integer.parseInt(words[1]) : 3;
-    var benchmark = new SwarmBenchmark(Skep.onFreshHosts(), words.length > 2 ? words[2] : "");
+    var benchmark = new SwarmBenchmark(Skep.onFreshHosts(), List.of(words).contains("quick"));
     for (int round = 1; round <= rounds; round++) {
       System.err.printf("round %d of %d%n", round, rounds);
-      benchmark.measureEngines();
-      benchmark.round(Side.DOCKER, round <= deadly);
-      benchmark.round(Side.SKEP, round <= deadly);
+      if (!benchmark.isQuick) {
+        benchmark.measureEngines();
+      }
+      benchmark.round(Side.DOCKER, round <= deadly, false);
+      benchmark.round(Side.SKEP, round <= deadly, round == rounds);
     }
     benchmark.print();
   }
 
-  private void round(Side side, boolean isDeadly) {
+  private void round(Side side, boolean isDeadly, boolean measuresMemory) {
     form(side, "worker", "worker");
-    measureStarts(side);
+    // The first service warms caches on both sides and on every host, and is not counted.
+    start(side, FEW);
+    if (!isQuick) {
+      measure(Row.FEW_RUN, side, () -> start(side, FEW));
+    }
+    measure(Row.MANY_RUN, side, () -> start(side, MANY));
+    var stack = new FixedStack(skep, side.socket);
+    measureDeploy(Row.STACK_RUNS, Cost.CPU_FIRST, side, stack);
+    stack.remove();
+    measureDeploy(Row.STACK_RUNS_AGAIN, Cost.CPU_AGAIN, side, stack);
+    if (measuresMemory) {
+      measureMemory(stack);
+    }
+    stack.remove();
     if (isDeadly) {
       measureLoss(side, Row.WORKER_LOST, 3);
-    }
-    if (side == Side.SKEP) {
-      note("RSS of the manager with two workers, MB", side, residentMb(1));
-      note("RSS of a worker, MB", side, residentMb(2));
     }
     leave(side);
     if (isDeadly) {
@@ -103,40 +128,22 @@ public final class SwarmBenchmark {
     }
   }
 
-  private void measureStarts(Side side) {
-    // The first service warms caches on both sides and on every host, and is not counted.
-    start(side, FEW);
-    measure(Row.FEW_RUN, side, () -> start(side, FEW));
-    measure(Row.MANY_RUN, side, () -> start(side, MANY));
-    measure(Row.STACK_RUNS, side, () -> startStack(side));
-    measure(Row.STACK_RUNS_AGAIN, side, () -> startStack(side));
+  private void measureDeploy(Row row, Cost cost, Side side, FixedStack stack) {
+    double before = Footprint.of(skep).cpuSeconds();
+    measure(row, side, stack::deploy);
+    if (side == Side.SKEP) {
+      note(cost.words, side, Footprint.of(skep).cpuSeconds() - before);
+    }
   }
 
-  /// Docker's own client deploys the stack to either side.
-  ///
-  /// @return seconds until all replicas ran, which share an overlay network
-  private double startStack(Side side) {
-    var file = new StringBuilder("services:\n");
-    for (int number = 1; number <= MANY / FEW; number++) {
-      file.append("  s%d: {image: '%s', deploy: {replicas: %d}}\n".formatted(number, image, FEW));
-    }
-    var stack = "docker -H unix:///%s stack ".formatted(side.socket);
-    var socket = socket(side, 1);
-    long started = System.nanoTime();
-    skep.shell(1, "%sdeploy --resolve-image never -c - bench <<END\n%sEND".formatted(stack, file))
-        .ok();
-    await(START_LIMIT, "the stack runs", () -> running(socket, "") == MANY);
-    double taken = secondsSince(started);
-    await(START_LIMIT, "its containers run", () -> containers(1, 2, 3) == MANY);
-    skep.shell(1, stack + "rm bench").ok();
-    await(START_LIMIT, "its containers are gone", () -> containers(1, 2, 3) == 0);
-    await(
-        START_LIMIT,
-        "its network is gone",
-        () ->
-            IntStream.of(1, 2, 3)
-                .allMatch(host -> docker(host, "network", "ls", "-qf", "name=bench_").isBlank()));
-    return taken;
+  private void measureMemory(FixedStack stack) {
+    stack.addRoute();
+    LockSupport.parkNanos(SETTLING.toNanos());
+    var footprint = Footprint.of(skep);
+    note(Cost.MANAGER_PSS.words, Side.SKEP, footprint.pssMegabytes(1));
+    note(Cost.WORKER_PSS.words, Side.SKEP, footprint.pssMegabytes(2));
+    System.err.printf(
+        "  manager: %s; worker: %s%n", footprint.pssByRole(1), footprint.pssByRole(2));
   }
 
   /// The same numbers of containers, by nobody's order but this client's.
@@ -147,9 +154,7 @@ public final class SwarmBenchmark {
   }
 
   private void measure(Row row, Side side, DoubleSupplier seconds) {
-    if (row.words.contains(wanted)) {
-      note(row.words, side, seconds.getAsDouble());
-    }
+    note(row.words, side, seconds.getAsDouble());
   }
 
   /// @return seconds until all are started, an equal number by each Engine
@@ -286,13 +291,6 @@ public final class SwarmBenchmark {
         .sum();
   }
 
-  /// Resident set of the daemon's process.
-  private double residentMb(int number) {
-    var kilobytes =
-        skep.shell(number, "awk '/VmRSS/ {print $2}' /proc/" + Skep.DAEMON + "/status").ok();
-    return Long.parseLong(kilobytes) / 1024.0;
-  }
-
   /// A swarm without a leader refuses or does not answer; that counts as not yet.
   private static boolean answers(BooleanSupplier question) {
     try {
@@ -334,14 +332,14 @@ public final class SwarmBenchmark {
             ours.size());
       }
     }
-    for (var words : List.of("RSS of the manager with two workers, MB", "RSS of a worker, MB")) {
-      var ours = seconds.getOrDefault(words + Side.SKEP, List.of());
+    for (var cost : Cost.values()) {
+      var ours = seconds.getOrDefault(cost.words + Side.SKEP, List.of());
       System.out.printf(
-          Locale.ROOT, "| %s | | | %.0f | | %d |%n", words, median(ours), ours.size());
+          Locale.ROOT, "| %s | | | %.1f | | %d |%n", cost.words, median(ours), ours.size());
     }
   }
 
-  private static double median(List<Double> values) {
+  static double median(List<Double> values) {
     var sorted = values.stream().sorted().toList();
     int middle = sorted.size() / 2;
     return sorted.size() % 2 == 1
