@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -19,16 +20,28 @@ public record StackDocument(
     @Json.Property("networks") SortedMap<String, CreateNetwork> networks,
     @Json.Property("secrets") SortedMap<String, FileSpec> secrets,
     @Json.Property("configs") SortedMap<String, FileSpec> configs,
-    @Json.Property("services") SortedMap<String, ServiceSpec> services) {
+    @Json.Property("services") SortedMap<String, ServiceSpec> services,
+    @Json.Property("project") Optional<ProjectChange> project) {
 
   /// The response is in the log, and it can be longer than a text that earlier versions read.
   public static final Feature FEATURE = Feature.STACK_DOCUMENTS;
 
+  @Json.Creator
   public StackDocument {
     networks = map(networks);
     secrets = map(secrets);
     configs = map(configs);
     services = map(services);
+    project = Fields.option(project);
+  }
+
+  /// A stack that is no project of `skep up`.
+  public StackDocument(
+      SortedMap<String, CreateNetwork> networks,
+      SortedMap<String, FileSpec> secrets,
+      SortedMap<String, FileSpec> configs,
+      SortedMap<String, ServiceSpec> services) {
+    this(networks, secrets, configs, services, Optional.empty());
   }
 
   private static <T> SortedMap<String, T> map(@Nullable SortedMap<String, T> given) {

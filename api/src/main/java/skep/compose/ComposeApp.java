@@ -11,6 +11,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ComposeFaults.Fault;
+import skep.spec.ProjectBackup;
+import skep.text.Value;
 
 /// A project as `skep up` reads it: found and understood by Docker Compose's rules, and converted
 /// to an ordinary stack that has the project's name.
@@ -21,13 +24,16 @@ import skep.compose.ComposeFaults.ComposeException;
 /// @param builds by the name of the service in the swarm; also of omitted services whose images
 ///   others are built on
 /// @param omitted names in the swarm of the services that profiles or the caller's choice leave out
+/// @param inputs from which the project can be read again
 public record ComposeApp(
     String directory,
     List<String> files,
     StackSpecs specs,
     SortedMap<String, ComposeBuild> builds,
     SortedSet<String> omitted,
-    ComposeMounts mounts) {
+    ComposeMounts mounts,
+    VariableUses variables,
+    ProjectInputs inputs) {
   private static final int NAME_LENGTH_MAX = 63;
 
   /// A project whose specs name everything that it mounts.
@@ -37,7 +43,15 @@ public record ComposeApp(
       StackSpecs specs,
       SortedMap<String, ComposeBuild> builds,
       SortedSet<String> omitted) {
-    this(directory, files, specs, builds, omitted, ComposeMounts.NONE);
+    this(
+        directory,
+        files,
+        specs,
+        builds,
+        omitted,
+        ComposeMounts.NONE,
+        VariableUses.NONE,
+        new ProjectInputs(Value.noFields()));
   }
 
   public String name() {
@@ -60,7 +74,36 @@ public record ComposeApp(
   /// @throws ComposeException with everything that is wrong
   public static ComposeApp read(ProjectOptions options, boolean withDependencies)
       throws ComposeException {
-    var project = new ComposeProject(options, Dialect.COMPOSE);
+    return of(ComposeProject.open(options, Dialect.COMPOSE, _ -> false), withDependencies);
+  }
+
+  /// Reads only the project's backup settings and their credentials, for which other variables may
+  /// be missing. They are the labels and secrets of one made-up service.
+  ///
+  /// @return empty if the project has no such settings, or uses no variables
+  /// @throws ComposeException if something in the settings is wrong
+  public static Optional<StackSpecs> backupOfVariables(ProjectOptions options)
+      throws ComposeException {
+    var project = ComposeProject.open(options, Dialect.COMPOSE, path -> !isOfBackup(path));
+    if (!project.tree().has(ProjectBackup.KEY) || project.log().isEmpty()) {
+      return Optional.empty();
+    }
+    var place = project.tree().place();
+    var none = new ComposeNode.Mapping(new LinkedHashMap<>(), place);
+    var service = none.with("image", ComposeNode.text("none", place));
+    project.faults().ignore(_ -> false);
+    project.rewrite(
+        file -> UpRules.withoutBuilds(file.with("services", none.with("backup", service))));
+    project.rewrite(new BackupRules(project)::complete);
+    return Optional.of(StackSpecs.of(project.location().name(), project));
+  }
+
+  private static boolean isOfBackup(String path) {
+    return path.startsWith(ProjectBackup.KEY);
+  }
+
+  static ComposeApp of(ComposeProject project, boolean withDependencies) throws ComposeException {
+    var options = project.options();
     var location = project.location();
     var name = location.name();
     checkName(location, project.faults());
@@ -73,6 +116,9 @@ public record ComposeApp(
       project.rewrite(file -> file.with("services", new ComposeNode.Mapping(named, file.place())));
     }
     checkLengths(project);
+    var variables = new VariableUses(project);
+    var inputs = ProjectInputs.of(project, variables, withDependencies);
+    project.rewrite(file -> variables.marked(name, file));
     var builds = builds(project, rules);
     project.rewrite(UpRules::withoutBuilds);
     var files = new UpFiles(project);
@@ -90,7 +136,9 @@ public record ComposeApp(
         StackSpecs.of(name, project),
         builds,
         omitted,
-        mounts);
+        mounts,
+        variables,
+        inputs);
   }
 
   private static SortedMap<String, ComposeBuild> builds(ComposeProject project, UpRules rules) {
@@ -138,6 +186,30 @@ public record ComposeApp(
     var location = ProjectLocation.find(options, Dialect.COMPOSE, files, faults);
     return Optional.of(location.directory())
         .filter(_ -> !location.files().isEmpty() && location.isNamedAfterDirectory());
+  }
+
+  /// The variables of a file in the format of `.env`. Warnings are in `warnings` afterwards.
+  ///
+  /// @param known variables that values may refer to, unless the file has them
+  /// @throws ComposeException if the file is missing or malformed
+  public static SortedMap<String, String> variablesOf(
+      ComposeProject.Source source,
+      String file,
+      SortedMap<String, String> known,
+      List<Fault> warnings)
+      throws ComposeException {
+    var faults = new ComposeFaults();
+    var files = new SourceFiles(source, faults);
+    var path = file.equals("-") ? file : ComposePaths.resolve(source.directory(), file);
+    var lowest = new TreeMap<>(known);
+    lowest.putAll(source.environment());
+    var none = new Variables(new TreeMap<>(), Dialect.COMPOSE, "");
+    var values = new TreeMap<>(files.withEnvFiles(none, List.of(path), lowest).values());
+    faults.check();
+    warnings.addAll(faults.warnings());
+    var lines = EnvFile.statements(files.contents().getOrDefault(path, new byte[0]));
+    values.keySet().retainAll(lines.stream().map(EnvFile.EnvStatement::name).toList());
+    return values;
   }
 
   /// The name that a project in a directory with this name gets.

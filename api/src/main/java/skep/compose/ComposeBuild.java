@@ -2,8 +2,10 @@ package skep.compose;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// How the image of one service is built: the key `build`. Empty values mean the builder's
 /// defaults.
@@ -16,6 +18,8 @@ import java.util.TreeMap;
 /// @param additionalContexts an absolute directory, a URL or `service:NAME`, by name
 /// @param extraHosts `HOST:ADDRESS`
 /// @param platforms that the service can be built for; none: all
+/// @param storedArgs the arguments that a variable of the swarm has shaped
+/// @param storedSecrets the ids of such secrets
 public record ComposeBuild(
     String image,
     String context,
@@ -35,7 +39,54 @@ public record ComposeBuild(
     List<String> extraHosts,
     String shmSize,
     List<String> tags,
-    List<String> platforms) {
+    List<String> platforms,
+    List<String> storedArgs,
+    List<String> storedSecrets) {
+
+  /// A build without variables of the swarm.
+  public ComposeBuild(
+      String image,
+      String context,
+      String dockerfile,
+      String dockerfileInline,
+      String target,
+      SortedMap<String, String> args,
+      SortedMap<String, String> labels,
+      List<BuildSecret> secrets,
+      List<String> ssh,
+      SortedMap<String, String> additionalContexts,
+      List<String> cacheFrom,
+      List<String> cacheTo,
+      boolean noCache,
+      boolean pull,
+      String network,
+      List<String> extraHosts,
+      String shmSize,
+      List<String> tags,
+      List<String> platforms) {
+    this(
+        image,
+        context,
+        dockerfile,
+        dockerfileInline,
+        target,
+        args,
+        labels,
+        secrets,
+        ssh,
+        additionalContexts,
+        cacheFrom,
+        cacheTo,
+        noCache,
+        pull,
+        network,
+        extraHosts,
+        shmSize,
+        tags,
+        platforms,
+        List.of(),
+        List.of());
+  }
 
   /// A secret that the Dockerfile mounts.
   ///
@@ -66,6 +117,7 @@ public record ComposeBuild(
                 args.put(key, value.toValue().text());
               }
             });
+    var fields = project.log().ofService(name);
     var ssh = new ArrayList<String>();
     texts(build, "ssh").forEach((id, path) -> ssh.add(path.isEmpty() ? id : id + "=" + path));
     return new ComposeBuild(
@@ -89,7 +141,31 @@ public record ComposeBuild(
         build.texts("tags"),
         service.text("platform").isEmpty()
             ? build.texts("platforms").stream().filter(each -> !each.isEmpty()).toList()
-            : List.of(service.text("platform")));
+            : List.of(service.text("platform")),
+        args.keySet().stream()
+            .filter(
+                key ->
+                    isStored(project, fields.get("build.args." + key))
+                        || isStored(project, fields.get("build.args." + VariableLog.ANY_NAME)))
+            .toList(),
+        build.items("secrets").stream()
+            .filter(use -> isStored(project, variablesOfSecret(project, use)))
+            .map(ComposeBuild::id)
+            .toList());
+  }
+
+  private static boolean isStored(ComposeProject project, @Nullable Set<String> variables) {
+    return variables != null
+        && variables.stream().anyMatch(project.location().stored()::containsKey);
+  }
+
+  private static @Nullable Set<String> variablesOfSecret(ComposeProject project, ComposeNode use) {
+    var field = "secrets." + use.text("source") + ".environment";
+    return project.log().under(field).get(field);
+  }
+
+  private static String id(ComposeNode use) {
+    return use.text(use.has("target") ? "target" : "source");
   }
 
   private static SortedMap<String, String> texts(ComposeNode build, String key) {
@@ -110,7 +186,6 @@ public record ComposeBuild(
               "services." + service + ".build.secrets",
               "the secret %s needs a file: or a variable that is set".formatted(source));
     }
-    return new BuildSecret(
-        use.has("target") ? use.text("target") : source, secret.text("file"), value.orElse(""));
+    return new BuildSecret(id(use), secret.text("file"), value.orElse(""));
   }
 }

@@ -6,8 +6,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import skep.compose.Interpolation.LimitExceeded;
 
 /// The faults and warnings of some compose files, each with its place, collected so that they can
@@ -18,6 +23,11 @@ public final class ComposeFaults {
 
   /// Characters of all values with variables: a few lines can multiply each other to gigabytes.
   private static final int EXPANDED_MAX = 16 << 20;
+
+  /// A shorter value would be found in unrelated words.
+  private static final int HIDDEN_LENGTH_MIN = 4;
+
+  private static final Pattern QUOTED = Pattern.compile("(?s)['\"].*['\"]");
 
   /// One fault or warning.
   ///
@@ -36,9 +46,17 @@ public final class ComposeFaults {
 
     private final transient List<Fault> faults;
 
-    ComposeException(List<Fault> faults) {
+    private final String hint;
+
+    ComposeException(List<Fault> faults, String hint) {
       super(String.join("\n", faults.stream().map(Fault::toString).toList()));
       this.faults = List.copyOf(faults);
+      this.hint = hint;
+    }
+
+    /// How to provide the variables that are missing; empty if none is.
+    public String hint() {
+      return hint;
     }
 
     public List<Fault> faults() {
@@ -53,8 +71,76 @@ public final class ComposeFaults {
   private final Set<String> wrongPaths = new TreeSet<>();
   private long expanded;
 
+  private final Set<String> missing = new TreeSet<>();
+  private Predicate<String> isIgnored = _ -> false;
+  private SortedMap<String, String> hidden = new TreeMap<>();
+  private boolean lacksDotEnv;
+
+  /// What follows `skep env set` to name the project; absent if it can have no stored variables.
+  private Optional<String> projectFlag = Optional.empty();
+
+  /// Drops the faults of these paths from now on.
+  void ignore(Predicate<String> paths) {
+    isIgnored = paths;
+  }
+
+  /// @param project as a flag gives it, or empty
+  /// @param stored values that messages must not quote
+  void allowStored(String project, SortedMap<String, String> stored) {
+    projectFlag = Optional.of(project.isEmpty() ? "" : " -p " + project);
+    hidden = stored;
+  }
+
+  /// A fault that a value of `variable` would fix.
+  void missing(ComposeNode.Place place, String path, String variable, String message) {
+    if (!isIgnored.test(path)) {
+      missing.add(variable);
+    }
+    fault(place, path, message);
+  }
+
+  /// The project's `.env` is an `env_file`, and there is neither the file nor a stored variable.
+  void missingDotEnv() {
+    lacksDotEnv = true;
+  }
+
+  private String hint(String flag) {
+    if (lacksDotEnv) {
+      return "`skep env import%s FILE` or `skep env set%1$s NAME` stores variables in the swarm, which then stand in for .env"
+          .formatted(flag);
+    }
+    return missing.isEmpty()
+        ? ""
+        : "`skep env set%s %s` stores %s in the swarm"
+            .formatted(
+                flag,
+                missing.iterator().next(),
+                missing.size() == 1 ? "it" : "one of the missing variables");
+  }
+
+  /// Replaces stored values by their names, within quotes.
+  private String withoutStored(String message) {
+    return hidden.isEmpty()
+        ? message
+        : QUOTED
+            .matcher(message)
+            .replaceAll(
+                quoted -> {
+                  var text = quoted.group();
+                  for (var each : hidden.entrySet()) {
+                    if (each.getValue().length() >= HIDDEN_LENGTH_MIN) {
+                      text = text.replace(each.getValue(), "${" + each.getKey() + "}");
+                    }
+                  }
+                  return Matcher.quoteReplacement(text);
+                });
+  }
+
   void fault(ComposeNode.Place place, String path, String message) {
-    faults.add(new Fault(place, path, message));
+    if (isIgnored.test(path)) {
+      return;
+    }
+    faults.add(new Fault(place, path, withoutStored(message)));
     for (int end = path.length(); end > 0; end = path.lastIndexOf('.', end - 1)) {
       wrongPaths.add(path.substring(0, end));
     }
@@ -85,7 +171,7 @@ public final class ComposeFaults {
   }
 
   void warn(ComposeNode.Place place, String path, String message) {
-    warnings.add(new Fault(place, path, message));
+    warnings.add(new Fault(place, path, withoutStored(message)));
   }
 
   /// Warns of a variable where it is first used.
@@ -126,7 +212,7 @@ public final class ComposeFaults {
       var names = String.join(", ", unset);
       sorted.add(new Fault(ComposeNode.Place.NOWHERE, "", "not set, so empty: " + names));
     }
-    throw new ComposeException(sorted);
+    throw new ComposeException(sorted, projectFlag.map(this::hint).orElse(""));
   }
 
   /// In the order of the files, each by line.

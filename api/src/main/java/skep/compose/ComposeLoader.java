@@ -49,14 +49,35 @@ final class ComposeLoader {
     this.dialect = location.variables().dialect();
     this.faults = faults;
     this.shape = ComposeKeys.file(dialect);
-    this.environments = new ServiceEnvironment(files, dialect, faults);
+    this.environments = new ServiceEnvironment(files, location, dialect, faults);
   }
 
   Mapping load() {
     var variables = location.variables();
-    return eachService(
-        merged(location.files(), location.directory(), variables),
-        (name, service) -> environments.complete(name, service, variables));
+    var file = merged(location.files(), location.directory(), variables);
+    logNamedVariables(file);
+    return eachService(file, (name, service) -> environments.complete(name, service, variables));
+  }
+
+  /// Build arguments, secrets and configs can name a variable without a `$`.
+  private void logNamedVariables(Mapping file) {
+    for (var service : file.fields("services").entrySet()) {
+      var build = service.getValue().get("build");
+      for (var arg : build.stream().flatMap(it -> it.fields("args").entrySet().stream()).toList()) {
+        if (arg.getValue().isNull()) {
+          files.log.add(
+              "services." + service.getKey() + ".build.args." + arg.getKey(), arg.getKey());
+        }
+      }
+    }
+    for (var kind : List.of("secrets", "configs")) {
+      for (var object : file.fields(kind).entrySet()) {
+        if (object.getValue().has("environment")) {
+          files.log.add(
+              kind + "." + object.getKey() + ".environment", object.getValue().text("environment"));
+        }
+      }
+    }
   }
 
   /// Files that make one project, a later one over an earlier one.
@@ -116,9 +137,14 @@ final class ComposeLoader {
         _ ->
             files
                 .yaml(reading.path())
-                .map(read -> reading.variables().fill(read, "", faults))
+                .map(read -> filled(read, reading.variables()))
                 .flatMap(filled -> shape.check(filled, "", faults))
                 .map(valid -> paths.absolute((Mapping) valid)));
+  }
+
+  private ComposeNode filled(Mapping file, Variables variables) {
+    files.log.scan(file.without("name"), "");
+    return variables.fill(file, "", faults);
   }
 
   /// `service` over the one that it extends.
@@ -153,6 +179,7 @@ final class ComposeLoader {
       return own;
     }
     var wanted = extending.get().text("service");
+    files.log.extension(name, wanted);
     var services = file.get().fields("services");
     if (!(services.get(wanted) instanceof Mapping base)) {
       faults.fault(

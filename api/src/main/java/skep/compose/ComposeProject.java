@@ -10,8 +10,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
@@ -29,6 +31,11 @@ public final class ComposeProject {
     /// @param path absolute, or `-` for standard input
     /// @throws IllegalArgumentException saying why it cannot be read
     Optional<byte[]> read(String path);
+
+    /// The same for a file that is passed on unread: a secret, a config or a seccomp profile.
+    default Optional<byte[]> data(String path) {
+      return read(path);
+    }
 
     default boolean isDirectory(String path) {
       return false;
@@ -55,18 +62,55 @@ public final class ComposeProject {
 
   private final ProjectOptions options;
   private final ComposeFaults faults = new ComposeFaults();
+  private final SourceFiles sourceFiles;
   private final ProjectLocation location;
   private final Mapping complete;
   private Mapping tree;
   private final Mapping neighbours;
 
   /// Reads the project without the values that are wrong; the caller checks the faults.
-  ComposeProject(ProjectOptions options, Dialect dialect) {
+  ///
+  /// @param isIgnored the paths whose faults do not count
+  static ComposeProject open(ProjectOptions options, Dialect dialect, Predicate<String> isIgnored) {
+    var plain =
+        new ComposeProject(
+            options,
+            (files, faults) -> {
+              faults.ignore(isIgnored);
+              if (dialect == Dialect.COMPOSE) {
+                faults.allowStored(options.name(), new TreeMap<>());
+              }
+              return ProjectLocation.find(options, dialect, files, faults);
+            });
+    var name = plain.location.name();
+    boolean isNamed = !name.isEmpty() && name.equals(ProjectLocation.normalized(name));
+    if (dialect == Dialect.STACK || plain.log().isEmpty() || !isNamed) {
+      return plain;
+    }
+    var stored = options.stored().of(name);
+    if (stored.isEmpty()) {
+      return plain;
+    }
+    return new ComposeProject(
+        options,
+        (files, faults) -> {
+          faults.ignore(isIgnored);
+          faults.allowStored(options.name(), stored);
+          // Those about the search for the files, which is not repeated.
+          plain.warnings().stream()
+              .filter(warning -> warning.place().equals(ComposeNode.Place.NOWHERE))
+              .forEach(warning -> faults.warn(warning.place(), warning.path(), warning.message()));
+          return plain.location.withStored(options.source().environment(), stored, files);
+        });
+  }
+
+  private ComposeProject(
+      ProjectOptions options, BiFunction<SourceFiles, ComposeFaults, ProjectLocation> locate) {
     this.options = options;
-    var files = new SourceFiles(options.source(), faults);
-    this.location = ProjectLocation.find(options, dialect, files, faults);
+    this.sourceFiles = new SourceFiles(options.source(), faults);
+    this.location = locate.apply(sourceFiles, faults);
     var home = options.source().environment().getOrDefault("HOME", "~");
-    this.complete = new ComposeLoader(files, location, home, faults).load();
+    this.complete = new ComposeLoader(sourceFiles, location, home, faults).load();
     this.tree = wanted(complete);
     var near = new LinkedHashMap<>(complete.fields("services"));
     near.entrySet()
@@ -91,7 +135,7 @@ public final class ComposeProject {
   /// @throws ComposeException with everything that is wrong
   public static ComposeProject read(ProjectOptions options) throws ComposeException {
     var dialect = options.source().composeFiles().isEmpty() ? Dialect.COMPOSE : Dialect.STACK;
-    var project = new ComposeProject(options, dialect);
+    var project = open(options, dialect, _ -> false);
     project.faults.check();
     return project;
   }
@@ -113,6 +157,18 @@ public final class ComposeProject {
 
   void rewrite(UnaryOperator<Mapping> change) {
     tree = change.apply(tree);
+  }
+
+  ProjectOptions options() {
+    return options;
+  }
+
+  SourceFiles sourceFiles() {
+    return sourceFiles;
+  }
+
+  VariableLog log() {
+    return sourceFiles.log;
   }
 
   ProjectLocation location() {

@@ -1,5 +1,8 @@
 package skep.compose;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,6 +22,14 @@ final class EnvFile {
       Pattern.compile("(?:export[ \\t]+)?([\\p{L}\\p{N}_.\\-\\[\\]]+)[ \\t\\r\u00a0]*");
   private static final Pattern ESCAPE = Pattern.compile("\\\\([abfnrtv\"\\\\$]|0[0-3][0-7]{2})");
 
+  private static final String STACK_DIFFERS =
+      "Compose and `skep up` read another value: here a value that begins with # is empty, and an"
+          + " unset $NAME within a default stays as it is; in single quotes both read the same";
+
+  /// One variable of a file.
+  record EnvStatement(String name, String text) {}
+
+  private final List<EnvStatement> statements = new ArrayList<>();
   private final String file;
   private final String text;
   private final Variables client;
@@ -91,7 +102,24 @@ final class EnvFile {
       ComposeFaults faults) {
     var reader = new EnvFile(file, bytes, client, faults);
     reader.earlier = earlier;
-    return reader.read().values;
+    reader.read();
+    if (client.dialect() == Dialect.STACK) {
+      var ofCompose = new Variables(client.values(), Dialect.COMPOSE, client.project());
+      var compose = read(file, bytes, ofCompose, earlier, new ComposeFaults());
+      reader.places.forEach(
+          (name, place) -> {
+            if (!Objects.equals(reader.values.get(name), compose.get(name))) {
+              faults.warn(place, name, STACK_DIFFERS);
+            }
+          });
+    }
+    return reader.values;
+  }
+
+  /// The variables of a file in Compose's format, as they are written.
+  static List<EnvStatement> statements(byte[] bytes) {
+    var none = new Variables(new TreeMap<>(), Dialect.COMPOSE, "");
+    return new EnvFile("", bytes, none, new ComposeFaults()).read().statements;
   }
 
   private ComposeNode.Place place() {
@@ -134,6 +162,10 @@ final class EnvFile {
     while (at < text.length()) {
       char c = text.charAt(at);
       int next = isBlank(c) ? at + 1 : c == '#' ? lineEnd(at) : variable(at);
+      var name = NAME.matcher(text).region(at, next);
+      if (name.lookingAt()) {
+        statements.add(new EnvStatement(name.group(1), text.substring(at, next)));
+      }
       for (; at < next; at++) {
         line += text.charAt(at) == '\n' ? 1 : 0;
       }

@@ -28,6 +28,18 @@ record Interpolation(
     }
   }
 
+  /// A variable with the operator `?` is not set.
+  static final class MissingVariable extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    final String variable;
+
+    MissingVariable(String variable, String explanation) {
+      super("the variable %s must be set%s".formatted(variable, explanation));
+      this.variable = variable;
+    }
+  }
+
   /// @throws IllegalArgumentException saying which variable is missing or written wrong
   String fill(String text) {
     return fill(text, 0);
@@ -103,10 +115,8 @@ record Interpolation(
       default ->
           value.orElseThrow(
               () ->
-                  new IllegalArgumentException(
-                      "the variable %s must be set%s"
-                          .formatted(
-                              name.group(), text.isEmpty() ? "" : ": " + inner(text, depth))));
+                  new MissingVariable(
+                      name.group(), text.isEmpty() ? "" : ": " + inner(text, depth)));
     };
   }
 

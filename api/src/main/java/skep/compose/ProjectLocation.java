@@ -7,17 +7,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import skep.model.ProjectVariables;
 
 /// The files, directory, name and variables of a project, found as Docker Compose finds them.
 ///
 /// @param files absolute, or `-`; none after a fault
+/// @param envFiles absolute; read instead of `.env`
+/// @param dotEnvDirectories whose `.env` is read without them
+/// @param stored the project's variables in the swarm
 record ProjectLocation(
     List<String> files,
     String directory,
     String name,
     boolean isNamedAfterDirectory,
-    Variables variables) {
+    Variables variables,
+    List<String> envFiles,
+    List<String> dotEnvDirectories,
+    SortedMap<String, String> stored) {
   private static final List<String> DEFAULT_FILES =
       List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
   private static final List<String> OVERRIDE_FILES =
@@ -36,7 +45,8 @@ record ProjectLocation(
         options.envFiles().isEmpty() && dialect == Dialect.COMPOSE
             ? split(variables, "COMPOSE_ENV_FILES", ",")
             : options.envFiles();
-    var directory = directory(options, paths);
+    var start = directory(options, paths);
+    var directory = start;
     variables =
         envFiles.isEmpty()
             ? files.withDotEnv(variables, directory)
@@ -54,7 +64,51 @@ record ProjectLocation(
     var name =
         given.orElse(
             isOfDirectory ? normalized(directory.substring(directory.lastIndexOf('/') + 1)) : "");
-    return new ProjectLocation(paths, directory, name, isOfDirectory, variables.inProject(name));
+    return new ProjectLocation(
+        paths,
+        directory,
+        name,
+        isOfDirectory,
+        variables.inProject(name),
+        absolute(current, envFiles),
+        List.of(start, directory),
+        new TreeMap<>());
+  }
+
+  /// The same project with stored variables, which rank below `--env-file` and above `.env`. They
+  /// are only data: files, name and Compose's own settings stay as they were found without them.
+  ProjectLocation withStored(
+      SortedMap<String, String> environment, SortedMap<String, String> given, SourceFiles reader) {
+    var data = new TreeMap<>(given);
+    data.keySet().removeIf(ProjectVariables::isSetting);
+    var all = reader.withEnvFiles(new Variables(environment, Dialect.COMPOSE, ""), envFiles, data);
+    for (var each : envFiles.isEmpty() ? dotEnvDirectories : List.<String>of()) {
+      all = reader.withDotEnv(all, each);
+    }
+    var values = new TreeMap<>(all.values());
+    values.keySet().removeIf(ProjectVariables::isSetting);
+    variables
+        .values()
+        .forEach(
+            (key, plain) -> {
+              var value = values.computeIfAbsent(key, _ -> plain);
+              if (value.equals(data.get(key)) && !value.equals(plain)) {
+                reader.log.overridden.add(key);
+              }
+            });
+    return new ProjectLocation(
+        files,
+        directory,
+        name,
+        isNamedAfterDirectory,
+        new Variables(values, Dialect.COMPOSE, name),
+        envFiles,
+        dotEnvDirectories,
+        data);
+  }
+
+  String dotEnv() {
+    return resolve(directory, ".env");
   }
 
   private static List<String> absolute(String directory, List<String> paths) {

@@ -1,6 +1,8 @@
 package skep.compose;
 
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Selects a project as the flags of `docker compose` do. Empty values mean Compose's defaults.
 ///
@@ -10,16 +12,44 @@ import java.util.List;
 /// @param directory that relative paths start from
 /// @param envFiles read instead of `.env`
 /// @param services the only ones wanted, with those that they depend on
+/// @param stored asked only if the files use variables, and never for `stack deploy`
 public record ProjectOptions(
     ComposeProject.Source source,
     String name,
     String directory,
     List<String> envFiles,
-    List<String> services) {
+    List<String> services,
+    StoredVariables stored) {
+
+  /// The variables that a swarm keeps for projects.
+  @FunctionalInterface
+  public interface StoredVariables {
+    StoredVariables NONE = _ -> new TreeMap<>();
+
+    SortedMap<String, String> of(String project);
+  }
 
   public ProjectOptions {
     envFiles = List.copyOf(envFiles);
     services = List.copyOf(services);
+  }
+
+  /// Without stored variables.
+  public ProjectOptions(
+      ComposeProject.Source source,
+      String name,
+      String directory,
+      List<String> envFiles,
+      List<String> services) {
+    this(source, name, directory, envFiles, services, StoredVariables.NONE);
+  }
+
+  public ProjectOptions withName(String other) {
+    return new ProjectOptions(source, other, directory, envFiles, services, stored);
+  }
+
+  public ProjectOptions withStored(StoredVariables other) {
+    return new ProjectOptions(source, name, directory, envFiles, services, other);
   }
 
   public static ProjectOptions of(ComposeProject.Source source) {

@@ -341,7 +341,7 @@ final class ServiceConverter {
               if (!profile.matches()) {
                 return option;
               }
-              var data = project.files().read(profile.group(1));
+              var data = project.files().data(profile.group(1));
               if (data.isEmpty()) {
                 fault("security_opt", "there is no file " + profile.group(1));
               }

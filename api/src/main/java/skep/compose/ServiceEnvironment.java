@@ -7,23 +7,23 @@ import java.util.TreeMap;
 import skep.compose.ComposeNode.Mapping;
 
 /// Puts the contents of `env_file` and `label_file` into a service.
-record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faults) {
+record ServiceEnvironment(
+    SourceFiles files, ProjectLocation location, Dialect dialect, ComposeFaults faults) {
 
   /// A service of an included file. Compose reads its `env_file` later, with the variables of the
   /// whole project.
   Mapping included(String name, Mapping service, Variables variables) {
     return dialect == Dialect.STACK
         ? complete(name, service, variables)
-        : with(service, "environment", own(service, variables));
+        : with(service, "environment", own(name, service, variables));
   }
 
   /// The service with the variables and labels of its files, which give way to its own.
   Mapping complete(String name, Mapping service, Variables variables) {
-    var path = "services." + name;
-    var own = own(service, variables);
-    var environment = fromEnvFiles(path + ".env_file", service, own, variables);
+    var own = own(name, service, variables);
+    var environment = fromEnvFiles(name, service, own, variables);
     environment.putAll(own);
-    var labels = fromLabelFiles(path + ".label_file", service, variables);
+    var labels = fromLabelFiles(name, service, variables);
     labels.putAll(service.fields("labels"));
     return with(
         with(service.without("env_file").without("label_file"), "environment", environment),
@@ -32,8 +32,14 @@ record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faul
   }
 
   /// The key `environment`, where a name without a value takes that of the variable.
-  private static Map<String, ComposeNode> own(Mapping service, Variables variables) {
+  private Map<String, ComposeNode> own(String name, Mapping service, Variables variables) {
     var own = new LinkedHashMap<>(service.fields("environment"));
+    own.forEach(
+        (key, value) -> {
+          if (value.isNull()) {
+            files.log.add("services." + name + ".environment." + key, key);
+          }
+        });
     own.replaceAll(
         (key, value) ->
             value.isNull()
@@ -47,7 +53,8 @@ record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faul
 
   /// @param own the service's `environment`, which values in the files may refer to
   private Map<String, ComposeNode> fromEnvFiles(
-      String key, Mapping service, Map<String, ComposeNode> own, Variables variables) {
+      String serviceName, Mapping service, Map<String, ComposeNode> own, Variables variables) {
+    var key = "services." + serviceName + ".env_file";
     var values = new LinkedHashMap<String, ComposeNode>();
     if (!service.has("env_file")) {
       return values;
@@ -57,8 +64,17 @@ record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faul
       var path = file instanceof Mapping ? file.text("path") : file.toValue().text();
       var shown = files.shown(path);
       var bytes = files.bytes(path, file.place(), key);
+      boolean isDotEnv = path.equals(location.dotEnv());
+      var stored = isDotEnv ? location.stored() : new TreeMap<String, String>();
+      if (isDotEnv) {
+        files.log.takingAll.add(serviceName);
+      }
       if (bytes.isEmpty()) {
-        if (!file.text("required").equals("false")) {
+        stored.forEach((name, value) -> values.put(name, ComposeNode.text(value, file.place())));
+        if (stored.isEmpty() && !file.text("required").equals("false")) {
+          if (isDotEnv) {
+            faults.missingDotEnv();
+          }
           faults.fault(file.place(), key, "there is no file " + shown);
         }
         continue;
@@ -70,13 +86,22 @@ record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faul
               : dialect == Dialect.STACK && !(file instanceof Mapping)
                   ? EnvFile.forStack(shown, bytes.get(), variables, faults)
                   : EnvFile.read(shown, bytes.get(), known, texts(values), faults);
+      files.log.serviceFile(serviceName, "environment", path, bytes.get());
+      stored.forEach(
+          (name, value) -> {
+            if (!value.equals(read.getOrDefault(name, value))) {
+              files.log.overridden.add(name);
+            }
+          });
+      read.putAll(stored);
       read.forEach((name, value) -> values.put(name, ComposeNode.text(value, file.place())));
     }
     return values;
   }
 
   private Map<String, ComposeNode> fromLabelFiles(
-      String key, Mapping service, Variables variables) {
+      String serviceName, Mapping service, Variables variables) {
+    var key = "services." + serviceName + ".label_file";
     var labels = new LinkedHashMap<String, ComposeNode>();
     for (var file : service.items("label_file")) {
       var path = file.toValue().text();
@@ -84,6 +109,7 @@ record ServiceEnvironment(SourceFiles files, Dialect dialect, ComposeFaults faul
       if (bytes.isEmpty()) {
         faults.fault(file.place(), key, "there is no file " + files.shown(path));
       } else {
+        files.log.serviceFile(serviceName, "labels", path, bytes.get());
         EnvFile.read(files.shown(path), bytes.get(), variables, texts(labels), faults)
             .forEach((name, value) -> labels.put(name, ComposeNode.text(value, file.place())));
       }

@@ -2,6 +2,7 @@ package skep.compose;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.compose.ComposeNode.Mapping;
@@ -13,6 +14,8 @@ final class SourceFiles {
   private final ComposeFaults faults;
   private final SortedMap<String, Optional<byte[]>> contents = new TreeMap<>();
   private final SortedMap<String, Optional<Mapping>> documents = new TreeMap<>();
+
+  final VariableLog log = new VariableLog();
 
   SourceFiles(Source source, ComposeFaults faults) {
     this.source = source;
@@ -33,6 +36,18 @@ final class SourceFiles {
 
   private Optional<byte[]> read(String path) {
     return contents.computeIfAbsent(path, source.files()::read);
+  }
+
+  /// The files that were found so far, by path.
+  SortedMap<String, byte[]> contents() {
+    var found = new TreeMap<String, byte[]>();
+    contents.forEach((path, bytes) -> bytes.ifPresent(read -> found.put(path, read)));
+    return found;
+  }
+
+  /// The paths of those that are Compose files.
+  Set<String> documents() {
+    return documents.keySet();
   }
 
   /// A Compose file as it is written; empty after a fault.
@@ -64,12 +79,18 @@ final class SourceFiles {
 
   /// `outer`, and below them the variables of these files, a later file over an earlier one.
   Variables withEnvFiles(Variables outer, List<String> paths) {
-    var values = new TreeMap<String, String>();
+    return withEnvFiles(outer, paths, new TreeMap<>());
+  }
+
+  /// @param lowest variables below those of the files
+  Variables withEnvFiles(Variables outer, List<String> paths, SortedMap<String, String> lowest) {
+    var values = new TreeMap<>(lowest);
     for (var path : paths) {
       var bytes = bytes(path, ComposeNode.Place.NOWHERE, "");
       if (bytes.isEmpty()) {
         faults.fault(ComposeNode.Place.NOWHERE, "", shown(path) + ": there is no such file");
       } else {
+        log.definitions(bytes.get());
         values.putAll(EnvFile.read(shown(path), bytes.get(), outer, values, faults));
       }
     }

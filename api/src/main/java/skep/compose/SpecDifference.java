@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.text.JsonText;
@@ -27,7 +28,10 @@ public final class SpecDifference {
   public static List<String> of(
       ServiceSpec before, ServiceSpec after, UnaryOperator<String> names) {
     var details = new ArrayList<String>();
-    differences("", comparable(before, names), comparable(after, names), details);
+    boolean hidesTexts =
+        before.labels().containsKey(ComposeLabels.HIDES_TEXTS)
+            || after.labels().containsKey(ComposeLabels.HIDES_TEXTS);
+    differences("", comparable(before, names), comparable(after, names), hidesTexts, details);
     return details;
   }
 
@@ -37,6 +41,7 @@ public final class SpecDifference {
     // The label says what the image says.
     var labels = new TreeMap<>(full.get("Labels").fields());
     labels.remove(ServiceConverter.IMAGE_LABEL);
+    ComposeLabels.NOTES.forEach(labels::remove);
     return full.with("Labels", new Value.Fields(labels))
         .with("SkepForm", Value.nothing())
         .with("SkepSetByCommand", Value.nothing())
@@ -88,7 +93,8 @@ public final class SpecDifference {
     return new Value.Fields(byName);
   }
 
-  private static void differences(String path, Value before, Value after, List<String> details) {
+  private static void differences(
+      String path, Value before, Value after, boolean hidesTexts, List<String> details) {
     if (before.equals(after) || (isAbsent(before) && isAbsent(after))) {
       return;
     }
@@ -96,7 +102,9 @@ public final class SpecDifference {
       var names = new TreeSet<>(old.keySet());
       names.addAll(now.keySet());
       names.forEach(
-          name -> differences(path + "." + name, before.get(name), after.get(name), details));
+          name ->
+              differences(
+                  path + "." + name, before.get(name), after.get(name), hidesTexts, details));
       return;
     }
     var name = path.replaceFirst("^\\.(?:TaskTemplate\\.)?(?:ContainerSpec\\.)?", "");
@@ -105,11 +113,20 @@ public final class SpecDifference {
       return;
     }
     // A value of the environment may be a password.
-    boolean isHidden = name.startsWith("Env") || name.startsWith("PullOptions");
+    boolean isHidden =
+        name.startsWith("Env")
+            || name.startsWith("PullOptions")
+            || (hidesTexts
+                && (hasText(before) || hasText(after))
+                && !name.matches("Image|EndpointSpec.*"));
     details.add(
         isHidden
             ? name + (before.isPresent() ? after.isPresent() ? " changed" : " removed" : " added")
             : "%s: %s -> %s".formatted(name, shown(before), shown(after)));
+  }
+
+  private static boolean hasText(Value value) {
+    return value.isPresent() && !(value instanceof Value.Num || value instanceof Value.Bool);
   }
 
   /// An empty list or mapping asks for nothing. An empty text, 0 and false are values.

@@ -43,7 +43,7 @@ public record StackSpecs(
   ///
   /// @throws ComposeException with everything that is wrong
   public static StackSpecs read(String stack, ProjectOptions options) throws ComposeException {
-    var project = new ComposeProject(options, Dialect.STACK);
+    var project = ComposeProject.open(options, Dialect.STACK, _ -> false);
     UpDifferences.check(project.tree(), project.faults());
     return of(stack, project);
   }
@@ -256,9 +256,10 @@ public record StackSpecs(
       if (object.has("environment")) {
         var variable = project.variable(object.text("environment"));
         if (variable.isEmpty()) {
-          faults.fault(
+          faults.missing(
               object.place(),
               path,
+              object.text("environment"),
               "the variable %s is not set".formatted(object.text("environment")));
         }
         return variable.orElse("").getBytes(UTF_8);
@@ -270,7 +271,7 @@ public record StackSpecs(
         return new byte[0];
       }
       try {
-        var read = project.files().read(object.text("file"));
+        var read = project.files().data(object.text("file"));
         if (read.isEmpty()) {
           faults.fault(object.place(), path, "there is no file %s".formatted(object.text("file")));
         } else if (read.get().length == 0) {

@@ -75,7 +75,7 @@ final class UpFiles {
   }
 
   /// A template has to be stored; what is wrong with it is reported when it is read.
-  private boolean fits(String kind, ComposeNode object) {
+  boolean fits(String kind, ComposeNode object) {
     if (!isFile(object) || object.has("template_driver")) {
       return true;
     }

@@ -58,17 +58,19 @@ record Variables(SortedMap<String, String> values, Dialect dialect, String proje
       case Mapping(var fields, var replaced, var place) -> {
         var filled = new LinkedHashMap<String, ComposeNode>();
         var prefix = path.isEmpty() ? "" : path + ".";
-        // Any other key that begins with x- is only read where an alias brings its value elsewhere.
         fields.forEach(
             (name, field) ->
                 filled.put(
                     name,
-                    name.startsWith("x-") && !(prefix + name).equals(ProjectBackup.KEY)
-                        ? field
-                        : fill(field, prefix + name, faults)));
+                    isFilled(name, prefix + name) ? fill(field, prefix + name, faults) : field));
         yield new Mapping(filled, replaced, place);
       }
     };
+  }
+
+  /// Any other key that begins with x- is only read where an alias brings its value elsewhere.
+  static boolean isFilled(String key, String path) {
+    return !key.startsWith("x-") || path.equals(ProjectBackup.KEY);
   }
 
   private String fill(String text, String path, ComposeNode.Place place, ComposeFaults faults) {
@@ -85,6 +87,9 @@ record Variables(SortedMap<String, String> values, Dialect dialect, String proje
             dialect);
     try {
       return faults.expanded(() -> interpolation.fill(text));
+    } catch (Interpolation.MissingVariable e) {
+      faults.missing(place, path, e.variable, String.valueOf(e.getMessage()));
+      return text;
     } catch (IllegalArgumentException e) {
       faults.fault(place, path, e);
       return text;

@@ -197,6 +197,8 @@ final class KnownKinds {
           VolumeBackup.KIND,
           PushedImage.KIND,
           RegistryLogin.KIND,
+          ProjectVariables.KIND,
+          ProjectSource.KIND,
           ServiceRevision.KIND,
           HistoryEntry.KIND,
           Service.KIND,

@@ -1,5 +1,6 @@
 package skep.model;
 
+import java.util.List;
 import java.util.Map;
 
 /// The service label by which `skep up` asks for Docker Compose's rules in place of Swarm's. It is
@@ -8,6 +9,15 @@ import java.util.Map;
 public final class ComposeLabels {
   /// Also the prefix of the settings of such services.
   public static final String MARK = "skep.compose";
+
+  /// The id of the [ProjectSource] that the spec was made from. The leader sets it.
+  public static final String SOURCE = MARK + ".source";
+
+  /// A command, label or similar text has a stored variable's value, so plans do not show them.
+  public static final String HIDES_TEXTS = MARK + ".hides-texts";
+
+  /// Labels that describe a spec. A change of only these is no update and no revision.
+  public static final List<String> NOTES = List.of(SOURCE, HIDES_TEXTS);
 
   private ComposeLabels() {}
 

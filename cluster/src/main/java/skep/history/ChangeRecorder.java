@@ -15,6 +15,8 @@ import skep.model.HistoryEntry.EntryType;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
+import skep.model.ProjectSource;
+import skep.model.ProjectVariables;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.VolumeMove;
@@ -42,7 +44,10 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     }
     var entries = entries(after, actions.stream().filter(each -> !isInternal(each)).toList());
     if (entries.isEmpty()) {
-      var internal = actions.stream().filter(ChangeRecorder::isInternal).limit(INTERNAL_MAX);
+      var internal =
+          actions.stream()
+              .filter(each -> isInternal(each) && !each.kind().equals(ProjectSource.KIND))
+              .limit(INTERNAL_MAX);
       entries = entries(after, internal.toList());
     }
     entries.forEach(
@@ -121,6 +126,9 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
   }
 
   private static List<String> summary(ClusterObject object) {
+    if (object instanceof ProjectVariables variables) {
+      return variables.values().keySet().stream().map(name -> "Values." + name + " added").toList();
+    }
     return object instanceof Service service
         ? List.of(
             "Image: "

@@ -37,6 +37,34 @@ public final class RevisionKeeper {
 
   /// @param before the state on which `draft` is based
   public static void record(ClusterState before, Draft draft, Instant now) {
+    recordChanges(before, draft, now);
+    for (var action : draft.batch().actions()) {
+      if (action instanceof StoreAction.Put(Service service)
+          && before
+              .service(service.id())
+              .filter(old -> !old.labels().equals(service.labels()))
+              .isPresent()) {
+        renewNotes(draft, service);
+      }
+    }
+  }
+
+  /// The current revision follows the labels that describe its spec.
+  private static void renewNotes(Draft draft, Service service) {
+    var stored = Revisions.stored(draft.state(), service.id());
+    var spec = Revisions.kept(service.spec());
+    if (stored.isEmpty()) {
+      return;
+    }
+    var last = stored.getLast();
+    if (!last.spec().equals(spec) && Revisions.isSame(last.spec(), spec)) {
+      draft.put(
+          ServiceRevision.of(
+              service.id(), last.number(), last.stackNumber(), last.createdAt(), spec));
+    }
+  }
+
+  private static void recordChanges(ClusterState before, Draft draft, Instant now) {
     var after = draft.state();
     var changed = new ArrayList<Service>();
     for (var action : draft.batch().actions()) {

@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.compose.SpecDifference;
+import skep.model.ComposeLabels;
 import skep.model.Network;
 import skep.model.Service;
 import skep.model.ServiceRevision;
@@ -66,9 +68,16 @@ public final class Revisions {
     return spec.withTaskTemplate(spec.taskTemplate().redacted().withForceUpdate(0));
   }
 
-  /// Whether both are one revision. That a file takes over what a command had set is no change.
+  /// Whether both are one revision. That a file takes over what a command had set is no change, nor
+  /// is another source.
   static boolean isSame(ServiceSpec one, ServiceSpec other) {
-    return kept(one).withSetByCommand(other.setByCommand()).equals(kept(other));
+    return withoutNotes(kept(one)).equals(withoutNotes(kept(other)));
+  }
+
+  private static ServiceSpec withoutNotes(ServiceSpec spec) {
+    var labels = new TreeMap<>(spec.labels());
+    ComposeLabels.NOTES.forEach(labels::remove);
+    return spec.withLabels(labels).withSetByCommand(List.of());
   }
 
   /// The services of the service's stack, or the service alone.

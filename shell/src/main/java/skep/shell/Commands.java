@@ -18,6 +18,7 @@ import skep.shell.network.NetworkCommands;
 import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
 import skep.shell.project.DownCommand;
+import skep.shell.project.EnvCommands;
 import skep.shell.project.UpCommand;
 import skep.shell.rehearse.RehearseCommand;
 import skep.shell.service.JobCommands;
@@ -83,6 +84,7 @@ public final class Commands {
     nouns.put("certificate", "Manage certificates of HTTPS hosts");
     nouns.put("config", "Manage configs: files for services");
     nouns.put("context", "Manage contexts: swarms by name");
+    nouns.put("env", "Manage the variables of a Compose project");
     nouns.put("image", "Manage images that nodes get without a registry");
     nouns.put("ingress", "Show the ports that every node answers");
     nouns.put("job", "Manage jobs: services that run once or on a schedule");
@@ -105,6 +107,7 @@ public final class Commands {
       case "certificate" -> CertificateCommands.all();
       case "config", "secret" -> new FileCommands(noun).all();
       case "context" -> ContextCommands.all();
+      case "env" -> EnvCommands.all();
       case "image" -> ImageCommands.all();
       case "ingress" -> IngressCommands.all();
       case "job" -> JobCommands.all();

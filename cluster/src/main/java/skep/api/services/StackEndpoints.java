@@ -4,12 +4,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import skep.api.ApiResponse;
 import skep.api.Call;
+import skep.api.ClusterReads;
 import skep.api.ClusterWrites;
 import skep.api.Route;
 import skep.api.networks.NetworkEndpoints;
 import skep.api.view.AffectedVolumes;
 import skep.client.StackDocument;
 import skep.manager.requests.ControlRequest;
+import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.ComposeLabels;
+import skep.model.ProjectSource;
+import skep.model.ProjectVariables;
+import skep.revisions.Revisions;
 
 /// `/skep/stacks`: deploys a whole stack in one change.
 public final class StackEndpoints {
@@ -19,7 +25,32 @@ public final class StackEndpoints {
   private StackEndpoints() {}
 
   public static List<Route> routes() {
-    return List.of(Route.write("POST", PATH + "{id}", StackEndpoints::deployStack));
+    return List.of(
+        Route.write("POST", PATH + "{id}", StackEndpoints::deployStack),
+        secret("variables", StackEndpoints::variables),
+        secret("sources", StackEndpoints::sources));
+  }
+
+  private static Route secret(String part, Route.ReadHandler handler) {
+    return Route.of(
+        "GET", PATH + "{id}/" + part, WorkerAccess.FULL, new Route.Answerer.Read(handler));
+  }
+
+  private static ApiResponse variables(ClusterReads reads, Call call) {
+    var stored = reads.state().object(ProjectVariables.KIND, call.id());
+    return ApiResponse.json(200, stored.orElse(ProjectVariables.none(call.id())));
+  }
+
+  /// Those of the stack's current specs. A label cannot lead to another stack's source.
+  private static ApiResponse sources(ClusterReads reads, Call call) {
+    return ApiResponse.json(
+        200,
+        Revisions.servicesOf(reads.state(), call.id()).stream()
+            .map(service -> service.labels().getOrDefault(ComposeLabels.SOURCE, ""))
+            .distinct()
+            .flatMap(id -> reads.state().object(ProjectSource.KIND, id).stream())
+            .filter(source -> source.stack().equals(call.id()))
+            .toList());
   }
 
   /// Makes a stack have the objects of a document, and answers with the changes.
@@ -33,7 +64,8 @@ public final class StackEndpoints {
             List.copyOf(given.configs().values()),
             List.copyOf(given.services().values()),
             call.flag("prune"),
-            List.of(call.request().query().getOrDefault("spare", "").split(",", -1)));
+            List.of(call.request().query().getOrDefault("spare", "").split(",", -1)),
+            given.project());
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

@@ -14,6 +14,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ContainerSpec;
 import skep.model.ProjectSecrets;
+import skep.model.ProjectVariables;
 import skep.model.Service;
 import skep.model.StoredFile;
 import skep.model.StoredFile.Config;
@@ -82,7 +83,8 @@ public record ProjectPlans(VolumeFacts facts) {
   }
 
   /// What goes into the project's own repository with each of its backups: the secrets and configs
-  /// that its services use and its files do not define, except the repository's credentials.
+  /// that its services use and its files do not define, except the repository's credentials, and
+  /// its stored variables.
   public Optional<ProjectSecrets> secrets(BackupRun run) {
     var repository = run.plan().repository();
     return run.source().volumes().stream()
@@ -97,8 +99,20 @@ public record ProjectPlans(VolumeFacts facts) {
                     external(project, Secret.KIND, ContainerSpec::secrets).stream()
                         .filter(spec -> !repository.secretNames().contains(spec.name()))
                         .toList(),
-                    external(project, Config.KIND, ContainerSpec::configs)))
-        .filter(found -> !found.secrets().isEmpty() || !found.configs().isEmpty());
+                    external(project, Config.KIND, ContainerSpec::configs),
+                    variables(project, run.source().nodeId())))
+        .filter(found -> !found.isEmpty());
+  }
+
+  /// None for a node that would drop them.
+  private SortedMap<String, String> variables(String project, String nodeId) {
+    int level = facts.state().node(nodeId).map(node -> node.description().level()).orElse(0);
+    return facts
+        .state()
+        .object(ProjectVariables.KIND, project)
+        .filter(variables -> level >= variables.feature().level())
+        .map(ProjectVariables::values)
+        .orElseGet(TreeMap::new);
   }
 
   private static boolean isIn(ProjectBackup settings, BackupRepository repository) {

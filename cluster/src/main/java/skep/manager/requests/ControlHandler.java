@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import skep.client.ProjectChange;
 import skep.client.StackDocument;
 import skep.data.volumes.FirstHomeDelay;
 import skep.data.volumes.VolumeFacts;
@@ -324,8 +325,14 @@ public final class ControlHandler {
     cluster();
     allManagersKnow(StackDocument.FEATURE);
     var own = new Draft(draft.state());
+    if (stack.project().filter(ProjectChange::changesVariables).isPresent()) {
+      allManagersKnow(Feature.PROJECT_VARIABLES);
+    }
+    var project = stack.project().map(it -> new ProjectRequests(stack.stack(), it, own, now));
+    project.ifPresent(it -> it.store(ids));
     var changes =
-        new StackDeployment(stack, own, new ControlHandler(own, now, ids, group, true)).run();
+        new StackDeployment(stack, project, own, new ControlHandler(own, now, ids, group, true))
+            .run();
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(changes);
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.client.ProjectChange;
 import skep.model.AddressPool;
 import skep.model.Certificate;
 import skep.model.Cluster;
@@ -123,8 +124,20 @@ public sealed interface ControlRequest {
       List<FileSpec> configs,
       List<ServiceSpec> services,
       boolean prunes,
-      List<String> spared)
+      List<String> spared,
+      Optional<ProjectChange> project)
       implements ControlRequest {
+    public DeployStack(
+        String stack,
+        List<NetworkSpec> networks,
+        List<FileSpec> secrets,
+        List<FileSpec> configs,
+        List<ServiceSpec> services,
+        boolean prunes,
+        List<String> spared) {
+      this(stack, networks, secrets, configs, services, prunes, spared, Optional.empty());
+    }
+
     public DeployStack(
         String stack,
         List<NetworkSpec> networks,

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.allocator.NetworkAddresses;
+import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.SpecDifference;
@@ -29,6 +30,7 @@ import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
+import skep.revisions.Revisions;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
@@ -38,6 +40,7 @@ import skep.store.StoreAction;
 /// touched. Used for one deployment.
 final class StackDeployment {
   private final DeployStack wanted;
+  private final Optional<ProjectRequests> project;
   private final Draft draft;
   private final ControlHandler handler;
   private final List<StackChange> changes = new ArrayList<>();
@@ -46,8 +49,10 @@ final class StackDeployment {
   private int unchanged;
 
   /// @param handler of the same draft
-  StackDeployment(DeployStack wanted, Draft draft, ControlHandler handler) {
+  StackDeployment(
+      DeployStack wanted, Optional<ProjectRequests> project, Draft draft, ControlHandler handler) {
     this.wanted = wanted;
+    this.project = project;
     this.draft = draft;
     this.handler = handler;
   }
@@ -69,7 +74,8 @@ final class StackDeployment {
     prune(Service.KIND, names);
     // A port or route that moves is free only when its earlier service has been changed.
     var refused = new ArrayList<ServiceSpec>();
-    for (var spec : wanted.services()) {
+    for (var given : wanted.services()) {
+      var spec = project.map(it -> it.labelled(given)).orElse(given);
       if (!isAccepted(spec)) {
         refused.add(spec);
       }
@@ -77,8 +83,9 @@ final class StackDeployment {
     refusals.clear();
     refused.forEach(this::service);
     refuse();
+    project.ifPresent(it -> it.relabel(wanted.services()));
     new DeployOrder(before, draft, handler)
-        .deployed(wanted.stack(), names)
+        .deployed(wanted.stack(), ordered(names))
         .forEach(this::restarted);
     draft.state().all(Network.KIND).values().stream()
         .filter(network -> !servicesIn(network.name()).isEmpty())
@@ -93,6 +100,7 @@ final class StackDeployment {
     prune(Network.KIND, wanted.networks().stream().map(NetworkSpec::name).toList());
     prune(Secret.KIND, wanted.secrets().stream().map(FileSpec::name).toList());
     prune(Config.KIND, wanted.configs().stream().map(FileSpec::name).toList());
+    ProjectRequests.removeIdleSources(draft);
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(draft.state(), spec)));
     changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
@@ -100,6 +108,14 @@ final class StackDeployment {
     var result = new StackChanges(changes, unchanged, warnings);
     requireOneEntry(draft, result);
     return result;
+  }
+
+  /// A change of variables names only the services that use them, and these must still wait for
+  /// their dependencies.
+  private List<String> ordered(List<String> names) {
+    return names.isEmpty() || wanted.project().filter(ProjectChange::changesVariables).isEmpty()
+        ? names
+        : Revisions.servicesOf(draft.state(), wanted.stack()).stream().map(Service::name).toList();
   }
 
   /// Refuses changes of services that do not fit into one entry of the log, with the response.

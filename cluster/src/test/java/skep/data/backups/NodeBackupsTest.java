@@ -407,7 +407,10 @@ class NodeBackupsTest {
     for (int i = 0; i < contents.size(); i++) {
       var file =
           new FileSpec("key", new TreeMap<>(), contents.get(i), Optional.empty(), Optional.empty());
-      var secrets = Optional.of(new ProjectSecrets("shop", List.of(file), List.of()));
+      var secrets =
+          Optional.of(
+              new ProjectSecrets(
+                  "shop", List.of(file), List.of(), new TreeMap<>(Map.of("KEY", "hush"))));
       var run = order("run" + i, "swarm", Map.of("command", "echo rows")).run();
       assertThat(
               run(new BackupOrder(

@@ -123,10 +123,7 @@ public final class ProjectName {
 
   /// The options that read the project as its stack.
   public ProjectOptions options() {
-    return stack.equals(physical)
-        ? options
-        : new ProjectOptions(
-            options.source(), stack, options.directory(), options.envFiles(), options.services());
+    return stack.equals(physical) ? options : options.withName(stack);
   }
 
   /// Follows an earlier decision, or the stack that the real directory has.

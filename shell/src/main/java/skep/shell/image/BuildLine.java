@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 import skep.compose.ComposeBuild;
 
 /// The arguments and environment of `docker build` for a service. Values of build arguments and
-/// secrets are in the environment, which other users cannot read.
+/// secrets are in the environment, which other users cannot read. Those that the swarm stores never
+/// are: whoever sets them must not steer programs on this machine.
 record BuildLine(List<String> arguments, Map<String, String> variables) {
   /// Variables that would change what the docker program itself does.
   private static final Pattern OF_CLIENT =
@@ -19,21 +20,35 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
   /// @param dockerfile its path; empty: the default
   /// @param contexts additional contexts, without `service:`
   /// @param environment of the docker program
+  /// @param secretFiles by id, the files that hold the build's stored secrets
   static BuildLine of(
       ComposeBuild build,
       String platform,
       String dockerfile,
       Map<String, String> contexts,
-      Map<String, String> environment) {
+      Map<String, String> environment,
+      Map<String, String> secretFiles) {
     var line = new BuildLine(new ArrayList<>(List.of("build")), new TreeMap<>());
     line.add("--platform", platform);
     line.add("--tag", build.image());
     build.tags().forEach(tag -> line.add("--tag", tag));
     line.add("--file", dockerfile);
     line.add("--target", build.target());
-    build.args().forEach((name, value) -> line.addArgument(name, value, environment));
+    build
+        .args()
+        .forEach(
+            (name, value) -> {
+              if (build.storedArgs().contains(name)) {
+                line.add("--build-arg", name + "=" + value);
+              } else {
+                line.addArgument(name, value, environment);
+              }
+            });
     build.labels().forEach((name, value) -> line.add("--label", name + "=" + value));
-    build.secrets().forEach(line::addSecret);
+    build
+        .secrets()
+        .forEach(
+            secret -> line.addSecret(secret, secretFiles.getOrDefault(secret.id(), secret.file())));
     build.ssh().forEach(key -> line.add("--ssh", key));
     contexts.forEach((name, context) -> line.add("--build-context", name + "=" + context));
     build.cacheFrom().forEach(source -> line.add("--cache-from", source));
@@ -66,9 +81,9 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
     }
   }
 
-  private void addSecret(ComposeBuild.BuildSecret secret) {
-    var source = "src=" + secret.file();
-    if (secret.file().isEmpty()) {
+  private void addSecret(ComposeBuild.BuildSecret secret, String file) {
+    var source = "src=" + file;
+    if (file.isEmpty()) {
       var variable = "SKEP_BUILD_SECRET_" + variables.size();
       variables.put(variable, secret.value());
       source = "env=" + variable;

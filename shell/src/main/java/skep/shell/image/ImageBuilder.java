@@ -88,8 +88,21 @@ final class ImageBuilder {
           base.getKey(),
           isOutside ? OciLayout.of(docker, image) : "docker-image://" + names.alias(image));
     }
+    var secretFiles = new TreeMap<String, String>();
+    for (var secret : build.secrets()) {
+      if (secret.file().isEmpty() && build.storedSecrets().contains(secret.id())) {
+        secretFiles.put(
+            secret.id(), Files.writeString(docker.newFile(), secret.value()).toString());
+      }
+    }
     var line =
-        BuildLine.of(build, platform, dockerfile(build), contexts, context.console().environment());
+        BuildLine.of(
+            build,
+            platform,
+            dockerfile(build),
+            contexts,
+            context.console().environment(),
+            secretFiles);
     var arguments = new ArrayList<>(line.arguments());
     // --pull would also replace the bases that were just built.
     if (inputs.hasBuilt() && !isOutside && arguments.remove("--pull")) {

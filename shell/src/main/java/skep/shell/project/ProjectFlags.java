@@ -2,6 +2,7 @@ package skep.shell.project;
 
 import java.util.List;
 import skep.compose.ProjectOptions;
+import skep.shell.env.SwarmVariables;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
@@ -23,6 +24,8 @@ public final class ProjectFlags {
 
   private ProjectFlags() {}
 
+  /// The project with the variables that the swarm stores for it.
+  ///
   /// @param services the only ones wanted; none: all
   public static ProjectOptions options(
       CommandContext context, Arguments arguments, List<String> services) {
@@ -31,6 +34,7 @@ public final class ProjectFlags {
         arguments.text(NAME.name()),
         arguments.text(DIRECTORY.name()),
         arguments.texts(ComposeFlags.ENV_FILE.name()),
-        services);
+        services,
+        new SwarmVariables(context));
   }
 }

@@ -15,9 +15,12 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.compose.ComposeApp;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.model.Cluster;
 import skep.model.ModelJson;
@@ -30,6 +33,9 @@ import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
 import skep.shell.data.DataGuard;
+import skep.shell.data.ProjectName;
+import skep.shell.data.VolumeCensus;
+import skep.shell.env.SwarmVariables;
 import skep.shell.files.ProjectFiles;
 import skep.shell.files.ProjectFiles.FileOptions;
 import skep.shell.kit.Arguments;
@@ -57,7 +63,8 @@ import skep.view.ScheduleText;
 /// the swarm lacks. Each run looks at what exists, so it can be repeated. Used for one run.
 final class ProjectRestore {
   static final Option RESTORE =
-      Option.flag("--restore", "", "First restore the volumes and secrets that the swarm lacks");
+      Option.flag(
+          "--restore", "", "First restore the volumes, secrets and variables that the swarm lacks");
   static final Option FROM =
       Option.value(
           "--restore-from", "string", "With --restore: ID of the swarm that made the backups");
@@ -98,6 +105,38 @@ final class ProjectRestore {
           "add the top-level key %s, with repo and password-secret".formatted(ProjectBackup.KEY));
     }
     return true;
+  }
+
+  /// Restores the variables of a project that is not deployed. Comes before its files are read, for
+  /// they may require them.
+  ///
+  /// @return `arguments` with the swarm that was chosen, whose volumes belong to these variables
+  static Arguments variables(
+      CommandContext context, Arguments arguments, ProjectOptions options, SwarmVariables variables)
+      throws ComposeException {
+    if (!arguments.isOn(RESTORE.name())) {
+      return arguments;
+    }
+    var name = new ProjectName(context, options);
+    name.followQuietly(VolumeCensus.read(context));
+    var stack = name.stack();
+    var specs = ComposeApp.backupOfVariables(name.options());
+    if (specs.isEmpty() || !context.list(Service.class, StackDeploy.servicesOf(stack)).isEmpty()) {
+      return arguments;
+    }
+    var restore = new ProjectRestore(context, arguments, specs.get());
+    var secrets = ProjectBackup.secretsName(stack);
+    var snapshots =
+        restore.snapshots(
+            Set.of(), volume -> volume.equals(secrets) || volume.startsWith(stack + "_"));
+    var backedUp = restore.storedSecrets(snapshots).variables();
+    variables.restore(stack, backedUp, restore.isDry);
+    if (snapshots.isEmpty()) {
+      return arguments;
+    }
+    var values = new TreeMap<>(arguments.values());
+    values.put(FROM.name(), List.of(snapshots.getFirst().snapshot().swarm()));
+    return new Arguments(arguments.command(), values, arguments.positionals());
   }
 
   /// @param specs with their images
@@ -217,20 +256,25 @@ final class ProjectRestore {
 
   /// Those of the project that the chosen swarm has made, oldest first.
   private List<FoundSnapshot> snapshots(Set<String> wanted) {
+    var names = new TreeSet<>(data.uses().stream().map(DataUse::volume).toList());
+    names.add(ProjectBackup.secretsName(specs.stack()));
+    return snapshots(wanted, names::contains);
+  }
+
+  /// @param isOwn whether a volume's name is of the project
+  private List<FoundSnapshot> snapshots(Set<String> wanted, Predicate<String> isOwn) {
     var sources = new ArrayList<BackupOptions>();
     data.settings().ifPresent(settings -> sources.add(settings.options()));
     data.uses().stream()
         .filter(use -> data.settings().isEmpty() || wanted.contains(use.volume()))
         .forEach(use -> use.labels().ifPresent(sources::add));
     provideCredentials(sources);
-    var names = new TreeSet<>(data.uses().stream().map(DataUse::volume).toList());
-    names.add(ProjectBackup.secretsName(specs.stack()));
     var found =
         sources.stream()
             .map(ProjectRestore::repository)
             .distinct()
             .flatMap(repository -> list(repository).stream())
-            .filter(each -> each.snapshot().volumes().stream().anyMatch(names::contains))
+            .filter(each -> each.snapshot().volumes().stream().anyMatch(isOwn))
             .sorted(Comparator.comparing(each -> each.snapshot().takenAt()))
             .toList();
     var swarm =
@@ -342,7 +386,7 @@ final class ProjectRestore {
         }
       }
     }
-    return new ProjectSecrets(specs.stack(), List.of(), List.of());
+    return new ProjectSecrets(specs.stack(), List.of(), List.of(), new TreeMap<>());
   }
 
   /// Leaves out what was created as a credential meanwhile.

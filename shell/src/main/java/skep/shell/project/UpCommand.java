@@ -19,6 +19,7 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.shell.data.DataChoice;
 import skep.shell.data.DataGuard;
+import skep.shell.env.SwarmVariables;
 import skep.shell.files.ProjectFiles;
 import skep.shell.files.ProjectFiles.FileOptions;
 import skep.shell.image.ProjectImages;
@@ -42,11 +43,18 @@ public final class UpCommand {
   /// Longer than for other commands: a first start pulls images and initializes databases.
   private static final String DEFAULT_TIMEOUT = "5m";
 
+  static final Option TIMEOUT =
+      Option.value(
+          "--timeout",
+          "duration",
+          "Longest wait; then exit code 5, the work goes on (default 5m0s, longer while a task is within its start timeout)");
+
   /// How long a running application may take to answer, unless `--timeout` is given.
   private static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
 
   private final CommandContext context;
   private final Arguments arguments;
+  private final SwarmVariables variables;
   private final DataGuard data;
   private final UpVariant variant;
   private final ComposeApp app;
@@ -58,13 +66,16 @@ public final class UpCommand {
   private UpCommand(CommandContext context, Arguments arguments, UpVariant variant) {
     this.variant = variant;
     this.context = context;
-    this.arguments = withDefaultTimeout(arguments);
+    this.variables = new SwarmVariables(context);
     this.hasTimeout = arguments.values().containsKey("--timeout");
     this.isDry = arguments.isOn("--dry-run");
     this.prunes = arguments.isOn("--remove-orphans");
     this.answerLimit = arguments.duration("--timeout").orElse(ANSWER_LIMIT);
     try {
-      var options = ProjectFlags.options(context, arguments, arguments.positionals());
+      var options =
+          ProjectFlags.options(context, arguments, arguments.positionals()).withStored(variables);
+      this.arguments =
+          withDefaultTimeout(ProjectRestore.variables(context, arguments, options, variables));
       this.data = DataGuard.open(context, this.arguments, options);
       this.app = variant.adjusted(data.app());
     } catch (ComposeException e) {
@@ -101,10 +112,7 @@ public final class UpCommand {
             ProjectRestore.SKIP,
             Option.many("--send", "Also send the files at this path that git does not track"),
             DataChoice.EMPTY,
-            Option.value(
-                "--timeout",
-                "duration",
-                "Longest wait; then exit code 5, the work goes on (default 5m0s, longer while a task is within its start timeout)"),
+            TIMEOUT,
             flag("--wait", "", "Wait until the services run (the default)"),
             StackDeploy.REGISTRY_AUTH,
             flag("--yes", "-y", "Send more than 100MiB of project files without asking"))
@@ -119,7 +127,7 @@ public final class UpCommand {
     return new UpCommand(context, arguments, variant).run();
   }
 
-  private static Arguments withDefaultTimeout(Arguments arguments) {
+  static Arguments withDefaultTimeout(Arguments arguments) {
     var values = new TreeMap<>(arguments.values());
     values.putIfAbsent("--timeout", List.of(DEFAULT_TIMEOUT));
     return new Arguments(arguments.command(), values, arguments.positionals());
@@ -129,6 +137,7 @@ public final class UpCommand {
     var resolve = resolve();
     boolean restores = ProjectRestore.isWanted(arguments, app);
     ComposeFlags.warn(context, app.specs().warnings());
+    variables.explain(data.app());
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     boolean canSpare = checkManagers();
     var spared = checkOrphans(deployed, canSpare);
@@ -171,7 +180,9 @@ public final class UpCommand {
     var restarts =
         UpRestarts.of(
             context, specs, deployed, name -> isForced && isNamed(name), shown.onlyAddsLabels());
-    var changes = StackDeploy.send(context, restarts.addedTo(specs), prunes, spared, false);
+    var project = variables.deployment(data.app(), specs.services().keySet());
+    var changes =
+        StackDeploy.send(context, restarts.addedTo(specs), project, prunes, spared, false);
     data.finish();
     StackDeploy.warn(context, changes);
     var restarted = restarts.finish(plan);

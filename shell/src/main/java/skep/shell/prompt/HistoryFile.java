@@ -55,7 +55,8 @@ public final class HistoryFile {
     private static final Pattern SECRET =
         Pattern.compile(
             "SKEPTKN-|SWMTKN-|SKEPKEY-|SWMKEY-|--token\\b|--webhook\\b|passw(or)?d|passphrase|secret[_-]?key"
-                + "|api[_-]?key|(?:^|[\\s_-])token=|-----BEGIN",
+                + "|api[_-]?key|(?:^|[\\s_-])token=|-----BEGIN"
+                + "|\\benv\\b.*\\b(?:set|import)\\b",
             Pattern.CASE_INSENSITIVE);
 
     private SecretLines() {}

@@ -83,11 +83,13 @@ public final class ComposeFlags {
   public static UserError refused(CommandContext context, ComposeException e) {
     var faults = e.faults();
     if (faults.size() == 1) {
-      return new UserError(Exit.FAILED, faults.getFirst().toString(), "");
+      return new UserError(Exit.FAILED, faults.getFirst().toString(), e.hint());
     }
     faults.forEach(fault -> context.warn(fault.toString()));
     return new UserError(
-        Exit.FAILED, "the files have these faults", "nothing was changed; correct them first");
+        Exit.FAILED,
+        "the files have these faults",
+        "nothing was changed; " + (e.hint().isEmpty() ? "correct them first" : e.hint()));
   }
 
   /// Prints one line for all warnings with the same text.

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
@@ -273,11 +274,24 @@ public final class StackDeploy {
       boolean prunes,
       List<String> spared,
       boolean isDry) {
+    return send(context, path(specs, prunes, spared), specs.toValue(), prunes, isDry);
+  }
+
+  /// The same for a project. An older leader ignores `project`.
+  public static StackChanges send(
+      CommandContext context,
+      StackSpecs specs,
+      ProjectChange project,
+      boolean prunes,
+      List<String> spared,
+      boolean isDry) {
+    var document = specs.toValue().with("project", JsonText.read(ModelJson.write(project)));
+    return send(context, path(specs, prunes, spared), document, prunes, isDry);
+  }
+
+  private static ApiPath path(StackSpecs specs, boolean prunes, List<String> spared) {
     var path = ApiPath.of("skep", "stacks", specs.stack());
-    if (prunes && !spared.isEmpty()) {
-      path.with("spare", String.join(",", spared));
-    }
-    return send(context, path, specs.toValue(), prunes, isDry);
+    return prunes && !spared.isEmpty() ? path.with("spare", String.join(",", spared)) : path;
   }
 
   private static StackChanges send(

@@ -38,7 +38,12 @@ class BuildLineTest {
 
     var line =
         BuildLine.of(
-            build, "linux/arm64", "/src/D", Map.of("lib", "/lib"), Map.of("HTTP_PROXY", proxy));
+            build,
+            "linux/arm64",
+            "/src/D",
+            Map.of("lib", "/lib"),
+            Map.of("HTTP_PROXY", proxy),
+            Map.of());
 
     assertThat(String.join(" ", line.arguments()))
         .isEqualTo(

@@ -1,0 +1,64 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import skep.model.ClusterObject.Access;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.ClusterObject.Version;
+
+/// The Compose files and variables that services were deployed from. It never changes, and is kept
+/// while a service or a revision names it in [ComposeLabels#SOURCE].
+///
+/// @param data a secret that only clients read: `skep.compose.ProjectInputs`, compressed, in base64
+@Json
+public record ProjectSource(
+    @Json.Property("ID") String id,
+    @Json.Property("Version") Version version,
+    @Json.Property("UpdatedAt") Instant updatedAt,
+    @Json.Property("Stack") String stack,
+    @Json.Property("Data") String data)
+    implements ClusterObject {
+  public static final ObjectKind<ProjectSource> KIND =
+      new ObjectKind<>("ProjectSource", "PROJECT_SOURCE", ProjectSource.class, Access.HIDDEN);
+
+  /// Limit of `data`.
+  public static final int DATA_MAX = 512 << 10;
+
+  public ProjectSource {
+    id = Fields.need(id, "ID");
+    version = Fields.or(version, Version.NONE);
+    updatedAt = Fields.or(updatedAt, Instant.EPOCH);
+    stack = Fields.need(stack, "Stack");
+    data = Fields.text(data);
+  }
+
+  @Override
+  public ObjectKind<ProjectSource> kind() {
+    return KIND;
+  }
+
+  @Override
+  public String name() {
+    return stack;
+  }
+
+  @Override
+  public Feature feature() {
+    return Feature.PROJECT_VARIABLES;
+  }
+
+  @Override
+  public ProjectSource redacted() {
+    return new ProjectSource(id, version, updatedAt, stack, "");
+  }
+
+  @Override
+  public ProjectSource withVersion(Version version) {
+    return new ProjectSource(id, version, updatedAt, stack, data);
+  }
+
+  @Override
+  public String toString() {
+    return "ProjectSource[" + id + "]";
+  }
+}

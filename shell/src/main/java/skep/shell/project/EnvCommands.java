@@ -1,0 +1,196 @@
+package skep.shell.project;
+
+import static skep.shell.kit.Command.Option.flag;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ComposeFaults.Fault;
+import skep.model.ProjectVariables;
+import skep.shell.data.ProjectName;
+import skep.shell.data.VolumeCensus;
+import skep.shell.env.DeployedProject;
+import skep.shell.env.SwarmVariables;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.OutputFlags;
+import skep.shell.kit.UserError;
+import skep.shell.service.ConvergenceWait;
+import skep.shell.stack.ComposeFlags;
+
+/// `skep env ...`: the variables that the swarm keeps for a project. No message repeats an argument
+/// that may be a value.
+public final class EnvCommands {
+  private static final Option VALUES = flag("--show-values", "", "Show the values too");
+
+  private static final List<Option> CHANGE_FLAGS =
+      List.of(
+          flag("--dry-run", "", "Show which services would change, and change nothing"),
+          ProjectFlags.FILE,
+          flag("--no-wait", "", "Exit without waiting for the services"),
+          ProjectFlags.DIRECTORY,
+          ProjectFlags.NAME,
+          ConvergenceWait.QUIET,
+          UpCommand.TIMEOUT);
+
+  private EnvCommands() {}
+
+  public static List<Command> all() {
+    return List.of(
+        Command.of("env import", "Store the variables of a file like .env, or of - for stdin")
+            .takes(Positionals.one("FILE"))
+            .flags(CHANGE_FLAGS)
+            .examples("skep env import .env", "skep env import -p shop-staging staging.env")
+            .runs(EnvCommands::runImport),
+        Command.of("env ls", "List the project's variables, and the services that use them")
+            .flags(
+                ProjectFlags.FILE,
+                OutputFlags.FORMAT,
+                ProjectFlags.DIRECTORY,
+                ProjectFlags.NAME,
+                flag("--quiet", "-q", "Only display names"),
+                VALUES)
+            .examples("skep env ls", "skep env ls -p shop --show-values")
+            .runs(EnvCommands::runLs),
+        Command.of("env rm", "Remove variables, and update the services that use them")
+            .takes(Positionals.some("NAME [NAME...]"))
+            .flags(CHANGE_FLAGS)
+            .examples("skep env rm DEBUG")
+            .runs(EnvCommands::runRm),
+        Command.of("env set", "Store variables and update their services; a NAME alone reads stdin")
+            .takes(Positionals.some("NAME[=VALUE] [NAME=VALUE...]"))
+            .flags(CHANGE_FLAGS)
+            .examples("skep env set LOG_LEVEL=debug", "skep env set -p shop DB_PASSWORD")
+            .runs(EnvCommands::runSet));
+  }
+
+  private static String stack(CommandContext context, Arguments arguments) {
+    ProjectName project;
+    try {
+      project = new ProjectName(context, ProjectFlags.options(context, arguments, List.of()));
+    } catch (ComposeException e) {
+      throw new UserError(
+          Exit.FAILED, String.valueOf(e.getMessage()), "elsewhere, name the project with -p");
+    }
+    if (!project.stack().equals(ComposeApp.normalized(project.stack()))) {
+      throw UserError.usage(
+          "invalid project name \"%s\"".formatted(project.stack()),
+          "it has lower-case letters, digits, - and _");
+    }
+    if (!arguments.has(ProjectFlags.NAME.name())) {
+      project.follow(VolumeCensus.read(context));
+    }
+    return project.stack();
+  }
+
+  private static Exit runSet(CommandContext context, Arguments arguments) {
+    var words = arguments.positionals();
+    if (words.size() > 1 && words.stream().anyMatch(word -> !word.contains("="))) {
+      throw UserError.usage(
+          "each of several variables needs the form NAME=VALUE",
+          "quote a value with spaces; `skep env set NAME` reads one value from stdin");
+    }
+    words.forEach(word -> checkName(word.split("=", 2)[0]));
+    var stack = stack(context, arguments);
+    var values = new TreeMap<String, String>();
+    for (var word : words) {
+      var parts = word.split("=", 2);
+      values.put(parts[0], parts.length == 2 ? parts[1] : typed(context, word));
+    }
+    return new EnvUpdate(context, arguments, stack).run(values, List.of());
+  }
+
+  private static void checkName(String name) {
+    if (!ProjectVariables.isName(name)) {
+      throw UserError.usage(
+          "a variable's name has only letters, digits and _ . -", "write NAME=VALUE");
+    }
+    if (ProjectVariables.isSetting(name)) {
+      throw UserError.usage(
+          name + " is a setting of Compose, and the swarm stores only data",
+          "keep it in .env or in the environment");
+    }
+  }
+
+  /// An empty input is more often a failed pipe than an empty value.
+  private static String typed(CommandContext context, String name) {
+    var keyboard = context.console().keyboard();
+    var value =
+        keyboard.isAttended()
+            ? new String(keyboard.secret("Value of " + name + ": "))
+            : keyboard.pipedText().replaceFirst("\r?\n\\z", "");
+    if (value.isEmpty()) {
+      throw UserError.usage(
+          "no value was given for " + name, "for an empty value: skep env set " + name + "=");
+    }
+    if (value.indexOf('\ufffd') >= 0) {
+      throw UserError.usage("the value of " + name + " is not UTF-8 text", "encode it with base64");
+    }
+    return value;
+  }
+
+  private static Exit runRm(CommandContext context, Arguments arguments) {
+    arguments.positionals().forEach(EnvCommands::checkName);
+    return new EnvUpdate(context, arguments, stack(context, arguments))
+        .run(new TreeMap<>(), List.copyOf(new TreeSet<>(arguments.positionals())));
+  }
+
+  private static Exit runImport(CommandContext context, Arguments arguments) {
+    var stack = stack(context, arguments);
+    var warnings = new ArrayList<Fault>();
+    SortedMap<String, String> values;
+    try {
+      values =
+          ComposeApp.variablesOf(
+              ComposeFlags.source(context, arguments, List.of()),
+              arguments.positional(0),
+              new SwarmVariables(context).of(stack),
+              warnings);
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(context, e);
+    }
+    ComposeFlags.warn(context, warnings);
+    var settings = values.keySet().stream().filter(ProjectVariables::isSetting).toList();
+    if (!settings.isEmpty()) {
+      context.warn(
+          "warning: settings of Compose are not stored, so other machines need them too: "
+              + String.join(", ", settings));
+      settings.forEach(values::remove);
+    }
+    if (values.isEmpty()) {
+      throw new UserError(
+          Exit.FAILED, "there is no variable to store", "each line has the form NAME=VALUE");
+    }
+    return new EnvUpdate(context, arguments, stack).run(values, List.of());
+  }
+
+  private static Exit runLs(CommandContext context, Arguments arguments) {
+    var project = DeployedProject.read(context, stack(context, arguments));
+    var values = project.variables().values();
+    var listing =
+        Listing.of(values.keySet())
+            .column("Name", name -> name)
+            .column("UsedBy", "USED BY", name -> String.join(", ", project.usersOf(name)));
+    OutputFlags.list(
+        context,
+        arguments,
+        arguments.isOn(VALUES.name())
+            ? listing.column("Value", name -> values.getOrDefault(name, ""))
+            : listing);
+    if (!values.isEmpty() && !project.withoutSource().isEmpty()) {
+      context.warn(
+          "note: which variables %s would use is known after `skep up`"
+              .formatted(String.join(", ", project.withoutSource())));
+    }
+    return Exit.OK;
+  }
+}

@@ -1,0 +1,246 @@
+package skep.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.api.CommandHandler;
+import skep.client.ApiClient;
+import skep.node.Demo;
+
+/// `skep env` with `skep up`, on simulated containers in real time.
+@Tag("slow")
+final class EnvCommandsTest {
+  @AutoClose private static Demo demo;
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void start() throws IOException {
+    demo = Demo.start(false, "test", CommandHandler.NONE);
+    skep("node wait node1 node2 node3 node4 node5").exits(0);
+  }
+
+  private static Run skep(String line, String... typed) {
+    return Run.live(ApiClient.unix(demo.socket()), line, typed);
+  }
+
+  private void write(String file, String text) throws IOException {
+    Files.writeString(directory.resolve(file), text);
+  }
+
+  private Run here(String command) {
+    return skep(command + " --project-directory " + directory);
+  }
+
+  private static String spec(String service, String field) {
+    return skep("service inspect -f '{{json .Spec.%s}}' %s".formatted(field, service))
+        .exits(0)
+        .out();
+  }
+
+  private static String env(String service) {
+    return spec(service, "TaskTemplate.ContainerSpec.Env");
+  }
+
+  private static String tasks(String service) {
+    return skep("service ps -q " + service).exits(0).out();
+  }
+
+  @Test
+  void a_second_machine_deploys_without_the_file_and_changes_nothing() throws IOException {
+    write(
+        "compose.yaml",
+        """
+        name: two
+        services:
+          web: {image: registry.test/web, env_file: .env}
+          db: {image: registry.test/db, environment: {PASSWORD: "${PASSWORD:?}"}}
+        """);
+    assertThat(here("up").exits(1).err()).contains("skep env set", "skep env import");
+    write(".env", "PASSWORD=hush-1\nMODE=a\nCOMPOSE_PROFILES=x\n");
+    assertThat(here("env import " + directory.resolve(".env")).exits(0).err())
+        .contains("COMPOSE_PROFILES", "two is not deployed");
+    write(".env", "PASSWORD=hush-1\nMODE=a\n");
+    here("up --no-wait").exits(0);
+    var revisions = skep("stack revisions two --format json").exits(0).out().lines().count();
+
+    Files.delete(directory.resolve(".env"));
+    assertThat(here("up").exits(0).out()).contains("two is up to date");
+    assertThat(skep("stack revisions two --format json").out()).hasLineCount((int) revisions);
+
+    var db = tasks("two_db");
+    write("compose.yaml", "name: two\nservices: {web: {image: edited}}");
+    assertThat(skep("env set -p two NEW", "hush-2 $x").exits(0).out())
+        .doesNotContain("two_db", "hush");
+    here("env rm MODE").exits(0);
+    assertThat(env("two_web")).contains("NEW=hush-2 $x", "PASSWORD=hush-1").doesNotContain("MODE");
+    assertThat(tasks("two_db")).isEqualTo(db);
+    assertThat(here("env rm PASSWORD").exits(1).err()).contains("PASSWORD must be set");
+    here("env rm MODE").exits(3);
+    assertThat(here("env ls").exits(0).out())
+        .containsPattern("PASSWORD +db, web\n")
+        .doesNotContain("hush");
+    assertThat(skep("changes").exits(0).out())
+        .contains("NEW")
+        .doesNotContain("hush", "project_source");
+
+    skep("stack rm two").exits(0);
+    assertThat(here("env ls --show-values").exits(0).out()).contains("hush-1");
+  }
+
+  @Test
+  void a_change_keeps_what_commands_set_and_survives_the_next_up() throws IOException {
+    write(
+        "compose.yaml",
+        """
+        name: all
+        services:
+          web:
+            image: registry.test/web:${TAG:-1}
+            command: [serve, "--key=${KEY}"]
+            environment: [MODE]
+            secrets: [token]
+            deploy: {resources: {limits: {memory: "${MEMORY:-64m}"}}}
+        secrets:
+          token: {environment: TOKEN}
+        """);
+    write(".env", "KEY=local\nTOKEN=hush-0\n");
+    here("up --no-wait").exits(0);
+    skep("service update -d --env-add BY=command --replicas 2 --label-add mine=1 all_web").exits(0);
+    var secret = spec("all_web", "TaskTemplate.ContainerSpec.Secrets");
+
+    assertThat(here("env set --dry-run TAG=2").exits(0).out()).contains("would store", "all_web");
+    var set =
+        here("env set --no-wait TAG=2 KEY=hush-1 MODE=b TOKEN=hush-2 MEMORY=128m IDLE=1").exits(0);
+
+    assertThat(set.out()).contains("all_token").doesNotContain("hush");
+    assertThat(set.err()).contains("no deployed service uses IDLE");
+    assertThat(spec("all_web", "TaskTemplate"))
+        .contains("web:2", "--key=hush-1", "MODE=b", "BY=command", "134217728");
+    assertThat(spec("all_web", "Mode")).contains("2");
+    assertThat(spec("all_web", "Labels")).contains("mine");
+    assertThat(spec("all_web", "TaskTemplate.ContainerSpec.Secrets")).isNotEqualTo(secret);
+    assertThat(skep("stack revisions all").exits(0).out()).doesNotContain("hush");
+    var plan = here("up --dry-run").exits(0);
+    assertThat(plan.err()).contains("the swarm overrides KEY, TOKEN of .env");
+    assertThat(plan.out()).doesNotContain("Args", "Image", "MODE", "Memory", "all_token", "hush");
+    assertThat(here("env set MEMORY=hush-3").exits(1).err())
+        .contains("is not a size")
+        .doesNotContain("hush");
+
+    var shadowed =
+        Run.live(
+            Map.of("MODE", "c"),
+            ApiClient.unix(demo.socket()),
+            "up --no-wait --project-directory " + directory);
+    assertThat(shadowed.exits(0).err()).contains("overrides the swarm's MODE");
+    assertThat(here("env ls").out()).containsPattern("MODE +web \\(other value\\)");
+    assertThat(here("env set --no-wait MODE=b").exits(0).err()).contains("from its environment");
+    assertThat(env("all_web")).contains("MODE=b");
+  }
+
+  @Test
+  void each_service_follows_the_files_of_its_own_revision() throws IOException {
+    var text =
+        """
+        name: back
+        services:
+          a: {image: registry.test/a, environment: {X: "%s-${X:-0}", Y: "${Y:-0}"}}
+          b: {image: registry.test/b, environment: {X: "%1$s-${X:-0}"}}
+        """;
+    write("compose.yaml", text.formatted("old"));
+    here("up --no-wait").exits(0);
+    write("compose.yaml", "# only a comment\n" + text.formatted("old"));
+    assertThat(here("up --no-wait").exits(0).out()).contains("up to date");
+    write("compose.yaml", text.formatted("new"));
+    here("up a").exits(0);
+    here("env set X=1").exits(0);
+    assertThat(env("back_a") + env("back_b")).contains("X=new-1", "X=old-1");
+
+    skep("stack rollback --to 1 back").exits(0);
+    here("env set --no-wait Y=2").exits(0);
+    assertThat(env("back_a")).contains("X=old-0", "Y=2");
+    here("env set --no-wait X=1").exits(0);
+    assertThat(env("back_a")).contains("X=old-1", "Y=2");
+  }
+
+  @Test
+  void a_failed_update_keeps_the_old_task_and_the_next_value_repairs_it() throws IOException {
+    write(
+        "compose.yaml",
+        "name: bad\nservices: {web: {image: '${IMAGE:-registry.test/web}', deploy: {update_config: {order: start-first}}}}");
+    here("up").exits(0);
+
+    assertThat(here("env set IMAGE=crash").exits(1).err()).contains("stays stored");
+    assertThat(skep("service ps -f desired-state=running bad_web").out())
+        .contains("registry.test/web");
+    here("env set IMAGE=crash").exits(1);
+    here("env rm IMAGE").exits(0);
+  }
+
+  @Test
+  void a_change_does_not_release_a_service_that_waits_for_its_migration() throws IOException {
+    var text =
+        """
+        name: held
+        services:
+          migrate: {image: %s}
+          web:
+            image: registry.test/web:%s
+            environment: [X]
+            depends_on: {migrate: {condition: service_completed_successfully}}
+        """;
+    write("compose.yaml", text.formatted("hello-world", 1));
+    here("up").exits(0);
+    var migration = tasks("held_migrate");
+    here("env set X=1").exits(0);
+    assertThat(tasks("held_migrate")).isEqualTo(migration);
+    write("compose.yaml", text.formatted("crash", 2));
+    here("up").exits(1);
+
+    here("env set X=2").exits(1);
+    assertThat(skep("service ps -f desired-state=running held_web").out()).doesNotContain("web:2");
+  }
+
+  @Test
+  void changes_at_the_same_time_all_arrive() throws IOException {
+    write(
+        "compose.yaml",
+        "name: race\nservices: {web: {image: registry.test/web, environment: [A, B, C]}}");
+    here("up --no-wait").exits(0);
+
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List.of("A", "B", "C").stream()
+          .map(
+              name ->
+                  CompletableFuture.supplyAsync(
+                      () -> here("env set --no-wait " + name + "=1"), threads))
+          .toList()
+          .forEach(run -> run.join().exits(0));
+    }
+
+    assertThat(env("race_web")).contains("A=1", "B=1", "C=1");
+  }
+
+  @Test
+  void stack_deploy_ignores_stored_variables() throws IOException {
+    write(
+        "stack.yml", "services: {web: {image: registry.test/web, environment: {X: '${X:-none}'}}}");
+    skep("env set -p plain X=1").exits(0);
+    skep("stack deploy -d -c " + directory.resolve("stack.yml") + " plain").exits(0);
+
+    assertThat(skep("env set -p plain X=2").exits(0).err()).contains("not applied to plain_web");
+    assertThat(env("plain_web")).contains("X=none");
+  }
+}
