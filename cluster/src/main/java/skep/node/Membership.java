@@ -276,7 +276,7 @@ final class Membership {
       identity.save(directory.certificates(), keys());
       saved.save(directory.path());
       preparation.run();
-      start(identity, saved);
+      start(identity, saved, LogUse.BEGIN);
     } catch (IOException | RuntimeException e) {
       forgetSwarm();
       throw e;
@@ -319,6 +319,10 @@ final class Membership {
   ///
   /// @throws IOException naming what is in the way
   void start(NodeIdentity identity, SavedNode stored) throws IOException {
+    start(identity, stored, LogUse.RESUME);
+  }
+
+  private void start(NodeIdentity identity, SavedNode stored, LogUse use) throws IOException {
     var saved = AddressChange.followed(stored, Addresses.ofThisHost().interfaces());
     if (!saved.equals(stored)) {
       save(saved);
@@ -342,7 +346,6 @@ final class Membership {
                 parts.orElseThrow(() -> new IOException("this node is starting")).agent().reseal(),
             () -> tls.identity().role(),
             _ -> onUnstoppable.accept("the keeper of this node's trust has failed"));
-    var use = directory.isUnfinished() ? LogUse.BEGIN : LogUse.RESUME;
     agentPause.end();
     managerPause.end();
     // They open the published ports. Clients have waited for these since the last daemon ended.

@@ -161,8 +161,9 @@ final class SwarmNode implements NodeControl, AutoCloseable {
           member.setCondition(LocalState.PENDING, "");
           try {
             var joined = Joining.join(request, Addresses.ofThisHost());
-            member.begin(joined.identity(), joined.saved(), joined.epoch(), () -> {});
-            member.finish();
+            // It lasts before it runs: a manager that got a vote must not forget its swarm.
+            member.begin(joined.identity(), joined.saved(), joined.epoch(), directory::finish);
+            member.awaitActive();
           } catch (IOException | RuntimeException e) {
             if (member.parts().isEmpty()) {
               member.forgetSwarm();

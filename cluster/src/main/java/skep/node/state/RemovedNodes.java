@@ -20,14 +20,18 @@ public final class RemovedNodes implements Predicate<String> {
   private volatile SortedSet<String> ids = new TreeSet<>();
 
   /// @param file one id a line; need not exist
-  public RemovedNodes(Path file) {
+  /// @throws IOException if it cannot be read, because removed nodes would then be trusted
+  public RemovedNodes(Path file) throws IOException {
     this.file = file;
     try {
       if (Files.exists(file)) {
         ids = new TreeSet<>(Files.readAllLines(file));
       }
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "removed nodes are not known until a manager tells them", e);
+      throw new IOException(
+          "%s cannot be read (%s): delete it, and a manager sends the list of removed nodes again"
+              .formatted(file, e),
+          e);
     }
   }
 

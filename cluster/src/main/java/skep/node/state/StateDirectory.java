@@ -27,7 +27,7 @@ import skep.seal.SealKey;
 /// Directory with the files of a node's membership: all of them are there, or none.
 ///
 /// While a membership begins or ends, a mark says so; a daemon that was killed meanwhile finds the
-/// mark at its next start and ends what is left.
+/// mark at its next start and ends what is left. Each change is on disk when its method returns.
 ///
 /// @param path for its owner only
 public record StateDirectory(Path path) {
@@ -69,21 +69,22 @@ public record StateDirectory(Path path) {
 
   /// A new membership begins; it counts from {@link #finish} on.
   public void begin() throws IOException {
-    forget();
-    Files.write(path.resolve(MARK), new byte[0]);
+    make();
+    AtomicFile.at(path.resolve(MARK)).write("");
+    for (var part : parts()) {
+      Directories.deleteTree(part);
+    }
+    AtomicFile.sync(path);
   }
 
   public void finish() throws IOException {
     Files.deleteIfExists(path.resolve(MARK));
+    AtomicFile.sync(path);
   }
 
   /// Removes everything of a membership, now or, after a crash, at the next start.
   public void forget() throws IOException {
-    make();
-    Files.write(path.resolve(MARK), new byte[0]);
-    for (var part : parts()) {
-      Directories.deleteTree(part);
-    }
+    begin();
     finish();
   }
 
@@ -94,9 +95,10 @@ public record StateDirectory(Path path) {
     var aside = made(ASIDE, now);
     for (var part : parts()) {
       if (Files.exists(part)) {
-        Files.move(part, aside.resolve(part.getFileName()));
+        AtomicFile.rename(part, aside.resolve(part.getFileName()));
       }
     }
+    AtomicFile.sync(path);
     return aside;
   }
 
@@ -110,6 +112,7 @@ public record StateDirectory(Path path) {
         copy(part, copy.resolve(part.getFileName()));
       }
     }
+    AtomicFile.syncTree(copy);
     return copy;
   }
 
@@ -118,6 +121,7 @@ public record StateDirectory(Path path) {
     Files.createDirectory(
         directory,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    AtomicFile.sync(path);
     return directory;
   }
 
@@ -143,6 +147,7 @@ public record StateDirectory(Path path) {
   /// one.
   public void forgetLog() throws IOException {
     Directories.deleteTree(raft());
+    AtomicFile.sync(path);
   }
 
   /// As {@link #forgetLog}, but a damaged log is moved to a directory of its own: it may hold what
@@ -154,7 +159,8 @@ public record StateDirectory(Path path) {
     if (Files.exists(raft())) {
       // This node's own key may be replaced or deleted later.
       AtomicFile.at(aside.resolve(KEYS)).write(Files.readAllBytes(keyFile()));
-      Files.move(raft(), aside.resolve(raft().getFileName()));
+      AtomicFile.rename(raft(), aside.resolve(raft().getFileName()));
+      AtomicFile.sync(path);
     }
     return aside;
   }

@@ -77,6 +77,13 @@ public record CommandContext(
       return this;
     }
 
+    /// Starts the daemon and sends it a request that makes this host a member. A host that has
+    /// become one starts its daemon at boot, even if the request failed or never returned.
+    default String enterSwarm(Supplier<String> request) {
+      ensureRunning();
+      return request.get();
+    }
+
     /// Has the daemon started at every boot from now on, or at none, and says what has changed.
     default void startAtBoot(boolean isWanted) {}
   }

@@ -186,12 +186,13 @@ public final class BackupCommands {
     var backup =
         arguments.has("--repo") ? fromRepository(context, arguments) : fromFile(context, arguments);
     var starter = SwarmCommands.starter(context, arguments);
-    starter.ensureRunning();
     var listen = arguments.text("--listen-addr");
     var request =
         new RestoreRequest(
             listen.isEmpty() ? "0.0.0.0:2377" : listen, arguments.text("--advertise-addr"), backup);
-    var response = context.api().post(ApiPath.of("skep", "restore"), ModelJson.write(request));
+    var response =
+        starter.enterSwarm(
+            () -> context.api().post(ApiPath.of("skep", "restore"), ModelJson.write(request)));
     var restored = ModelJson.read(Recovered.class, response);
     context.line(
         """

@@ -160,8 +160,8 @@ public final class SwarmCommands {
           request.with("DataPathPort", Value.of(arguments.count("--data-path-port").orElse(0L)));
     }
     var starter = starter(context, arguments);
-    starter.ensureRunning();
-    var response = founded(context, arguments, JsonText.write(request));
+    var body = JsonText.write(request);
+    var response = starter.enterSwarm(() -> founded(context, arguments, body));
     var id = JsonText.read(response).text();
     context.line("Swarm initialized: current node (" + id + ") is now a manager.\n");
     if (printJoinCommand(context, id, "worker")) {
@@ -209,8 +209,8 @@ public final class SwarmCommands {
             .with("RemoteAddrs", Value.ofTexts(arguments.positionals()))
             .with("JoinToken", joinToken(context, arguments));
     var starter = starter(context, arguments);
-    starter.ensureRunning();
-    context.api().post(ApiPath.of("swarm", "join"), JsonText.write(request));
+    starter.enterSwarm(
+        () -> context.api().post(ApiPath.of("swarm", "join"), JsonText.write(request)));
     var info = context.get("info");
     var role = info.at("Swarm.ControlAvailable").isTrue() ? "manager" : "worker";
     context.line("This node joined a swarm as a " + role + ".");

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import skep.shell.kit.CommandContext.DaemonStarter;
 import skep.shell.kit.UserError;
 
@@ -12,6 +13,8 @@ import skep.shell.kit.UserError;
 /// boot. Anywhere else the daemon is a detached process.
 public final class DaemonService implements DaemonStarter {
   static final Path SOCKET = Path.of("/run/skep/skep.sock");
+  private static final String ENABLED =
+      "The daemon starts at boot: systemd unit skep.service (--no-service: it does not)";
 
   private final DetachedDaemon detached;
   private final BootUnit unit;
@@ -79,6 +82,25 @@ public final class DaemonService implements DaemonStarter {
     unit.install();
   }
 
+  /// The unit is enabled first: a manager that loses its power right after its join has a vote.
+  @Override
+  public String enterSwarm(Supplier<String> request) {
+    ensureRunning();
+    if (!unit.isSystemd() || !isRoot || !unit.isInstalled() || unit.isEnabled()) {
+      return request.get();
+    }
+    attempt(unit::enable);
+    try {
+      return request.get();
+    } finally {
+      if (!mayBeMember(SOCKET, Map.of(), unit)) {
+        attempt(unit::disable);
+      } else if (unit.isEnabled()) {
+        notes.accept(ENABLED);
+      }
+    }
+  }
+
   @Override
   public void startAtBoot(boolean isWanted) {
     if (unit.isSystemd() && isWanted && isRoot && unit.isInstalled()) {
@@ -106,8 +128,7 @@ public final class DaemonService implements DaemonStarter {
           }
           notes.accept(
               isWanted
-                  ? "The daemon starts at boot: systemd unit skep.service (--no-service: it does"
-                      + " not)"
+                  ? ENABLED
                   : "The daemon does not start at boot any more: skep.service is disabled");
         });
   }

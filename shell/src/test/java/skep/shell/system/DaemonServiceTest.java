@@ -1,6 +1,7 @@
 package skep.shell.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +79,25 @@ class DaemonServiceTest {
         .containsExactly(
             "The daemon starts at boot: systemd unit skep.service (--no-service: it does not)");
     assertThat(HostFindings.boot(unit().isEnabled(), true).grade()).isEqualTo(Grade.OK);
+  }
+
+  @Test
+  void the_unit_is_enabled_before_a_join_and_stays_so_only_on_a_member() throws IOException {
+    var service = service(true);
+    Supplier<String> failingJoin =
+        () -> {
+          assertThat(unit().isEnabled()).isTrue();
+          throw new IllegalStateException("timeout");
+        };
+
+    assertThatIllegalStateException().isThrownBy(() -> service.enterSwarm(failingJoin));
+    assertThat(unit().isEnabled()).isFalse();
+    assertThat(notes).isEmpty();
+
+    Files.createDirectories(root.resolve("var/lib/skep/certificates"));
+    assertThatIllegalStateException().isThrownBy(() -> service.enterSwarm(failingJoin));
+    assertThat(unit().isEnabled()).isTrue();
+    assertThat(notes).singleElement().asString().contains("starts at boot");
   }
 
   @Test
