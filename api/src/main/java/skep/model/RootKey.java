@@ -77,6 +77,19 @@ public record RootKey(
         .withRotation(Optional.empty());
   }
 
+  /// Lists a node as removed until its last possible certificate expires.
+  public RootKey shuttingOut(String nodeId, Optional<Cluster> cluster, Instant now) {
+    var end =
+        now.plus(
+            cluster
+                .map(swarm -> swarm.spec().caConfig().expiry())
+                .orElse(ClusterSpec.CaConfig.DEFAULT_EXPIRY));
+    var removed = new TreeMap<>(removedNodes);
+    removed.values().removeIf(until -> until.isBefore(now));
+    removed.put(nodeId, end.isAfter(certificatesUntil) ? end : certificatesUntil);
+    return withRemovedNodes(removed).withUpdatedAt(now);
+  }
+
   @Override
   public RootKey withVersion(Version version) {
     return RootKeyBuilder.With.super.withVersion(version);

@@ -10,6 +10,7 @@ import skep.allocator.NetworkUpgrade;
 import skep.model.Feature;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.orchestrator.AbandonedJoins;
 import skep.orchestrator.Capacity;
 import skep.orchestrator.Dependencies;
 import skep.orchestrator.DeployHolds;
@@ -45,6 +46,7 @@ import skep.store.StoreAction;
 public final class Pass {
   private static final List<Reconciler> ORDER =
       List.of(
+          new AbandonedJoins(),
           new RootRotationReconciler(),
           new RemovalReconciler(),
           new VolumeReconciler(),

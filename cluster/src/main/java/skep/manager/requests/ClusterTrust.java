@@ -2,7 +2,6 @@ package skep.manager.requests;
 
 import java.time.Instant;
 import java.util.Optional;
-import java.util.TreeMap;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
@@ -44,19 +43,7 @@ record ClusterTrust(Draft draft, Instant now) {
     draft
         .state()
         .rootKey()
-        .ifPresent(
-            key -> {
-              var expiry =
-                  draft
-                      .state()
-                      .cluster()
-                      .map(cluster -> cluster.spec().caConfig().expiry())
-                      .orElse(CaConfig.DEFAULT_EXPIRY);
-              var removed = new TreeMap<>(key.removedNodes());
-              removed.values().removeIf(until -> until.isBefore(now));
-              removed.put(nodeId, later(now.plus(expiry), key.certificatesUntil()));
-              draft.put(key.withRemovedNodes(removed).withUpdatedAt(now));
-            });
+        .ifPresent(key -> draft.put(key.shuttingOut(nodeId, draft.state().cluster(), now)));
   }
 
   private void keep(RootKey key, ClusterSpec before, ClusterSpec after, ClusterSecrets secrets) {
