@@ -77,6 +77,9 @@ final class ImageStore {
   /// Whether the engine has an image; if so, containers can be created from it under this name.
   boolean has(String reference) throws IOException {
     var tag = engine.localTags().of(reference);
+    if (loader.pendingTag().equals(tag)) {
+      loader.settle(); // first, because the engine may fail to inspect a damaged image
+    }
     if (engine.find(tag).isPresent()) {
       if (!loader.pendingTag().equals(tag)) {
         return true;
@@ -112,7 +115,7 @@ final class ImageStore {
     if (!loader.pendingTag().isEmpty()) {
       loader.settle(); // or the layers of an interrupted load would count as present
     }
-    boolean isBaseSound = discardDamagedBase(config.layers());
+    boolean isBaseSound = discardDamagedBase(config.layers()) && !loader.isUnfinished();
     var local = localImages();
     var present = isContainerd ? storedBlobs(local) : sharedBase(local, config.layers());
     var files = new LinkedHashMap<String, Path>();
@@ -196,7 +199,7 @@ final class ImageStore {
         sizes.of(layer).ifPresent(size -> known.put(layer, size));
       }
     }
-    loader.load(tag, config.layers(), out -> ArchiveWriter.write(out, tag, config, files, known));
+    loader.load(tag, config, out -> ArchiveWriter.write(out, tag, config, files, known));
     cache.put(id(reference) + ".json", out -> out.write(config.bytes()));
   }
 

@@ -1,5 +1,6 @@
 package skep.delivery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.engine.EngineImages;
 import skep.engine.EngineImages.ArchiveSource;
 import skep.engine.EngineImages.LocalTags;
+import skep.oci.ImageConfig;
 
 /// The engine lists an image before it is on disk.
 class InterruptedLoadTest {
@@ -36,8 +38,12 @@ class InterruptedLoadTest {
   }
 
   private void load(ArchiveSource archive) throws IOException {
+    var json =
+        """
+        {"architecture":"amd64","os":"linux","rootfs":{"type":"layers","diff_ids":[]}}
+        """;
     new ImageLoader(engine, directory.resolve("loading"), new ReentrantLock())
-        .load(TAG, List.of(), archive);
+        .load(TAG, ImageConfig.parse(json.getBytes(UTF_8)), archive);
   }
 
   @Test
@@ -65,6 +71,24 @@ class InterruptedLoadTest {
   }
 
   @Test
+  void layers_that_have_lost_their_image_are_removed_from_the_classic_store() throws IOException {
+    engine.isContainerd = false;
+    assertThatThrownBy(
+            () ->
+                load(
+                    _ -> {
+                      throw new IllegalStateException("power cut");
+                    }))
+        .hasMessage("power cut");
+    engine.tags.clear();
+
+    assertThat(newStore().has(IMAGE)).isFalse();
+
+    assertThat(engine.hasLayers).isFalse();
+    assertThat(engine.tags).isEmpty();
+  }
+
+  @Test
   void an_image_that_cannot_be_synced_is_removed() {
     assertThatThrownBy(
             () ->
@@ -80,6 +104,10 @@ class InterruptedLoadTest {
   /// Tags the image at the start of a load.
   private static final class EarlyEngine implements EngineImages {
     final List<String> tags = new ArrayList<>();
+    boolean isContainerd = true;
+
+    /// They go only with an image that has them.
+    boolean hasLayers;
 
     @Override
     public LocalTags localTags() {
@@ -91,7 +119,7 @@ class InterruptedLoadTest {
 
     @Override
     public boolean isContainerdStore() {
-      return true;
+      return isContainerd;
     }
 
     @Override
@@ -112,6 +140,7 @@ class InterruptedLoadTest {
     @Override
     public void load(ArchiveSource archive) throws IOException {
       tags.add(TAG);
+      hasLayers = true;
       archive.writeTo(OutputStream.nullOutputStream());
     }
 
@@ -138,7 +167,7 @@ class InterruptedLoadTest {
 
     @Override
     public boolean remove(String name) {
-      tags.remove(name);
+      hasLayers &= !tags.remove(name);
       return true;
     }
   }
