@@ -121,7 +121,7 @@ for f in $(grep -l 'skep[.]Main' /proc/[0-9]*/cmdline 2>/dev/null); do
   fi
 done
 [ -S /run/skep/skep.sock ] && say skep.socket yes
-[ -e /var/lib/skep/certificates ] && say skep.member yes
+[ -e /var/lib/skep/certificates ] && [ ! -e /var/lib/skep/unfinished ] && say skep.member yes
 [ -e /var/lib/skep/bootstrap.jsonl ] && say skep.journal yes
 [ -r /run/skep-bootstrap.lock/owner ] && say skep.lock "$(cat /run/skep-bootstrap.lock/owner)"
 say end yes

@@ -153,9 +153,12 @@ final class SwarmOverSsh implements SwarmAdmin {
   private static List<Value> visibleNodes(RemoteHost host) throws HostException {
     try {
       return get(host, ApiPath.of("nodes")).items();
-    } catch (HostException _) {
-      var self = get(host, ApiPath.of("info")).at("Swarm.NodeID").text();
-      return List.of(get(host, ApiPath.of("nodes", self)));
+    } catch (HostException e) {
+      var info = get(host, ApiPath.of("info"));
+      if (info.at("Swarm.ControlAvailable").isTrue()) {
+        throw e;
+      }
+      return List.of(get(host, ApiPath.of("nodes", info.at("Swarm.NodeID").text())));
     }
   }
 

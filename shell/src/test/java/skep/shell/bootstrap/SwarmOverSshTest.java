@@ -2,6 +2,7 @@ package skep.shell.bootstrap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -15,6 +16,8 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
@@ -49,6 +52,38 @@ class SwarmOverSshTest {
     }
 
     assertThat(polls).hasValue(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void only_a_worker_judges_the_health_by_its_own_node(boolean isManager)
+      throws IOException, HostException {
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    var json =
+        """
+        {"Swarm":{"NodeID":"n1","ControlAvailable":%b},"Status":{"State":"ready"},"message":"no"}
+        """
+            .formatted(isManager);
+    server.createContext(
+        "/",
+        exchange -> {
+          boolean isList = exchange.getRequestURI().getPath().endsWith("/nodes");
+          try (exchange) {
+            exchange.sendResponseHeaders(isList ? 500 : 200, json.length());
+            exchange.getResponseBody().write(json.getBytes(UTF_8));
+          }
+        });
+    server.start();
+    try {
+      var host = new ApiOnlyHost(server.getAddress());
+      if (isManager) {
+        assertThatThrownBy(() -> new SwarmOverSsh().health(host)).isInstanceOf(HostException.class);
+      } else {
+        assertThat(new SwarmOverSsh().health(host).ready()).isEqualTo(1);
+      }
+    } finally {
+      server.stop(0);
+    }
   }
 
   private record LoopbackStream(InputStream in, OutputStream out) implements RemoteHost.Stream {

@@ -105,7 +105,7 @@ public record BootstrapPlan(List<Stage> stages) {
     var managers = new ArrayList<BootstrapStep>();
     var workers = new ArrayList<BootstrapStep>();
     var labels = new ArrayList<BootstrapStep>();
-    boolean isFounded = sights.stream().anyMatch(sight -> sight.member().isPresent());
+    boolean isFounded = sights.stream().anyMatch(BootstrapPlan::isInSwarm);
     for (var sight : sights) {
       var facts = sight.facts();
       if (facts.isEmpty()) {
@@ -116,7 +116,7 @@ public record BootstrapPlan(List<Stage> stages) {
       var address = Addressing.of(entry, facts.get(), network);
       var member = sight.member();
       boolean isManager = entry.role() == Role.MANAGER;
-      if (member.isEmpty() && isManager && !isFounded) {
+      if (isManager && !isFounded) {
         isFounded = true;
         var found =
             new Work.Found(
@@ -126,7 +126,7 @@ public record BootstrapPlan(List<Stage> stages) {
                 inventory.cluster(),
                 network.pool());
         seed.add(swarm(sight, "swarm.found", "seed manager", "no host is in a swarm", found));
-      } else if (member.isEmpty()) {
+      } else if (!isInSwarm(sight)) {
         var join = new Work.Join(entry.role(), address, network.swarmPort());
         (isManager ? managers : workers)
             .add(
@@ -136,7 +136,7 @@ public record BootstrapPlan(List<Stage> stages) {
                     isManager ? "join as manager" : "join as worker",
                     "is in no swarm",
                     join));
-      } else if (isManager && !member.get().isManager()) {
+      } else if (isManager && member.filter(known -> !known.isManager()).isPresent()) {
         managers.add(
             swarm(sight, "node.promote", "promote to manager", "is a worker", new Work.Promote()));
       }
@@ -159,6 +159,15 @@ public record BootstrapPlan(List<Stage> stages) {
     add(stages, "add managers", false, managers);
     add(stages, "add workers", true, workers);
     add(stages, "label nodes", true, labels);
+  }
+
+  /// The files tell for a host whose daemon does not run, as right after a power cut.
+  private static boolean isInSwarm(HostReport sight) {
+    return sight
+        .membership()
+        .map(SwarmMembership::isMember)
+        .or(() -> sight.facts().map(facts -> facts.skep().file("member").equals("yes")))
+        .orElse(false);
   }
 
   private static BootstrapStep swarm(

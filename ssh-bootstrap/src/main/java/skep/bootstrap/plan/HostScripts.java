@@ -277,12 +277,13 @@ final class HostScripts {
         Duration.ofSeconds(90));
   }
 
-  /// The script that undoes a kind of step. Docker stays while any container uses it.
+  /// The script that undoes a kind of step. Docker stays unless it reports that it has no
+  /// container.
   static String undo(String id) {
     return switch (id) {
       case "docker.install" ->
-          "if [ -z \"$(docker ps -aq 2>/dev/null)\" ] && command -v apt-get >/dev/null; then"
-              + " apt-get -y -q remove docker.io; else echo 'docker stays'; fi";
+          "if containers=$(docker ps -aq 2>/dev/null) && [ -z \"$containers\" ] &&"
+              + " command -v apt-get >/dev/null; then apt-get -y -q remove docker.io; else echo 'docker stays'; fi";
       case "service.start" ->
           STOP
               + STOP_PROXIES

@@ -137,6 +137,34 @@ class PowerCutTest {
     assertThat(Files.isSymbolicLink(root.resolve("opt/skep/current"))).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', h1 swarm.found;h2 swarm.join", "skep.member=yes, h1 swarm.join"})
+  void no_second_swarm_is_founded_beside_a_member_whose_daemon_is_off(String second, String steps)
+      throws Exception {
+    var hosts =
+        List.of(
+            Reports.of("h1", "10.0.0.1", Reports.facts("hostname=h1 address.eth0=10.0.0.1")),
+            Reports.of(
+                "h2", "10.0.0.2", Reports.facts("hostname=h2 address.eth0=10.0.0.2 " + second)));
+
+    var plan = BootstrapPlan.of(HostWords.inventory("skep", List.of("h1", "h2")), hosts, RELEASE);
+
+    assertThat(plan.steps())
+        .filteredOn(step -> step.id().startsWith("swarm."))
+        .map(step -> step.host() + " " + step.id())
+        .containsExactly(steps.split(";", -1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"exit 0, removed", "echo 4f2a, docker stays", "exit 1, docker stays"})
+  void docker_is_removed_only_if_it_lists_no_container(String docker, String result)
+      throws Exception {
+    stub("bin/docker", docker);
+    stub("bin/apt-get", "echo removed");
+
+    assertThat(run(HostScripts.undo("docker.install")).out().strip()).isEqualTo(result);
+  }
+
   /// An empty marker is what releases up to level 18 wrote.
   @ParameterizedTest
   @ValueSource(
