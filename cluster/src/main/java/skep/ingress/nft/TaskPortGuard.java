@@ -30,7 +30,7 @@ public final class TaskPortGuard {
   /// Whether there is something to guard: ports of tasks, or tunnels that lead to all ports of this
   /// host.
   public static boolean isNeeded(SortedSet<PublishedPort> ports, Collection<String> nodes) {
-    return !nodes.isEmpty() && (!ports.isEmpty() || nodes.stream().anyMatch(Node::isTunnelAddress));
+    return !ports.isEmpty() || nodes.stream().anyMatch(Node::isTunnelAddress);
   }
 
   /// Applies rules for exactly these ports and nodes, or removes them when they are not needed;

@@ -42,7 +42,7 @@ class TaskPortGuardTest {
     assertThat(TaskPortGuard.isNeeded(ports, List.of("192.0.2.1"))).isTrue();
     assertThat(TaskPortGuard.isNeeded(none, List.of("192.0.2.1", "198.18.0.1"))).isTrue();
     assertThat(TaskPortGuard.isNeeded(none, List.of("192.0.2.1"))).isFalse();
-    assertThat(TaskPortGuard.isNeeded(ports, List.of())).isFalse();
+    assertThat(TaskPortGuard.isNeeded(ports, List.of())).as("no node is known").isTrue();
   }
 
   @Test
