@@ -35,6 +35,11 @@ public final class AtomicFile {
     return new AtomicFile(file);
   }
 
+  /// For a user's settings, which may be links into a repository: replaces the link's target.
+  public static AtomicFile atTargetOf(Path file) throws IOException {
+    return new AtomicFile(Files.exists(file) ? file.toRealPath() : file).concurrent();
+  }
+
   /// @param value such as `rwxr-xr-x`; the umask does not apply
   public AtomicFile permissions(String value) {
     permissions = value;

@@ -16,6 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ToolsTest {
   @Test
+  void a_link_to_settings_stays_a_link(@TempDir Path directory) throws IOException {
+    var target = Files.writeString(directory.resolve("target"), "old");
+    var link = Files.createSymbolicLink(directory.resolve("link"), target);
+
+    AtomicFile.atTargetOf(link).write("new");
+
+    assertThat(link).isSymbolicLink();
+    assertThat(target).hasContent("new");
+  }
+
+  @Test
   void a_file_is_replaced_whole_or_not_at_all(@TempDir Path directory) throws IOException {
     Files.writeString(directory.resolve("file.tmp"), "left by a crash");
     var file = AtomicFile.at(directory.resolve("file")).permissions("rwxrwxrwx").write("old");

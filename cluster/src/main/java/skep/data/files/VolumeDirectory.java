@@ -103,6 +103,7 @@ record VolumeDirectory(Path root) implements SyncPlan.Present {
             } else {
               parent.deleteFile(name);
             }
+            sync(parent);
             return true;
           } catch (DirectoryNotEmptyException | NoSuchFileException changedMeanwhile) {
             return false;
@@ -120,9 +121,7 @@ record VolumeDirectory(Path root) implements SyncPlan.Present {
                   path,
                   (parent, name) -> {
                     source.move(staged.getFileName(), parent, name);
-                    try (var directory = parent.newByteChannel(Path.of("."), Set.of(READ))) {
-                      ((FileChannel) directory).force(true);
-                    }
+                    sync(parent);
                     return true;
                   })
               .orElseThrow(() -> new NoSuchFileException(FileTree.parent(path)));
@@ -142,6 +141,12 @@ record VolumeDirectory(Path root) implements SyncPlan.Present {
           view(parent, name).setPermissions(Files.getPosixFilePermissions(staged));
           return true;
         });
+  }
+
+  private static void sync(SecureDirectoryStream<Path> directory) throws IOException {
+    try (var channel = directory.newByteChannel(Path.of("."), Set.of(READ))) {
+      ((FileChannel) channel).force(true);
+    }
   }
 
   /// Empty if a parent is missing or no directory.

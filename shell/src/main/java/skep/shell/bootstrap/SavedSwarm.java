@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Optional;
+import skep.base.AtomicFile;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.InventoryText;
@@ -59,7 +60,9 @@ final class SavedSwarm {
   Path beginRun(Inventory inventory, Instant start) throws IOException {
     var name = STAMP.format(start) + "-" + inventory.cluster();
     var directory = Files.createDirectories(places.state().resolve("runs").resolve(name));
-    Files.writeString(directory.resolve("inventory.yaml"), InventoryText.of(inventory));
+    AtomicFile.at(directory.resolve("inventory.yaml"))
+        .permissionsByUmask()
+        .write(InventoryText.of(inventory));
     return directory;
   }
 
@@ -103,7 +106,9 @@ final class SavedSwarm {
   private void write(Inventory inventory) throws IOException {
     Files.createDirectories(places.config());
     SshConfigFile.save(places, inventory.cluster(), bootstrap.sshConfig());
-    Files.writeString(HostsOptions.saved(places, inventory.cluster()), InventoryText.of(inventory));
+    AtomicFile.atTargetOf(HostsOptions.saved(places, inventory.cluster()))
+        .permissionsByUmask()
+        .write(InventoryText.of(inventory));
   }
 
   /// A new one is used from now on; one that was there is not put before the one in use.

@@ -3,6 +3,7 @@ package skep.shell.bootstrap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import skep.base.AtomicFile;
 import skep.bootstrap.inventory.Inventory;
 import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts;
@@ -43,7 +44,7 @@ final class SshConfigFile {
     if (path.isEmpty()) {
       Files.deleteIfExists(file(places, cluster));
     } else {
-      Files.writeString(file(places, cluster), path);
+      AtomicFile.atTargetOf(file(places, cluster)).permissionsByUmask().write(path);
     }
   }
 

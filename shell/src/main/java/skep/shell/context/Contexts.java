@@ -3,11 +3,11 @@ package skep.shell.context;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import skep.base.AtomicFile;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -99,7 +99,7 @@ public record Contexts(UserDirectories places) {
 
   public void use(String name) throws IOException {
     Files.createDirectories(places.config());
-    Files.writeString(current(), name + "\n");
+    AtomicFile.atTargetOf(current()).permissionsByUmask().write(name + "\n");
   }
 
   public Optional<Context> read(String name) throws IOException {
@@ -124,9 +124,7 @@ public record Contexts(UserDirectories places) {
   public void write(Context context) throws IOException {
     disconnect(context.name());
     Files.createDirectories(directory());
-    Files.writeString(file(context.name()), JsonText.write(json(context)) + "\n");
-    Files.setPosixFilePermissions(
-        file(context.name()), PosixFilePermissions.fromString("rw-------"));
+    AtomicFile.atTargetOf(file(context.name())).write(JsonText.write(json(context)) + "\n");
   }
 
   /// A connection that is still open could lead to another swarm than the context does from now on.
