@@ -82,7 +82,11 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
 
   /// Runs the lab script.
   static Result run(Duration limit, List<String> arguments) {
-    return Result.of(limit, Stream.concat(Stream.of(script()), arguments.stream()).toList());
+    return Result.of(limit, command(arguments));
+  }
+
+  static List<String> command(List<String> arguments) {
+    return Stream.concat(Stream.of(script()), arguments.stream()).toList();
   }
 
   private static Host host(String name) {
