@@ -65,7 +65,7 @@ _skep() {
     command=${words[1]}
     next=2
     case $command in
-    bootstrap | certificate | config | context | image | ingress | job | middleware | network | node | registry | route | secret | service | stack | swarm | volume)
+    bootstrap | certificate | config | context | env | image | ingress | job | middleware | network | node | registry | route | secret | service | stack | swarm | volume)
       if ((count > 3)); then
         command+=" ${words[2]}"
         next=3
@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stop top uninstall up version why'
+    choices='bootstrap certificate config context env image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -89,6 +89,9 @@ _skep() {
     ;;
   context)
     choices='create ls rm show use'
+    ;;
+  env)
+    choices='import ls rm set'
     ;;
   image)
     choices='ls prune push rm'
@@ -231,6 +234,22 @@ _skep() {
     ;;
   'context use')
     flags='--help'
+    ;;
+  'env import')
+    flags='--dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    takes=' --file -f --project-directory --project-name -p --timeout '
+    ;;
+  'env ls')
+    flags='--file -f --format --project-directory --project-name -p --quiet -q --show-values --help'
+    takes=' --file -f --format --project-directory --project-name -p '
+    ;;
+  'env rm')
+    flags='--dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    takes=' --file -f --project-directory --project-name -p --timeout '
+    ;;
+  'env set')
+    flags='--dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    takes=' --file -f --project-directory --project-name -p --timeout '
     ;;
   'image ls')
     flags='--format --quiet -q --help'

@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.compose.ComposeNode.Mapping;
+import skep.compose.ProjectOptions.StoredVariables;
 import skep.text.ClosestWord;
 import skep.text.Value;
 
@@ -77,7 +78,7 @@ public final class ComposeProject {
             options,
             (files, faults) -> {
               faults.ignore(isIgnored);
-              if (dialect == Dialect.COMPOSE) {
+              if (dialect == Dialect.COMPOSE && !options.stored().equals(StoredVariables.NONE)) {
                 faults.allowStored(options.name(), new TreeMap<>());
               }
               return ProjectLocation.find(options, dialect, files, faults);

@@ -24,7 +24,8 @@ import skep.text.Value;
 /// that only builds need, and the content of secrets, configs and mounts. Immutable.
 public final class ProjectInputs {
   private static final Predicate<String> OF_BUILD =
-      Pattern.compile("services\\..+?\\.build(?:\\..*)?").asMatchPredicate();
+      Pattern.compile("services\\.(?:(?!\\.(?:labels|environment)\\.).)+?\\.build(?:\\..*)?")
+          .asMatchPredicate();
 
   /// Variables that choose files and services, or that paths depend on.
   private static final List<String> SETTINGS =
@@ -193,7 +194,7 @@ public final class ProjectInputs {
             document.get("Services").texts(),
             _ -> stored);
     return ComposeApp.of(
-        ComposeProject.open(options, Dialect.COMPOSE, OF_BUILD),
+        ComposeProject.open(options, Dialect.COMPOSE, OF_BUILD.or("name"::equals)),
         document.get("Dependencies").isTrue());
   }
 

@@ -23,7 +23,7 @@ public final class VariableUses {
   private static final Pattern UNMARKED =
       Pattern.compile(
           "(?:secrets|configs|volumes|networks)\\..*"
-              + "|services\\..+?\\.(?:environment|image|ports|scale|deploy\\.replicas)(?:\\..*)?");
+              + "|services\\.[^.]+\\.(?:environment|image|ports|scale|deploy\\.replicas)(?:\\..*)?");
 
   private final List<VariableUse> uses = new ArrayList<>();
 

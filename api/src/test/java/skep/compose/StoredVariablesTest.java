@@ -159,7 +159,7 @@ class StoredVariablesTest {
 
   @Test
   void the_inputs_repeat_the_reading_and_keep_no_local_secret() throws ComposeException {
-    environment.putAll(Map.of("TAG", "1", "CLOUD_KEY", "hush", "NPM", "hush"));
+    environment.putAll(Map.of("APP", "shop", "TAG", "1", "CLOUD_KEY", "hush", "NPM", "hush"));
     stored.putAll(Map.of("HOST", "db", "IDLE", "hush"));
     files.put(".env", "USER=zoë\nURL=\"pg://${USER}@${HOST}\"\nIDLE_TOO=hush\nTOKEN=hush\n");
     files.put("key", "hush");
@@ -169,6 +169,7 @@ class StoredVariablesTest {
     var app =
         read(
             """
+            name: ${APP:?}
             include: [sub/compose.yaml]
             services:
               web:

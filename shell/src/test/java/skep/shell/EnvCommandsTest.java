@@ -95,6 +95,7 @@ final class EnvCommandsTest {
         .contains("NEW")
         .doesNotContain("hush", "project_source");
 
+    here("env ls -q").prints("NEW\nPASSWORD\n");
     skep("stack rm two").exits(0);
     assertThat(here("env ls --show-values").exits(0).out()).contains("hush-1");
   }

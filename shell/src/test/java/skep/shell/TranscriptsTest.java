@@ -97,6 +97,9 @@ class TranscriptsTest {
       List.of(
           "config update",
           "down",
+          "env import",
+          "env rm",
+          "env set",
           "image prune",
           "image push",
           "image rm",
@@ -122,6 +125,7 @@ class TranscriptsTest {
           "changes",
           "config inspect",
           "config ls",
+          "env ls",
           "events",
           "image ls",
           "ingress test",

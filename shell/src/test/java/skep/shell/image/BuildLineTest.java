@@ -1,12 +1,18 @@
 package skep.shell.image;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ComposeProject.Source;
+import skep.compose.ProjectOptions;
 
 class BuildLineTest {
   @Test
@@ -67,5 +73,34 @@ class BuildLineTest {
     assertThat(BuildPlatforms.chosen(nodes, List.of("linux/arm64/v8", "linux/s390x")))
         .containsExactly("linux/arm64/v8");
     assertThat(BuildPlatforms.chosen(nodes, List.of("x86_64"))).containsExactly("x86_64");
+  }
+
+  @Test
+  void no_stored_variable_reaches_the_environment_of_docker() throws ComposeException {
+    var file =
+        """
+        services: {web: {build: {args: [GIT_SSH_COMMAND, 'BASH_ENV=${KEY}'], secrets: [key]}}}
+        secrets: {key: {environment: KEY}}
+        """
+            .getBytes(UTF_8);
+    var source =
+        new Source(
+            List.of("/a/c.yaml"),
+            "/a",
+            new TreeMap<>(),
+            List.of(),
+            path -> Optional.of(file).filter(_ -> path.equals("/a/c.yaml")));
+    var stored = new TreeMap<>(Map.of("GIT_SSH_COMMAND", "x", "KEY", "y"));
+    var build =
+        ComposeApp.read(ProjectOptions.of(source).withStored(_ -> stored))
+            .builds()
+            .firstEntry()
+            .getValue();
+
+    var line = BuildLine.of(build, "", "", Map.of(), Map.of(), Map.of("key", "/tmp/key"));
+
+    assertThat(line.variables()).isEmpty();
+    assertThat(line.arguments())
+        .contains("--build-arg=GIT_SSH_COMMAND=x", "--secret=id=key,src=/tmp/key");
   }
 }

@@ -76,6 +76,7 @@ class ReplTest {
     typed(
         "node ls",
         "swarm join --token SKEPTKN-1-abc 10.0.0.1:2377",
+        "env set -p shop A=hush",
         "service create -e DB_PASSWORD=x i");
 
     var second = typed("history");
@@ -83,7 +84,7 @@ class ReplTest {
     assertThat(second.screen()).contains("    1  node ls");
     assertThat(Files.readString(history()))
         .contains("node ls")
-        .doesNotContain("SKEPTKN", "PASSWORD");
+        .doesNotContain("SKEPTKN", "PASSWORD", "hush");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history())))
         .isEqualTo("rw-------");
   }
