@@ -118,7 +118,8 @@ final class DockerExec implements ExecProcess {
 
   @Override
   public void start() {
-    threads.execute(this::run);
+    // Not virtual: each read of a fast output would wake two more threads.
+    Thread.ofPlatform().daemon().name("skep-exec-output").start(this::run);
   }
 
   private void run() {
