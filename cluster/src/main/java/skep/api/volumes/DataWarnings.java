@@ -74,12 +74,14 @@ public final class DataWarnings {
   public static CompletableFuture<List<String>> texts(ManagerAccess manager, Service service) {
     var state = manager.state();
     var texts = new ArrayList<>(VolumeWarnings.moves(state, service));
-    TieWarnings.splits(state).stream()
-        .filter(
-            split ->
-                split.tie().member().id().equals(service.id())
-                    || split.tie().hub().id().equals(service.id()))
-        .forEach(split -> texts.add(split.text()));
+    if (state.service(service.id()).isPresent()) {
+      TieWarnings.splits(state).stream()
+          .filter(
+              split ->
+                  split.tie().member().id().equals(service.id())
+                      || split.tie().hub().id().equals(service.id()))
+          .forEach(split -> texts.add(split.text()));
+    }
     new VolumeView(state)
         .ofService(service)
         .forEach(volume -> VolumeText.warning(volume).ifPresent(texts::add));
