@@ -323,7 +323,9 @@ public final class TransferStream implements AutoCloseable {
 
     private int creditFor(int count) {
       consumed += count;
-      if (consumed < Math.max(CREDIT_BYTES_MIN, window / 4) || isInputEnded || failure.isPresent()) {
+      if (consumed < Math.max(CREDIT_BYTES_MIN, window / 4)
+          || isInputEnded
+          || failure.isPresent()) {
         return 0;
       }
       int growth = Math.min(consumed, WINDOW_BYTES_MAX - window);
