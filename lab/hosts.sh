@@ -178,7 +178,7 @@ engine_configuration() { # HOST
   local more=''
   # The cgroup parent keeps a host's containers apart from those of its neighbours. With --cgroup2
   # its namespace does that, and the Engine chooses the systemd driver.
-  has_option "$1" cgroup2 || more+=", \"cgroup-parent\": \"/$name/$1\""
+  has_option "$1" cgroup2 || more+=", \"cgroup-parent\": \"/$name/$1/docker\""
   ! has_option "$1" new-engine || more+=', "features": {"containerd-snapshotter": true}'
   echo "{\"insecure-registries\": [\"$net.0/24\"]$more}"
 }

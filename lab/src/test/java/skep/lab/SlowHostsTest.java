@@ -20,21 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class SlowHostsTest {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
-  /// Sets the daemon's quota to `$1` percent. With cgroup v1 the systemd of a lab host does not
-  /// manage the cpu controller, so the unit moves itself into a group below the host's own.
-  private static final String SET_QUOTA =
-      """
-      systemctl set-property skep "CPUQuota=$1%"
-      [ -e /sys/fs/cgroup/cpu/cpu.cfs_quota_us ] || exit 0
-      group=/sys/fs/cgroup/cpu$(systemctl show -P ControlGroup skep)
-      mkdir -p "$group" /etc/systemd/system/skep.service.d
-      echo "${1}000" >"$group/cpu.cfs_quota_us"
-      systemctl show -P MainPID skep >"$group/cgroup.procs"
-      printf '[Service]\\nExecStartPost=+/bin/sh -c "echo $MAINPID >%s/cgroup.procs"\\n' "$group" \
-        >/etc/systemd/system/skep.service.d/quota.conf
-      systemctl daemon-reload
-      """;
-
   /// Succeeds if the kernel has throttled the unit, with cgroup v1 or v2.
   private static final String IS_THROTTLED =
       """
@@ -95,7 +80,7 @@ final class SlowHostsTest {
 
   private void setQuota(int percent) {
     for (var host : lab.hosts()) {
-      host.exec("sh", "-ec", SET_QUOTA, "sh", String.valueOf(percent)).ok();
+      host.exec("systemctl", "set-property", "skep", "CPUQuota=" + percent + "%").ok();
     }
   }
 

@@ -315,7 +315,13 @@ make_archive() {
   find "$archives" -maxdepth 1 -name '*.aot.tmp' -mmin +60 -exec rm -rf {} +
   find "$archives" -maxdepth 1 -name '*.aot' -atime +30 -exec rm -f {} +
   mkdir "$archive.tmp" || return 0
-  if nice -n 19 "$java" -XX:AOTCacheOutput="$archive.tmp/aot" $any_cpu $options \
+  # The daemon's unit outweighs the containers, whatever the nice value. A scope of its own does not.
+  scope=
+  if [ "$rehearsal" = daemon ] && grep -qs '/skep\.service$' /proc/self/cgroup; then
+    scope="systemd-run --quiet --collect --scope --property=BindsTo=skep.service --property=CPUWeight=20"
+    $scope true || scope=
+  fi
+  if $scope nice -n 19 "$java" -XX:AOTCacheOutput="$archive.tmp/aot" $any_cpu $options \
     --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main __train $rehearsal &&
     [ -s "$archive.tmp/aot" ] && sync "$archive.tmp/aot"; then
     mv "$archive.tmp/aot" "$archive"

@@ -65,6 +65,10 @@ public final class ProxySupervisor implements ProxyProcess.Supervisor {
           "SuccessExitStatus=143",
           "TimeoutStopSec=10",
           "OOMScoreAdjust=-400",
+          // Above the containers and below the daemon; see skep.service.
+          "Slice=-.slice",
+          "CPUWeight=500",
+          "IOWeight=500",
           "NoNewPrivileges=yes",
           "LockPersonality=yes",
           "PrivateDevices=yes",

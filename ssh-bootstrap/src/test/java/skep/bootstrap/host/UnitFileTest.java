@@ -58,6 +58,13 @@ class UnitFileTest {
     assertThat(FactsScript.resource("skep.service").lines()).contains("SuccessExitStatus=143");
   }
 
+  /// In system.slice its weight would mean nothing to containers in /docker.
+  @Test
+  void it_outweighs_the_containers_with_both_cgroup_drivers() {
+    assertThat(FactsScript.resource("skep.service").lines())
+        .contains("Slice=-.slice", "CPUWeight=1000", "IOWeight=1000");
+  }
+
   /// Bootstrap installs none, and `systemd-analyze verify` fails for a missing one.
   @Test
   void no_manual_page_is_named() {
