@@ -19,8 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -83,6 +82,8 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   /// A manager that has sent nothing for this long counts as unreachable.
   private static final Duration LINK_LIMIT = Duration.ofMillis(SILENCE_MS);
 
+  private static final Duration REPEAT_CHECK = Duration.ofMillis(150);
+
   private static final long VERIFY_MS = 100;
   private static final long MERGE_MIN_MS = 1_000;
   private static final long MERGE_MAX_MS = 3_000;
@@ -97,6 +98,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   private final LastContactProtocol contacts;
   private volatile Consumer<byte[]> receiver = _ -> {};
   private volatile boolean isClosed;
+  private volatile Optional<Repeated> repeated = Optional.empty();
 
   private JGroupsTransport(JGroupsConfig config) throws IOException {
     this.config = config;
@@ -112,6 +114,8 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     RaftLogging.quieten();
     var transport = new JGroupsTransport(config);
     transport.connect();
+    // Not virtual: busy carrier threads would delay it.
+    Thread.ofPlatform().daemon().name("skep-raft-repeat").start(transport::repeatUntilClosed);
     return transport;
   }
 
@@ -131,21 +135,27 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
 
   @Override
   public Runnable repeat(SortedMap<String, byte[]> messages, Duration period, Duration limit) {
-    var stop = new CountDownLatch(1);
-    Runnable sender =
-        () -> {
-          try {
-            long left = limit.dividedBy(period);
-            while (left-- > 0 && !stop.await(period.toNanos(), TimeUnit.NANOSECONDS)) {
-              messages.forEach(this::send);
-            }
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        };
-    // Not virtual: busy carrier threads would delay it.
-    Thread.ofPlatform().daemon().name("skep-raft-repeat").start(sender);
-    return stop::countDown;
+    var next = new Repeated(messages, period, System.nanoTime(), limit);
+    repeated = Optional.of(next);
+    return () -> repeated = repeated.filter(current -> current.sinceNanos() != next.sinceNanos());
+  }
+
+  private record Repeated(
+      SortedMap<String, byte[]> messages, Duration period, long sinceNanos, Duration limit) {}
+
+  /// Polls, so that a write of the log, which usually ends within milliseconds, wakes no thread.
+  private void repeatUntilClosed() {
+    while (!isClosed) {
+      LockSupport.parkNanos(REPEAT_CHECK.toNanos());
+      var current = repeated;
+      if (current.isPresent()) {
+        var age = Duration.ofNanos(System.nanoTime() - current.get().sinceNanos());
+        if (age.compareTo(current.get().period()) >= 0
+            && age.compareTo(current.get().limit()) < 0) {
+          current.get().messages().forEach(this::send);
+        }
+      }
+    }
   }
 
   @Override

@@ -55,7 +55,7 @@ final class RaftCore implements Transport {
   private final TickClock clock;
   private final AdaptiveTimeouts timeouts;
   private final EpochFilter epochFilter;
-  private final SnapshotPause pause;
+  private final DiskPause pause;
   private final RaftNodeImpl node;
   private final AtomicInteger queued = new AtomicInteger();
 
@@ -69,7 +69,7 @@ final class RaftCore implements Transport {
     this.timeouts = new AdaptiveTimeouts(config.timing());
     this.executor = new LoopExecutor(ports.loop(), config.timing().tick(), timeouts);
     this.epochFilter = new EpochFilter(ports.log().epoch(), ports);
-    this.pause = new SnapshotPause(ports, clock, config.timing().tick());
+    this.pause = new DiskPause(ports, clock, config.timing().tick());
     var builder =
         RaftNode.newBuilder()
             .setGroupId(MessageCodec.GROUP)
@@ -80,7 +80,8 @@ final class RaftCore implements Transport {
             .setTransport(this)
             .setStore(ports.log())
             .setModelFactory(ModelCodec.MODELS)
-            .setStateMachine(new Machine(ports, this::takeSnapshot, this::pause))
+            .setStateMachine(
+                new Machine(ports, this::takeSnapshot, () -> pause(DiskPause.SNAPSHOT_MAX)))
             .setRaftNodeReportListener(listener);
     ports
         .log()
@@ -95,11 +96,12 @@ final class RaftCore implements Transport {
                   .setInitialGroupMembers(founders, founders);
             });
     this.node = (RaftNodeImpl) builder.build();
-    ports.log().beforeRewrite(this::pause);
+    ports.log().beforeRewrite(() -> pause(DiskPause.SNAPSHOT_MAX));
+    ports.log().beforeWrite(() -> pause(DiskPause.WRITE_MAX));
   }
 
-  private void pause() {
-    pause.begin(node.state().term(), node.state().role() == RaftRole.LEADER);
+  private void pause(Duration limit) {
+    pause.begin(node.state().term(), node.state().role() == RaftRole.LEADER, limit);
   }
 
   RaftNode node() {
@@ -159,7 +161,7 @@ final class RaftCore implements Transport {
       return;
     }
     if (pause.isActive()) {
-      // Otherwise the status would call the sender unreachable during every long snapshot.
+      // Otherwise the status would call the sender unreachable while the disk is slow.
       lastContactNanos.put(ModelCodec.idOf(message.getSender()), ports.loop().nanoTime());
     }
     if (queued.incrementAndGet() > MAX_QUEUED_MESSAGES) {

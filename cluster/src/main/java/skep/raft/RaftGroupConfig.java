@@ -45,8 +45,7 @@ public record RaftGroupConfig(
   public record RaftTiming(
       Duration tick, int ticksToSilence, Duration electionTimeout, Duration request) {
 
-    /// Fail-over takes about 0.8 to 1.1 s; a busy host whose disk stalls for half a second causes
-    /// no election.
+    /// Fail-over takes about 0.8 to 1.1 s; a slow disk causes no election ({@link DiskPause}).
     public static final RaftTiming DEFAULT =
         new RaftTiming(Duration.ofMillis(150), 5, Duration.ofMillis(200), Duration.ofSeconds(10));
 

@@ -45,6 +45,7 @@ public final class RaftLog implements RaftStore, Closeable {
   private Optional<IOException> failure = Optional.empty();
   private Consumer<IOException> failureListener = _ -> {};
   private Runnable rewriteListener = () -> {};
+  private Runnable writeListener = () -> {};
 
   private RaftLog(LogStorage storage, LogState state, LogRecords records, AckRecord acks) {
     this.storage = storage;
@@ -268,6 +269,11 @@ public final class RaftLog implements RaftStore, Closeable {
     rewriteListener = listener;
   }
 
+  /// The listener is called before any other write or sync, each of which may wait for the disk.
+  void beforeWrite(Runnable listener) {
+    writeListener = listener;
+  }
+
   /// Fails this log like a failed write, for a manager that must stop.
   void fail(IOException cause) {
     if (failure.isEmpty()) {
@@ -371,6 +377,7 @@ public final class RaftLog implements RaftStore, Closeable {
   }
 
   private void write(byte[] record, Runnable remember) throws IOException {
+    writeListener.run();
     guarded(() -> records.append(record));
     remember.run();
   }
@@ -381,6 +388,7 @@ public final class RaftLog implements RaftStore, Closeable {
           if (records.isForced()) {
             return;
           }
+          writeListener.run();
           isSettled = !records.isTailCopied();
           if (isSettled) {
             records.force();
@@ -406,6 +414,7 @@ public final class RaftLog implements RaftStore, Closeable {
       guarded(() -> acks.fill(records.ack(state.end())));
     }
     if (!isSettled && records.isForced()) {
+      writeListener.run();
       guarded(() -> acks.settleSoon(records.ack(state.end())));
       isSettled = true;
     }

@@ -16,7 +16,8 @@ public interface RaftTransport {
   void send(String targetId, byte[] message);
 
   /// Sends `messages` (by target) after each `period`, from a thread of the transport, for at most
-  /// `limit`. A transport in simulated time needs nothing, since no work takes time there.
+  /// `limit` or until the next call. A transport in simulated time needs nothing, since no work
+  /// takes time there.
   ///
   /// @return stops it
   default Runnable repeat(SortedMap<String, byte[]> messages, Duration period, Duration limit) {

@@ -102,6 +102,41 @@ class RaftGroupTest {
     assertThat(managers.values()).allMatch(each -> each.group.status().term() == term);
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"2000, 0", "0, 2000", "2000, 2000"})
+  void a_slow_disk_causes_no_election(int leaderMillis, int followerMillis) throws IOException {
+    startAll(FOUNDERS);
+    var leader = leader();
+    leader.write("a=1");
+    until(() -> managers.values().stream().allMatch(each -> each.state.containsKey("a")));
+    var term = leader.group.status().term();
+    for (var each : managers.values()) {
+      each.writeTime = Duration.ofMillis(each == leader ? leaderMillis : followerMillis);
+    }
+
+    leader.write("a=2");
+    managers.values().forEach(each -> each.writeTime = Duration.ZERO);
+    leader.write("a=3");
+
+    assertThat(managers.values()).allMatch(each -> each.group.status().term() == term);
+  }
+
+  @Tag("slow")
+  @Test
+  void a_leader_whose_disk_hangs_is_replaced() throws IOException {
+    startAll(FOUNDERS);
+    var leader = leader();
+    leader.write("a=1");
+    leader.writeTime = DiskPause.WRITE_MAX.multipliedBy(2);
+
+    var _ = leader.group.propose("a=2".getBytes(UTF_8));
+
+    until(
+        () -> managers.values().stream().anyMatch(m -> m != leader && m.group.status().isLeader()));
+    leader.writeTime = Duration.ZERO;
+  }
+
   @Test
   void members_come_and_go_and_a_full_restart_keeps_everything() throws IOException {
     startAll(FOUNDERS);

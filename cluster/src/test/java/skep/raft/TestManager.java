@@ -5,10 +5,14 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static skep.Await.LIMIT_SECONDS;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,6 +40,7 @@ final class TestManager implements AutoCloseable {
   final RaftGroup group;
   volatile Optional<Epoch> outdatedBy = Optional.empty();
   volatile Duration snapshotTime = Duration.ZERO;
+  volatile Duration writeTime = Duration.ZERO;
   volatile boolean hasTakenSnapshot;
   private final ThreadLoop loop;
 
@@ -53,7 +58,7 @@ final class TestManager implements AutoCloseable {
     this.transport =
         JGroupsTransport.open(new JGroupsConfig(id, loopback(0), Optional.empty(), peers, tls));
     this.loop = new ThreadLoop("raft-" + id, Throwable::printStackTrace);
-    var log = RaftLog.open(disk);
+    var log = RaftLog.open(slowed(disk));
     if (!log.isInitialized()) {
       log.begin(joined);
     }
@@ -72,6 +77,24 @@ final class TestManager implements AutoCloseable {
                   }
                 },
                 ThreadLocalRandom.current()));
+  }
+
+  /// Each sync of the log writes a page of acknowledgements.
+  private LogStorage slowed(LogStorage disk) {
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          if (method.getName().equals("writeAcks")) {
+            Thread.sleep(writeTime);
+          }
+          try {
+            return method.invoke(disk, arguments);
+          } catch (InvocationTargetException e) {
+            throw Objects.requireNonNull(e.getCause());
+          }
+        };
+    return (LogStorage)
+        Proxy.newProxyInstance(
+            LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, handler);
   }
 
   static InetSocketAddress loopback(int port) {

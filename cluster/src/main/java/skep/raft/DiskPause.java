@@ -9,15 +9,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.raft.RaftGroupConfig.RaftPorts;
 
-/// Keeps a snapshot from causing an election. Writing a large state blocks the group's loop for
-/// longer than the heartbeat timeout, on all managers at about the same time. Meanwhile this
-/// manager's clock stands still, so it does not take the others for silent, and the transport
-/// repeats its last heartbeats and acknowledgements. Raft allows duplicates of any message.
+/// Keeps a slow disk from causing an election. A snapshot, or a sync while containers write, blocks
+/// the group's loop for longer than the heartbeat timeout. Meanwhile this manager's clock stands
+/// still, so it does not take the others for silent, and the transport repeats its last heartbeats
+/// and acknowledgements. Raft allows duplicates of any message. A dead host repeats nothing.
 ///
 /// Loop thread only, except for {@link #isActive}.
-final class SnapshotPause {
-  /// After this the others take over: the disk may hang.
-  private static final Duration MAX = Duration.ofSeconds(10);
+final class DiskPause {
+  /// After these the others take over: the disk may hang.
+  static final Duration SNAPSHOT_MAX = Duration.ofSeconds(10);
+
+  /// Leaves time for an election before a client gives up.
+  static final Duration WRITE_MAX = Duration.ofSeconds(5);
 
   private final RaftPorts ports;
   private final TickClock clock;
@@ -30,7 +33,7 @@ final class SnapshotPause {
 
   private record Sent(int term, boolean isHeartbeat, ByteBuffer bytes) {}
 
-  SnapshotPause(RaftPorts ports, TickClock clock, Duration tick) {
+  DiskPause(RaftPorts ports, TickClock clock, Duration tick) {
     this.ports = ports;
     this.clock = clock;
     this.tick = tick;
@@ -45,16 +48,17 @@ final class SnapshotPause {
   }
 
   /// Call before long work; the pause ends when the loop has caught up with what arrived before.
-  void begin(int term, boolean isLeader) {
+  void begin(int term, boolean isLeader, Duration limit) {
     if (isActive()) {
-      return;
+      stopRepeating.ifPresent(Runnable::run);
+    } else {
+      clock.pause();
+      ports.loop().execute(this::end);
     }
     lastSent.values().removeIf(sent -> sent.term() != term || sent.isHeartbeat() != isLeader);
     var messages = new TreeMap<String, byte[]>();
     lastSent.forEach((target, sent) -> messages.put(target, sent.bytes().array()));
-    stopRepeating = Optional.of(ports.transport().repeat(messages, tick, MAX));
-    clock.pause();
-    ports.loop().execute(this::end);
+    stopRepeating = Optional.of(ports.transport().repeat(messages, tick, limit));
   }
 
   boolean isActive() {
