@@ -37,7 +37,9 @@ public final class ApiClient {
   public static final String REGISTRY_AUTH = "X-Registry-Auth";
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+  /// Time limit of a response. The daemon's own limits are parts of it.
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   /// Three times the daemon's keep-alive period.
   private static final Duration STREAM_SILENCE = Duration.ofSeconds(15);

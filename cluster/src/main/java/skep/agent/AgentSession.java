@@ -28,8 +28,7 @@ public final class AgentSession {
   private static final Duration FIRST_RETRY = Duration.ofMillis(100);
   private static final Duration MAX_RETRY = Duration.ofSeconds(2);
 
-  /// Time limit for a manager to answer, and again to send its welcome. It is shorter than the time
-  /// after which a leader marks a node Down, so one dead manager does not cause that.
+  /// Lower bound of {@link #connectTimeout}.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /// Number of heartbeats that a manager may leave unanswered.
@@ -52,6 +51,11 @@ public final class AgentSession {
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private boolean isHinted;
   private boolean isStopped;
+
+  /// Time limit for a manager to answer, and again to send its welcome. It follows the heartbeat,
+  /// and is shorter than the time after which a leader marks a node Down, so one dead manager does
+  /// not cause that.
+  private Duration connectTimeout = CONNECT_TIMEOUT;
 
   /// The agent that owns the session.
   interface Owner {
@@ -141,7 +145,7 @@ public final class AgentSession {
     silent = Optional.empty();
     var attempt = new Attempt(address);
     current = Optional.of(attempt);
-    later(CONNECT_TIMEOUT, () -> attempt.abandon("no answer from " + address));
+    later(connectTimeout, () -> attempt.abandon("no answer from " + address));
     var _ =
         connector
             .connect(address, attempt)
@@ -221,7 +225,7 @@ public final class AgentSession {
         return;
       }
       link = Optional.of(opened);
-      later(CONNECT_TIMEOUT, () -> abandon(address + " does not greet"));
+      later(connectTimeout, () -> abandon(address + " does not greet"));
       if (!newest.isFirst()) {
         opened.send(new AgentMessage.AgentEpoch(newest));
       }
@@ -305,6 +309,8 @@ public final class AgentSession {
       boolean isFirst = !isWelcome;
       isWelcome = true;
       period = welcome.heartbeat();
+      var silence = period.multipliedBy(MAX_SILENT_PERIODS);
+      connectTimeout = silence.compareTo(CONNECT_TIMEOUT) > 0 ? silence : CONNECT_TIMEOUT;
       backoff.reset();
       isHinted = false;
       adopt(welcome.managers());

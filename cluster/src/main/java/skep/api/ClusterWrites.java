@@ -13,7 +13,7 @@ import skep.model.ClusterObject.ObjectKind;
 public record ClusterWrites(ManagerAccess manager) {
 
   /// Shorter than a client's time limit. A leader without a quorum notices within a second.
-  public static final Duration TIMEOUT = Duration.ofSeconds(8);
+  public static final Duration TIMEOUT = RequestLimits.WRITE;
 
   public CompletableFuture<ApiResponse> remove(ObjectKind<?> kind, Call call) {
     return submit(call, new ControlRequest.Remove(kind, call.id()), _ -> ApiResponse.empty(200));

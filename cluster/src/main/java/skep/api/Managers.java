@@ -13,9 +13,6 @@ import skep.view.QuorumState;
 public final class Managers {
   private Managers() {}
 
-  /// Time limit for a leader to confirm that it still leads.
-  static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(2);
-
   /// Adds headers with the age of the data to `response`.
   public static ApiResponse marked(
       ApiResponse response,
@@ -45,7 +42,7 @@ public final class Managers {
     return manager
         .readBarrier()
         .copy()
-        .orTimeout(BARRIER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(RequestLimits.ON_LEADER.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /// `NO QUORUM 1/3`

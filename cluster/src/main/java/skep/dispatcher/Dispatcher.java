@@ -290,18 +290,32 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   }
 
   /// Sends a request to a node. Completes with whether the node has a session here; the response
-  /// arrives separately. Callable from any thread.
+  /// arrives separately. A Ready node without a session is on its way to a new leader, and is
+  /// awaited until the caller completes the future. Callable from any thread.
   public CompletableFuture<Boolean> call(String nodeId, AgentMessage.Call call) {
     var sent = new CompletableFuture<Boolean>();
-    loop.execute(
-        () -> {
-          var session = sessions.get(nodeId);
-          if (session != null) {
-            session.link().send(call);
-          }
-          sent.complete(session != null);
-        });
+    loop.execute(() -> call(nodeId, call, sent));
     return sent;
+  }
+
+  private void call(String nodeId, AgentMessage.Call call, CompletableFuture<Boolean> sent) {
+    if (sent.isDone()) {
+      return;
+    }
+    var session = sessions.get(nodeId);
+    if (session != null) {
+      session.link().send(call);
+      sent.complete(true);
+    } else if (isLeading
+        && store
+            .state()
+            .node(nodeId)
+            .filter(n -> n.status().state() == NodeState.READY)
+            .isPresent()) {
+      loop.schedule(CHECK_EVERY, () -> call(nodeId, call, sent));
+    } else {
+      sent.complete(false);
+    }
   }
 
   private void welcome(SessionLink link, NodeDescription description) {
@@ -326,6 +340,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     liveness.opened(node.get());
     leader.nodeSeen(nodeId, NodeState.READY, "", link.peerAddress());
     leader.nodeDescribed(nodeId, description);
+    link.allowSilence(liveness.linkSilence());
     link.send(welcome());
     entrust(session);
     tables.opened(link, description.level());
@@ -371,7 +386,10 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     if (!heartbeat(before).equals(heartbeat())
         || !metricsAddress(before).equals(metricsAddress(store.state()))) {
       var welcome = welcome();
-      sessions.values().forEach(session -> session.link().send(welcome));
+      for (var session : sessions.values()) {
+        session.link().allowSilence(liveness.linkSilence());
+        session.link().send(welcome);
+      }
     }
   }
 

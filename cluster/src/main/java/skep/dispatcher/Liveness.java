@@ -113,6 +113,12 @@ final class Liveness {
     return Math.max(nanos(periodsToOpen(recentlyOpened.size())), warmUpLimit(nodeId));
   }
 
+  /// Longer than any {@link #silenceLimit}. A link that closed earlier would make a dead host look
+  /// like a restarting daemon, which has more time.
+  Duration linkSilence() {
+    return heartbeat.get().multipliedBy(2L * WARM_UP_PERIODS);
+  }
+
   private long warmUpLimit(String nodeId) {
     var state = warmUp.get(nodeId);
     return state == null ? 0 : state.timeoutNanos();

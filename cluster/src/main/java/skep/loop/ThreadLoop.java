@@ -31,6 +31,9 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
   /// stuck.
   private static final int WARM_UP_LIMITS = 5;
 
+  /// A task that polls or retries for this many limits is stuck too.
+  private static final int TIMED_WAIT_LIMITS = 15;
+
   private final String name;
   private final Duration taskLimit;
   private final long createdNanos = System.nanoTime();
@@ -204,7 +207,8 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
   ///
   /// It counts its own checks instead of time, because a suspended process is not stuck. A thread
   /// that waits in the kernel, usually for a disk, is left alone: interrupting it would not help,
-  /// and the other loops do not depend on it.
+  /// and the other loops do not depend on it. A wait with a timeout of its own, as for a program or
+  /// the proxy, does not count either, so that such waits need not add up to less than the limit.
   static final class LoopWatch {
     private static final System.Logger LOG = System.getLogger(LoopWatch.class.getName());
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -217,11 +221,12 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
     private LoopWatch() {}
 
     /// @param turns of the loop, see {@link ThreadLoop#turns}
-    /// @param times number of checks during this one task
-    private record Sample(long turns, int times) {}
+    /// @param times number of checks during this one task, except for `waits`
+    /// @param waits number of checks that found it in a wait with a timeout
+    private record Sample(long turns, int times, int waits) {}
 
     static void add(ThreadLoop loop) {
-      LOOPS.put(loop, new Sample(0, 0));
+      LOOPS.put(loop, new Sample(0, 0, 0));
     }
 
     private static void watch() {
@@ -236,14 +241,19 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
       long turns = loop.turns();
       boolean isAtTask = turns % 2 != 0;
       if (!isAtTask || turns != before.turns()) {
-        return new Sample(turns, 0);
+        return new Sample(turns, 0, 0);
+      }
+      var thread = loop.thread();
+      if (thread != null
+          && thread.getState() == Thread.State.TIMED_WAITING
+          && before.waits() < loop.taskLimit().toSeconds() * TIMED_WAIT_LIMITS) {
+        return new Sample(turns, before.times(), before.waits() + 1);
       }
       int times = before.times() + 1;
-      var thread = loop.thread();
       if (times >= loop.taskLimit().toSeconds() && thread != null) {
         standsStill(loop, thread, times);
       }
-      return new Sample(turns, times);
+      return new Sample(turns, times, before.waits());
     }
 
     private static void standsStill(ThreadLoop loop, Thread thread, int seconds) {

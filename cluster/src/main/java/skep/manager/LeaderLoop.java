@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.history.ChangeRecorder;
@@ -88,7 +89,7 @@ public final class LeaderLoop implements Store.Listener {
   private boolean isProposing;
   private boolean isPassPlanned;
 
-  /// @param ids new object ids
+  /// @param ids new object ids; previews call it on other threads
   public LeaderLoop(EventLoop loop, Store store, Supplier<String> ids) {
     this.loop = loop;
     this.store = store;
@@ -119,7 +120,9 @@ public final class LeaderLoop implements Store.Listener {
 
   /// The effect of `request`, computed by the same checks and the same pass, without making the
   /// change. Fails like {@link #submit} if the request would be refused.
-  public CompletableFuture<Preview> preview(ControlRequest request) {
+  ///
+  /// @param worker computes it from a copy of the loop's inputs, so that the loop goes on
+  public CompletableFuture<Preview> preview(ControlRequest request, Executor worker) {
     var reply = new CompletableFuture<Preview>();
     loop.execute(
         () -> {
@@ -127,22 +130,35 @@ public final class LeaderLoop implements Store.Listener {
             reply.completeExceptionally(ControlException.noLeader());
             return;
           }
-          try {
-            reply.complete(previewed(request));
-          } catch (RuntimeException | StackOverflowError refusal) {
-            // Only the draft was changed.
-            reply.completeExceptionally(refusal);
-          }
+          var before = store.state();
+          var group = store.group();
+          var lists = new TreeMap<>(volumeLists);
+          var now = loop.now();
+          worker.execute(
+              () -> {
+                if (reply.isDone()) {
+                  return; // The caller has given up.
+                }
+                try {
+                  reply.complete(previewed(request, before, group, lists, now));
+                } catch (RuntimeException | StackOverflowError refusal) {
+                  // Only the draft was changed.
+                  reply.completeExceptionally(refusal);
+                }
+              });
         });
     return reply;
   }
 
-  private Preview previewed(ControlRequest request) {
-    var before = store.state();
+  private Preview previewed(
+      ControlRequest request,
+      ClusterState before,
+      GroupView group,
+      SortedMap<String, SortedMap<String, VolumeCopy>> lists,
+      Instant now) {
     var draft = new Draft(before);
-    var now = loop.now();
-    var result = new ControlHandler(draft, now, ids, store.group()).handle(request);
-    addVolumeLists(draft, now);
+    var result = new ControlHandler(draft, now, ids, group).handle(request);
+    addVolumeLists(draft, lists, now);
     var touched = Dirty.of(before, draft.state(), draft.batch());
     var plan = Pass.dryRun(draft, touched, now, ids);
     return new Preview(
@@ -184,13 +200,14 @@ public final class LeaderLoop implements Store.Listener {
 
   /// Lists are stored only as far as services need them ({@link VolumeReports}), so a service with
   /// a volume has to bring them up to date before it is placed.
-  private void addVolumeLists(Draft draft, Instant now) {
+  private static void addVolumeLists(
+      Draft draft, SortedMap<String, SortedMap<String, VolumeCopy>> lists, Instant now) {
     if (draft.batch().actions().stream()
         .anyMatch(
             action ->
                 action instanceof StoreAction.Put(Service service)
                     && DataMounts.hasVolumes(service.spec().taskTemplate()))) {
-      volumeLists.forEach(new Observations(draft, now)::volumes);
+      lists.forEach(new Observations(draft, now)::volumes);
     }
   }
 
@@ -394,7 +411,7 @@ public final class LeaderLoop implements Store.Listener {
     var requested = draft.state();
     var seen = inputs.stream().filter(input -> !(input instanceof Asked)).toList();
     var taken = observe(draft, now, seen);
-    addVolumeLists(draft, now);
+    addVolumeLists(draft, volumeLists, now);
     var dirty = agenda.due(now).plus(Dirty.of(before, draft.state(), draft.batch()));
     var plan = Pass.run(draft, dirty, now, ids);
     RevisionKeeper.record(before, draft, now);

@@ -1,5 +1,6 @@
 package skep.session;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import skep.session.SessionLink.SessionHandler;
 
@@ -16,6 +17,9 @@ public interface SessionLink {
   void send(AgentMessage message);
 
   void close();
+
+  /// Keeps a silent connection open for at least this long, because its owner judges the silence.
+  default void allowSilence(Duration limit) {}
 
   /// Receives the events of one side's connections, on that side's event loop.
   interface SessionHandler {

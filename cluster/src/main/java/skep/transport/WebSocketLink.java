@@ -55,6 +55,8 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
   /// Accessed only on the loop.
   private boolean isAnnounced;
 
+  private volatile Duration allowedSilence = Duration.ZERO;
+
   WebSocketLink(EventLoop loop, SessionHandler handler, LinkSettings settings, String peerNodeId) {
     this.loop = loop;
     this.handler = handler;
@@ -111,6 +113,11 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
       return;
     }
     open.sendText(text, Callback.from(() -> sent(bytes), _ -> abort()));
+  }
+
+  @Override
+  public void allowSilence(Duration limit) {
+    allowedSilence = limit;
   }
 
   private void sent(int bytes) {
@@ -223,7 +230,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
       return;
     }
     long silence = listening ? loop.nanoTime() - lastReceivedNanos : 0;
-    if (silence > settings.deadAfter().toNanos()) {
+    if (silence > Math.max(settings.deadAfter().toNanos(), allowedSilence.toNanos())) {
       LOG.log(Level.INFO, () -> "link to " + peerNodeId + ": silent for too long, closing");
       abort();
       return;

@@ -15,6 +15,7 @@ import skep.manager.LeaderLoop;
 import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
+import skep.model.ClusterSpec;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ContainerSpec.PullOptions;
@@ -105,6 +106,40 @@ class DispatcherTest {
     var draft = new Draft(store.state());
     draft.put(object);
     store.write(draft.batch());
+  }
+
+  @Test
+  void a_link_outlasts_the_silence_after_which_its_node_is_down() {
+    lead();
+    var link = welcomed("n1");
+    assertThat(link.allowedSilence).isGreaterThan(Duration.ofSeconds(30));
+
+    var cluster = store.state().cluster().orElseThrow();
+    var slow = new ClusterSpec.DispatcherConfig(Optional.of(Duration.ofSeconds(10)));
+    put(cluster.withSpec(cluster.spec().withDispatcher(slow)));
+    settle();
+
+    assertThat(link.allowedSilence).isGreaterThan(Duration.ofSeconds(300));
+  }
+
+  @Test
+  void a_call_waits_for_a_ready_node_to_find_the_new_leader_unless_its_caller_gave_up() {
+    lead();
+    var awaited = new AgentMessage.Call("1", "GET", "/a", new TreeMap<>(), "");
+    var givenUp = new AgentMessage.Call("2", "GET", "/b", new TreeMap<>(), "");
+    var sent = dispatcher.call("m2", awaited);
+    var late = dispatcher.call("m2", givenUp);
+    var notReady = dispatcher.call("n1", awaited);
+    settle();
+    assertThat(notReady).isCompletedWithValue(false);
+    assertThat(sent).isNotDone();
+
+    late.complete(false);
+    var link = welcomed("m2");
+    world.runFor(Duration.ofMillis(300));
+
+    assertThat(sent).isCompletedWithValue(true);
+    assertThat(link.received()).contains(awaited).doesNotContain(givenUp);
   }
 
   /// A heartbeat a second.

@@ -1,5 +1,6 @@
 package skep.dispatcher;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import skep.loop.EventLoop;
@@ -19,6 +20,8 @@ final class FakeLink implements SessionLink {
 
   /// Whether whatever the manager wants to say cannot be encoded.
   boolean isPoisoned;
+
+  Duration allowedSilence = Duration.ZERO;
 
   FakeLink(String nodeId, EventLoop loop, SessionHandler handler) {
     this.nodeId = nodeId;
@@ -93,5 +96,10 @@ final class FakeLink implements SessionLink {
   @Override
   public void close() {
     breakOff();
+  }
+
+  @Override
+  public void allowSilence(Duration limit) {
+    allowedSilence = limit;
   }
 }

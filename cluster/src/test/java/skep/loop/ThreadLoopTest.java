@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -71,6 +72,19 @@ final class ThreadLoopTest {
     try (var loop = new ThreadLoop("test", Duration.ofSeconds(1), failure::complete)) {
       var done = new CompletableFuture<Void>();
       loop.execute(() -> sleepQuietly(Duration.ofMillis(2_200)));
+      loop.execute(() -> done.complete(null));
+
+      done.get(20, TimeUnit.SECONDS);
+      assertThat(failure).isNotDone();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void waits_with_timeouts_of_their_own_may_add_up_to_more_than_the_limit() throws Exception {
+    try (var loop = new ThreadLoop("test", Duration.ofSeconds(1), failure::complete)) {
+      var done = new CompletableFuture<Void>();
+      loop.execute(() -> sleepQuietly(Duration.ofSeconds(7)));
       loop.execute(() -> done.complete(null));
 
       done.get(20, TimeUnit.SECONDS);

@@ -12,6 +12,7 @@ import skep.api.ClusterReads;
 import skep.api.ClusterWrites;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
+import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.api.view.VolumeView;
@@ -38,7 +39,7 @@ import skep.store.ClusterState;
 /// The routes of volume backups. No response has credentials.
 public final class BackupEndpoints {
   private static final String PATH = "/skep/volume-backups/{id}";
-  private static final Duration NODE_TIMEOUT = Duration.ofMillis(3_500);
+  private static final Duration NODE_TIMEOUT = RequestLimits.ON_LEADER;
 
   private BackupEndpoints() {}
 

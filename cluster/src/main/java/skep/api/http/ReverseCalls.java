@@ -48,17 +48,17 @@ public final class ReverseCalls implements NodeCalls {
     var call =
         new AgentMessage.Call(
             id, request.method(), request.path(), request.query(), request.body());
+    var sent = sender.send(nodeId, call);
+    var _ = reply.whenComplete((_, _) -> sent.complete(false));
     var _ =
-        sender
-            .send(nodeId, call)
-            .thenAccept(
-                isSent -> {
-                  if (!isSent) {
-                    reply.completeExceptionally(
-                        new ControlException(
-                            Kind.PRECONDITION, "the node is not connected to the leader"));
-                  }
-                });
+        sent.thenAccept(
+            isSent -> {
+              if (!isSent) {
+                reply.completeExceptionally(
+                    new ControlException(
+                        Kind.PRECONDITION, "the node is not connected to the leader"));
+              }
+            });
     return reply
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(

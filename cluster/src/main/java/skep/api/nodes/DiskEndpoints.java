@@ -8,6 +8,7 @@ import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
+import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.client.NodeDisks;
@@ -21,7 +22,7 @@ import skep.text.JsonText;
 
 /// The disks of the nodes. It needs full access, since it makes each Engine visit all its files.
 public final class DiskEndpoints {
-  private static final Duration TIMEOUT = Duration.ofMillis(3500);
+  private static final Duration TIMEOUT = RequestLimits.ON_LEADER;
 
   private DiskEndpoints() {}
 

@@ -16,7 +16,6 @@ import skep.manager.requests.ControlException.Kind;
 ///
 /// @param timeout shorter than a client's time limit, so that the client gets the reason
 record LeaderRetry(Duration timeout) {
-  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(9);
   private static final Executor PAUSE =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
@@ -24,6 +23,24 @@ record LeaderRetry(Duration timeout) {
   CompletableFuture<ApiResponse> keepTrying(Supplier<CompletableFuture<ApiResponse>> attempt) {
     var deadline = System.nanoTime() + timeout.toNanos();
     return keepTrying(attempt, deadline, Optional.empty());
+  }
+
+  /// Retries only while there is no leader, so the request is never carried out twice.
+  CompletableFuture<ApiResponse> awaitLeader(Supplier<CompletableFuture<ApiResponse>> attempt) {
+    return awaitLeader(attempt, System.nanoTime() + timeout.toNanos());
+  }
+
+  private CompletableFuture<ApiResponse> awaitLeader(
+      Supplier<CompletableFuture<ApiResponse>> attempt, long deadline) {
+    return attempt
+        .get()
+        .thenCompose(
+            response ->
+                refusal(response).equals(Optional.of(Kind.NO_LEADER))
+                        && System.nanoTime() - deadline < 0
+                    ? CompletableFuture.runAsync(() -> {}, PAUSE)
+                        .thenCompose(_ -> awaitLeader(attempt, deadline))
+                    : CompletableFuture.completedFuture(response));
   }
 
   /// The kind of a refusal; empty for any other response.

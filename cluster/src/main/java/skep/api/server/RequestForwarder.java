@@ -13,6 +13,7 @@ import skep.api.ApiResponse;
 import skep.api.ForwardLimit;
 import skep.api.ManagerAccess;
 import skep.api.PeerCalls;
+import skep.api.RequestLimits;
 import skep.api.swarm.ManagerReports;
 import skep.api.swarm.ManagerReports.Reply;
 import skep.client.ManagerReport;
@@ -25,11 +26,13 @@ import skep.view.GroupView;
 record RequestForwarder(PeerCalls peers, ManagerReports reports) {
   /// Time limit for a manager that was just reachable. After that the request is sent again, with
   /// the same request id.
-  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration RESPONSE_TIMEOUT = RequestLimits.FORWARD;
 
   private static final Executor LEADER_CHECK =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
+  private static final Executor IMPATIENCE =
+      CompletableFuture.delayedExecutor(RequestLimits.PROMPT.toMillis(), TimeUnit.MILLISECONDS);
   private static final Executor LAST_WORD = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
   /// Asks all managers for their state at once, then sends the request to one that knows a leader,
@@ -103,8 +106,12 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
     }
     var search = new Search(addresses.size());
     for (var address : addresses) {
-      var _ = reports.ask(address).thenAccept(response -> search.answered(address, response));
+      var _ =
+          reports
+              .ask(address, RESPONSE_TIMEOUT)
+              .thenAccept(response -> search.answered(address, response));
     }
+    IMPATIENCE.execute(search::hurry);
     return search.found;
   }
 
@@ -114,6 +121,7 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
     private final List<Candidate> candidates = new ArrayList<>();
     private final List<String> reasons = new ArrayList<>();
     private int awaited;
+    private boolean isHurried;
 
     private record Candidate(String address, ManagerReport report) {}
 
@@ -132,11 +140,21 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
         }
         case Reply.Silent(var reason) -> reasons.add(reason);
       }
-      if (awaited == 0) {
-        best()
-            .ifPresentOrElse(
-                best -> found.complete(best.address()),
-                () -> found.completeExceptionally(noManager()));
+      decide();
+    }
+
+    /// From now on any manager will do. Slow ones are still awaited while none has answered.
+    synchronized void hurry() {
+      isHurried = true;
+      decide();
+    }
+
+    private void decide() {
+      if (awaited == 0 || isHurried) {
+        best().ifPresent(best -> found.complete(best.address()));
+      }
+      if (awaited == 0 && !found.isDone()) {
+        found.completeExceptionally(noManager());
       }
     }
 

@@ -24,6 +24,7 @@ import skep.api.Managers;
 import skep.api.NodeControl;
 import skep.api.NodeControl.NodeInfo;
 import skep.api.PeerCalls;
+import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.api.SwarmTexts;
@@ -79,7 +80,7 @@ public final class SwarmApi {
   ///   network threads do
   public SwarmApi(
       NodeControl node, PeerCalls peers, InstantSource clock, Executor executor, String version) {
-    this(node, peers, clock, executor, version, LeaderRetry.DEFAULT_TIMEOUT);
+    this(node, peers, clock, executor, version, RequestLimits.RETRIES);
   }
 
   /// @param electionTimeout how long a request waits for an election
@@ -201,8 +202,15 @@ public final class SwarmApi {
       case Answerer.AnyManager(var handler) -> handler.answer(here, call);
       case Answerer.Status(var handler) -> handler.answer(here, call);
       case Answerer.Read(var handler) -> read(handler, here, call);
-      case Answerer.Leader(var handler) ->
-          onLeader(() -> handler.answer(here, call), here, call, info);
+      case Answerer.Leader(var handler) -> {
+        Supplier<CompletableFuture<ApiResponse>> ask =
+            () -> onLeader(() -> handler.answer(here, call), here, call, info);
+        // A manager that is out of the group will not learn of a leader.
+        yield call.request().origin() instanceof Origin.Local
+                && !(LeaderStatus.of(here.group()) instanceof LeaderStatus.Out)
+            ? retry.awaitLeader(() -> guarded(ask))
+            : ask.get();
+      }
       case Answerer.Write(var handler, var isKnownAgain) -> {
         var identified = call.identified();
         Supplier<CompletableFuture<ApiResponse>> write =

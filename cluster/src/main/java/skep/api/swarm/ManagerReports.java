@@ -16,6 +16,7 @@ import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.ForwardLimit;
 import skep.api.PeerCalls;
+import skep.api.RequestLimits;
 import skep.client.ApiException.ErrorBody;
 import skep.client.ManagerReport;
 import skep.model.ModelJson;
@@ -23,12 +24,6 @@ import skep.model.ModelJson;
 /// Asks managers for their reports and keeps the last one of each. Thread-safe.
 public final class ManagerReports {
   static final String PATH = "/skep/manager";
-
-  /// Enough for a manager on a busy host, and short enough for a person to wait.
-  private static final Duration LIMIT = Duration.ofMillis(700);
-
-  /// A later answer is kept for the next request.
-  private static final Duration LATE_LIMIT = Duration.ofSeconds(4);
 
   private final PeerCalls peers;
   private final InstantSource clock;
@@ -48,8 +43,8 @@ public final class ManagerReports {
     record Silent(String reason) implements Reply {}
   }
 
-  /// Completes within about 700 ms and never fails.
-  public CompletableFuture<Reply> ask(String address) {
+  /// Completes within `limit` and never fails. A later answer is kept for the next request.
+  public CompletableFuture<Reply> ask(String address, Duration limit) {
     var sent = clock.instant();
     var request =
         new ApiRequest(
@@ -60,12 +55,12 @@ public final class ManagerReports {
             "",
             new Origin.Local());
     return peers
-        .call(address, ForwardLimit.last(request), LATE_LIMIT)
+        .call(address, ForwardLimit.last(request), RequestLimits.FORWARD)
         .thenApply(response -> parse(address, response, sent))
         // A copy, because after a timeout the late answer must still be kept.
         .copy()
-        .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(failure -> new Reply.Silent(reason(address, failure)));
+        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(failure -> new Reply.Silent(reason(address, failure, limit)));
   }
 
   /// The last report of each manager that has ever sent one, by raft id.
@@ -89,11 +84,11 @@ public final class ManagerReports {
     }
   }
 
-  private static String reason(String address, Throwable failure) {
+  private static String reason(String address, Throwable failure, Duration limit) {
     Optional<Throwable> inner = Optional.ofNullable(failure.getCause());
     var text = inner.orElse(failure).getMessage();
     return failure instanceof TimeoutException || text == null
-        ? address + ": no answer within " + LIMIT.toMillis() + " ms"
+        ? address + ": no answer within " + limit.toMillis() + " ms"
         : text;
   }
 }

@@ -14,6 +14,7 @@ import skep.api.ManagerAccess;
 import skep.api.Managers;
 import skep.api.NodeControl;
 import skep.api.NodeControl.NodeInfo;
+import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.api.swarm.ManagerReports.Reply;
@@ -71,7 +72,7 @@ public final class StatusEndpoints {
     var addresses = addresses(here);
     var own = reportOf(here);
     var replies = new TreeMap<String, CompletableFuture<Reply>>();
-    addresses.forEach((id, address) -> replies.put(id, reports.ask(address)));
+    addresses.forEach((id, address) -> replies.put(id, reports.ask(address, RequestLimits.PROMPT)));
     return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
         .thenCombine(confirmed(here), (_, isConfirmed) -> isConfirmed)
         .thenApply(

@@ -9,6 +9,7 @@ import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
+import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.manager.requests.ControlException;
@@ -25,7 +26,7 @@ public final class ExecEndpoints {
   /// versions accept at most 32 KiB.
   private static final int BODY_CHARS_MAX = 30_000;
 
-  private static final Duration LIMIT = Duration.ofMillis(3_500);
+  private static final Duration LIMIT = RequestLimits.ON_LEADER;
 
   private ExecEndpoints() {}
 

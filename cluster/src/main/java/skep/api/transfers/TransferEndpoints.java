@@ -9,6 +9,7 @@ import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
+import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.api.WorkerRules;
@@ -27,7 +28,7 @@ import skep.transfer.TransferRules;
 /// The leader grants a transfer and announces it to the nodes that take part.
 public final class TransferEndpoints {
   /// Below the time limit of a forwarded request.
-  private static final Duration TIMEOUT = Duration.ofMillis(3_500);
+  private static final Duration TIMEOUT = RequestLimits.ON_LEADER;
 
   /// A grant is one message in a session.
   private static final int REQUEST_CHARS_MAX = 16_000;

@@ -8,6 +8,7 @@ import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
+import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.client.ApiException.ErrorBody;
@@ -22,7 +23,7 @@ import skep.model.Node;
 /// `POST /skep/mount-sources`. It reveals the hosts' files, so it needs full access.
 final class MountSourceEndpoint {
   private static final String NODE_PATH = "/local/mount-sources";
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration TIMEOUT = RequestLimits.ON_LEADER;
 
   /// The question is one message in each session.
   private static final int CHARS_MAX = 16_000;

@@ -14,6 +14,7 @@ import skep.api.ClusterWrites;
 import skep.api.Filters;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
+import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.api.view.VolumeView;
@@ -36,7 +37,7 @@ import skep.model.VolumeInfo.CopySize;
 public final class VolumeEndpoints {
   static final String NODE_PATH = "/local/volumes";
 
-  private static final Duration SIZE_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration SIZE_TIMEOUT = RequestLimits.ON_LEADER;
 
   private VolumeEndpoints() {}
 

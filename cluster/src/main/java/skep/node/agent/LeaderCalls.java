@@ -30,8 +30,8 @@ record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {
         () -> call("POST", TransferGrant.PATH, ModelJson.write(request), TransferGrant.class));
   }
 
-  /// A worker gives up on managers that take 700 ms to report, as busy ones may. The request was
-  /// not sent then, so it can be repeated.
+  /// A busy or restarting manager may not accept a connection in time. The request was not sent
+  /// then, so it can be repeated.
   static <T> T retried(Supplier<T> call) {
     for (int tries = 1; ; tries++) {
       try {

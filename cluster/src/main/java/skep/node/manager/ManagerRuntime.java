@@ -17,6 +17,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -99,6 +102,17 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   private final LeaderLoop leader;
   private final Dispatcher dispatcher;
   private final ReverseCalls reverseCalls;
+
+  /// One at a time, for each needs a draft's memory. The thread ends when it is idle.
+  private final Executor previews =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          RESPONSE_SECONDS,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("skep-preview").factory());
+
   private final EventLog events;
   private final NodeServer server;
   private final QuorumWatch quorum;
@@ -298,7 +312,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
 
   @Override
   public CompletableFuture<Preview> preview(ControlRequest request) {
-    return answered(leader.preview(request));
+    return answered(leader.preview(request, previews));
   }
 
   /// Adds a timeout, so that no caller waits forever for a stalled loop.

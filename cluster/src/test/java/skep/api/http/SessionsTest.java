@@ -116,6 +116,20 @@ class SessionsTest {
   }
 
   @Test
+  void an_owner_that_judges_silence_itself_keeps_its_link() throws Exception {
+    try (var relay = new Relay(pair.server.port())) {
+      connect(relay.address()).allowSilence(Duration.ofHours(1));
+      assertThat(server.next()).startsWith("opened");
+      assertThat(client.next()).startsWith("opened");
+
+      relay.swallow();
+
+      assertThat(server.next()).isEqualTo("closed w1");
+      assertThat(client.isQuiet()).isTrue();
+    }
+  }
+
+  @Test
   void a_broken_connection_is_noticed_by_both_ends() throws Exception {
     try (var relay = new Relay(pair.server.port())) {
       connect(relay.address());

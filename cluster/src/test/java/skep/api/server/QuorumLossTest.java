@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.Await;
@@ -20,6 +21,7 @@ import skep.api.ApiRequest;
 import skep.api.ApiResponse;
 import skep.api.FakeManager;
 import skep.api.FakeNode;
+import skep.api.RequestLimits;
 import skep.api.SampleSwarm;
 import skep.client.ManagerReport;
 import skep.client.RegistryRequests;
@@ -169,7 +171,7 @@ class QuorumLossTest {
   @Test
   void during_an_election_a_write_waits_and_is_done_once() {
     manager.setGroup(electing());
-    CompletableFuture.delayedExecutor(100, java.util.concurrent.TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS)
         .execute(() -> manager.setGroup(SampleSwarm.ledBy("n1")));
 
     assertThat(call("DELETE", "/services/web").status()).isEqualTo(200);
@@ -301,6 +303,31 @@ class QuorumLossTest {
 
     assertThat(call("GET", "/tasks").text()).isEqualTo("[\"a task\"]");
     assertThat(forwarded).hasSize(1);
+  }
+
+  @Test
+  void a_worker_waits_for_a_manager_that_is_always_slow() {
+    node.manager = Optional.empty();
+    var slow = RequestLimits.PROMPT.plusMillis(150).toMillis();
+    peers.put(
+        "10.0.0.1:2377 /skep/manager",
+        new CompletableFuture<ApiResponse>()
+            .completeOnTimeout(
+                ApiResponse.json(200, report("n2", "leader", "led")), slow, TimeUnit.MILLISECONDS));
+    peers.put("10.0.0.1:2377 /tasks", says(List.of("a task")));
+
+    assertThat(call("GET", "/tasks").text()).isEqualTo("[\"a task\"]");
+  }
+
+  @Test
+  void during_an_election_a_question_for_the_leader_waits() {
+    manager.setGroup(electing());
+    var response = api.handle(request("POST", "/skep/mount-sources", "{}"));
+    assertThat(response).isNotDone();
+
+    manager.setGroup(SampleSwarm.ledBy("n1"));
+
+    assertThat(response.join().status()).isEqualTo(200);
   }
 
   @Test

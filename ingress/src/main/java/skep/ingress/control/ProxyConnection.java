@@ -57,9 +57,10 @@ public final class ProxyConnection implements AutoCloseable {
       response.completeExceptionally(e);
     }
     try {
-      return response.get();
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof TimeoutException
+      // With a timeout, by which the watchdog of the caller's loop knows that the wait ends.
+      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw e instanceof TimeoutException || e.getCause() instanceof TimeoutException
           ? new SocketTimeoutException("no response within " + timeout.toSeconds() + " s")
           : new IOException("the connection to it broke", e);
     } catch (InterruptedException e) {
