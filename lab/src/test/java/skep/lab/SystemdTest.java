@@ -220,8 +220,8 @@ final class SystemdTest {
             "sh",
             "-c",
             """
-            unit=$(find /sys/fs/cgroup -path "*$(systemctl show -P ControlGroup skep)/cgroup.procs" | head -1)
-            (trap '' TERM; echo 0 >"$unit"; exec sleep 99) </dev/null >/dev/null 2>&1 &
+            units=$(find /sys/fs/cgroup -path "*$(systemctl show -P ControlGroup skep)/cgroup.procs")
+            (trap '' TERM; for unit in $units; do echo 0 >"$unit"; done; exec sleep 99) </dev/null >/dev/null 2>&1 &
             until systemctl status skep | grep -q 'sleep 99'; do sleep 0.1; done
             """)
         .ok();
