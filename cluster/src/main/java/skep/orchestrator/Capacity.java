@@ -72,6 +72,11 @@ public record Capacity(Optional<Node> smallest, long tasks, long used) {
     return 100 * used / limit();
   }
 
+  /// Negative when a heap is too small.
+  public long spareBytes() {
+    return limit() - used;
+  }
+
   public boolean isExceeded() {
     return used > limit();
   }

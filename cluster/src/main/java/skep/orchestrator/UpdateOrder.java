@@ -119,7 +119,7 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
   static boolean sharesNetwork(ClusterState state, Service service, Task task) {
     return Stream.of(service.taskSpec(), task.spec())
             .anyMatch(spec -> SharedNetwork.owner(spec.containerSpec()).isPresent())
-        || state.services().values().stream()
+        || state.referrers().values().stream()
             .flatMap(
                 other -> SharedNetwork.owner(other.spec().taskTemplate().containerSpec()).stream())
             .anyMatch(service.name()::equals);

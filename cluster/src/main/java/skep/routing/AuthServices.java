@@ -49,7 +49,7 @@ public final class AuthServices {
   public static EndpointSpec taskEndpoint(ClusterState state, Service service) {
     var addresses = new ArrayList<AuthAddress>();
     state
-        .services()
+        .referrers()
         .values()
         .forEach(each -> addresses.addAll(RouteLabels.authServers(each.labels())));
     state

@@ -49,6 +49,7 @@ final class DataPlacement {
   private final Inputs inputs;
   private final SchedulerNodes table;
   private final PlanBuilder plan;
+  private final ProjectTally tally;
 
   /// Has the homes and placements of this pass, which later tasks must follow.
   private final Draft draft;
@@ -60,12 +61,13 @@ final class DataPlacement {
 
   private String countedService = "";
 
-  DataPlacement(Inputs inputs, SchedulerNodes table, PlanBuilder plan) {
+  DataPlacement(Inputs inputs, SchedulerNodes table, PlanBuilder plan, ProjectTally tally) {
+    this.tally = tally;
     this.inputs = inputs;
     this.table = table;
     this.plan = plan;
     this.draft = new Draft(inputs.state());
-    this.facts = new VolumeFacts(inputs.state());
+    this.facts = tally.facts(inputs.state());
   }
 
   /// The waiting tasks with mounts that this pass has to consider, by service and slot.
@@ -498,7 +500,7 @@ final class DataPlacement {
             .mapToObj(table::load)
             .filter(load -> filters.stream().allMatch(filter -> filter.check(load)))
             .toList();
-    return Optional.of(ProjectNodes.choose(facts, project.get(), task, suitable));
+    return Optional.of(ProjectNodes.choose(facts, tally, project.get(), task, suitable));
   }
 
   private Optional<Service> projectService(Task task) {
@@ -546,6 +548,7 @@ final class DataPlacement {
   private void put(String cause, ClusterObject object) {
     plan.put(cause, object);
     draft.put(object);
+    tally.changed(object);
     facts = facts.at(draft.state());
   }
 }

@@ -1,12 +1,8 @@
 package skep.scheduler;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -15,43 +11,60 @@ import skep.data.volumes.TiedGroup;
 import skep.data.volumes.VolumeFacts;
 import skep.devices.DeviceNeeds;
 import skep.model.ComposeLabels;
-import skep.model.Constraint;
-import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
-import skep.model.Volume.Home;
+import skep.scheduler.ProjectTally.Measure;
+import skep.scheduler.ProjectTally.Share;
 import skep.spec.DataMounts.Scope;
 import skep.store.ClusterState;
 
 /// Chooses among equally suitable nodes so that a project of `skep up` depends on one host. Nothing
 /// about the choice is stored: the project's node is where its data and its other services are.
 final class ProjectNodes {
-  private static final Comparator<Task> BY_AGE =
-      Comparator.comparing(Task::createdAt).thenComparing(Task::id);
-
   private final VolumeFacts facts;
   private final ClusterState state;
   private final Service service;
   private final Task task;
 
-  /// The other services of the project that run on one node, and those that this one is tied to.
-  private final List<Service> peers;
+  private final ProjectTally tally;
 
-  private ProjectNodes(VolumeFacts facts, Service service, Task task) {
+  /// The peers that the tally lacks.
+  private final List<Share> ofTied;
+
+  private ProjectNodes(VolumeFacts facts, ProjectTally tally, Service service, Task task) {
     this.facts = facts;
     this.state = facts.state();
+    this.tally = tally;
     this.task = task;
     this.service = service;
-    var tied = TiedGroup.of(facts, service);
-    this.peers =
-        state.services().values().stream()
-            .filter(other -> !other.id().equals(service.id()))
+    tally.update(facts, service.stack());
+    this.ofTied =
+        tied(facts, service).flatMap(other -> ProjectTally.shares(facts, other).stream()).toList();
+  }
+
+  /// The other services of the project that run on one node, and those that this one is tied to.
+  private static Stream<Service> peers(VolumeFacts facts, Service service) {
+    return Stream.concat(
+        facts.state().services().values().stream()
             .filter(
-                other ->
-                    (other.stack().equals(service.stack()) && staysTogether(facts, other))
-                        || tied.filter(group -> group.has(other.id())).isPresent())
-            .toList();
+                other -> !other.id().equals(service.id()) && isOfProject(facts, service, other)),
+        tied(facts, service));
+  }
+
+  private static Stream<Service> tied(VolumeFacts facts, Service service) {
+    return TiedGroup.of(facts, service).stream()
+        .flatMap(group -> group.members().stream())
+        .filter(other -> !other.id().equals(service.id()) && !isOfProject(facts, service, other));
+  }
+
+  private static boolean isOfProject(VolumeFacts facts, Service service, Service other) {
+    return other.stack().equals(service.stack()) && staysTogether(facts, other);
+  }
+
+  private long ofPeers(Measure measure, NodeLoad load) {
+    var id = load.node().id();
+    return tally.ofOthers(service, measure, id) + ProjectTally.sum(ofTied, measure, id);
   }
 
   /// Whether the service belongs to a project and has no replicas to spread.
@@ -65,31 +78,32 @@ final class ProjectNodes {
   }
 
   /// Whether the task runs beside another service of its project, and is meant to.
-  static boolean hasCompany(ClusterState state, Service service, Task task) {
-    var facts = new VolumeFacts(state);
-    return staysTogether(facts, service) && new ProjectNodes(facts, service, task).isWithPeer();
-  }
-
-  private boolean isWithPeer() {
-    return peers.stream().anyMatch(peer -> position(peer).equals(task.nodeId()));
+  static boolean hasCompany(VolumeFacts facts, Service service, Task task) {
+    return staysTogether(facts, service)
+        && peers(facts, service)
+            .anyMatch(peer -> ProjectTally.position(facts.state(), peer).equals(task.nodeId()));
   }
 
   /// @param suitable not empty, in the order of their ids
-  static NodeLoad choose(VolumeFacts facts, Service service, Task task, List<NodeLoad> suitable) {
-    return new ProjectNodes(facts, service, task).choose(suitable);
+  static NodeLoad choose(
+      VolumeFacts facts, ProjectTally tally, Service service, Task task, List<NodeLoad> suitable) {
+    return suitable.size() == 1
+        ? suitable.getFirst()
+        : new ProjectNodes(facts, tally, service, task).choose(suitable);
   }
 
   /// Each rule decides only among the nodes that the rules before it rank equal.
   private NodeLoad choose(List<NodeLoad> suitable) {
     var previous =
-        newest(task.serviceId(), old -> old.slot() == task.slot() && HomeSearch.hasStarted(old));
-    var nodes = most(withoutRoomOfOthers(suitable), nodeOf(previous.filter(this::isRestartOf)));
+        ProjectTally.newest(
+            state, service, old -> old.slot() == task.slot() && HomeSearch.hasStarted(old));
+    var nodes = nodeOf(previous.filter(this::isRestartOf), withoutRoomOfOthers(suitable));
     var devices = DeviceNeeds.of(service, task.spec());
     nodes = best(nodes, load -> devices.isMetBy(load.node()) ? 1 : 0);
-    nodes = most(nodes, peers.stream().flatMap(peer -> home(peer).stream()).toList());
-    nodes = most(nodes, peers.stream().flatMap(peer -> position(peer).stream()).toList());
-    nodes = most(nodes, nodeOf(previous));
-    nodes = most(nodes, peers.stream().flatMap(peer -> lastNode(peer).stream()).toList());
+    nodes = best(nodes, load -> ofPeers(Measure.HOME, load));
+    nodes = best(nodes, load -> ofPeers(Measure.POSITION, load));
+    nodes = nodeOf(previous, nodes);
+    nodes = best(nodes, load -> ofPeers(Measure.LAST_NODE, load));
     nodes = withRoomForTheRest(nodes);
     return best(nodes, load -> -load.tasks()).getFirst();
   }
@@ -99,33 +113,13 @@ final class ProjectNodes {
     return previous.spec().containerSpec().equals(task.spec().containerSpec());
   }
 
-  private Optional<String> home(Service peer) {
-    return facts.mounts(peer, 1).stream()
-        .filter(facts::needsHome)
-        .flatMap(
-            user ->
-                facts.homeOf(user).filter(home -> !facts.isUnused(user.volume(), home)).stream())
-        .map(Home::nodeId)
-        .findFirst();
-  }
-
-  /// Where the service runs. While its next task has no node yet, where it ran.
-  private Optional<String> position(Service peer) {
-    return newest(peer.id(), other -> other.isLive() && other.nodeId().isPresent())
-        .flatMap(Task::nodeId)
-        .or(() -> newest(peer.id(), Task::isLive).flatMap(_ -> lastNode(peer)));
-  }
-
-  private Optional<String> lastNode(Service peer) {
-    return newest(peer.id(), HomeSearch::hasStarted).flatMap(Task::nodeId);
-  }
-
   /// The first service of a project chooses for all: a node that most of the waiting ones can use,
   /// and that has room for them together.
   private List<NodeLoad> withRoomForTheRest(List<NodeLoad> nodes) {
     if (nodes.size() == 1) {
       return nodes;
     }
+    var peers = peers(facts, service).toList();
     var waiting = Stream.concat(Stream.of(service), peers.stream()).flatMap(this::waiting).toList();
     var filters = waiting.stream().map(each -> NodeFilter.of(state, each)).toList();
     var devices = peers.stream().map(DeviceNeeds::of).toList();
@@ -140,20 +134,15 @@ final class ProjectNodes {
     if (task.spec().resources().reservations().equals(ResourceLimits.NONE)) {
       return nodes;
     }
-    var bound = new TreeMap<String, List<Task>>();
-    for (var peer : peers) {
-      for (var other : waiting(peer).toList()) {
-        var allowed =
-            state.nodes().values().stream()
-                .filter(node -> Constraint.allMet(other.spec().placement().constraints(), node))
-                .toList();
-        home(peer)
-            .or(() -> allowed.stream().findFirst().filter(_ -> allowed.size() == 1).map(Node::id))
-            .ifPresent(id -> bound.computeIfAbsent(id, _ -> new ArrayList<>()).add(other));
-      }
-    }
+    var own = NodeFilter.reservations(state, task);
     return best(
-        nodes, load -> hasRoomWith(load, bound.getOrDefault(load.node().id(), List.of())) ? 1 : 0);
+        nodes,
+        load ->
+            own.nanoCpus() + ofPeers(Measure.BOUND_CPUS, load) <= load.freeNanoCpus()
+                    && own.memoryBytes() + ofPeers(Measure.BOUND_MEMORY, load)
+                        <= load.freeMemoryBytes()
+                ? 1
+                : 0);
   }
 
   private Stream<Task> waiting(Service peer) {
@@ -175,17 +164,10 @@ final class ProjectNodes {
     return filters.stream().allMatch(filter -> filter.check(load));
   }
 
-  private Optional<Task> newest(String serviceId, Predicate<Task> test) {
-    return state.tasksOfService(serviceId).values().stream().filter(test).max(BY_AGE);
-  }
-
-  private static List<String> nodeOf(Optional<Task> task) {
-    return task.flatMap(Task::nodeId).stream().toList();
-  }
-
-  /// The nodes that `votes` names most often.
-  private static List<NodeLoad> most(List<NodeLoad> nodes, List<String> votes) {
-    return best(nodes, load -> votes.stream().filter(load.node().id()::equals).count());
+  /// The task's node, if it is one of `nodes`; else all of them.
+  private static List<NodeLoad> nodeOf(Optional<Task> task, List<NodeLoad> nodes) {
+    var id = task.flatMap(Task::nodeId);
+    return best(nodes, load -> id.equals(Optional.of(load.node().id())) ? 1 : 0);
   }
 
   private static List<NodeLoad> best(List<NodeLoad> nodes, ToLongFunction<NodeLoad> score) {

@@ -38,6 +38,10 @@ public final class Scheduler implements Reconciler {
 
   @Override
   public Plan reconcile(Inputs inputs) {
+    return place(inputs, new ProjectTally(inputs.state()));
+  }
+
+  static Plan place(Inputs inputs, ProjectTally tally) {
     var plan = new PlanBuilder();
     var confirmed = confirmBound(inputs, plan);
     var groups = waitingGroups(inputs);
@@ -45,7 +49,7 @@ public final class Scheduler implements Reconciler {
     if (!groups.isEmpty() || !withMounts.isEmpty()) {
       var table = new SchedulerNodes(inputs.state());
       confirmed.values().forEach(table::reserve);
-      var data = new DataPlacement(inputs, table, plan);
+      var data = new DataPlacement(inputs, table, plan, tally);
       var pending =
           groups.values().stream()
               .flatMap(byVersion -> byVersion.values().stream())

@@ -14,6 +14,7 @@ import skep.orchestrator.Reconciler;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.store.ClusterState;
 import skep.store.Draft;
+import skep.store.StoreAction;
 
 /// Places the successor in a {@link Handover} as if the old task had stopped already. So it can be
 /// prepared on a node where the old task still has the host port or the reservation, and replicas
@@ -31,12 +32,13 @@ public final class SuccessorPlacement implements Reconciler {
     }
     var plan = new PlanBuilder();
     var view = without(inputs.state(), unplaced(inputs.state(), waiting));
+    var tally = new ProjectTally(view);
     var stuck = new ArrayList<Handover>();
     for (var handover : waiting) {
       if (plan.isFull(handover.service().id(), inputs.now())) {
         return plan.plan();
       }
-      var placed = place(inputs, view, handover);
+      var placed = place(inputs, tally, view, handover);
       if (placed.isPresent()) {
         plan.addAll(placed.get());
         view = after(view, placed.get());
@@ -84,16 +86,19 @@ public final class SuccessorPlacement implements Reconciler {
 
   /// A successor that is to start first takes the old task's room only if no other node has any, or
   /// if it would have to leave its project.
-  private static Optional<Plan> place(Inputs inputs, ClusterState view, Handover handover) {
+  private static Optional<Plan> place(
+      Inputs inputs, ProjectTally tally, ClusterState view, Handover handover) {
     var successor = handover.successor();
-    var inPlace = ask(inputs, without(view, List.of(handover.old())), successor);
+    var inPlace = ask(inputs, tally, without(view, List.of(handover.old())), handover);
     boolean isCrowded =
         inPlace
             .flatMap(plan -> after(view, plan).task(successor.id()))
             .flatMap(new Handover(view, handover.service(), handover.old(), successor)::lackOfRoom)
             .isPresent();
-    boolean mayLeave = !ProjectNodes.hasCompany(view, handover.service(), handover.old());
-    return isCrowded && mayLeave ? ask(inputs, view, successor).or(() -> inPlace) : inPlace;
+    return isCrowded
+            && !ProjectNodes.hasCompany(tally.facts(view), handover.service(), handover.old())
+        ? ask(inputs, tally, view, handover).or(() -> inPlace)
+        : inPlace;
   }
 
   /// Successors may need each other's room, as when two services swap their host ports. They get it
@@ -104,10 +109,11 @@ public final class SuccessorPlacement implements Reconciler {
       return;
     }
     var trial = without(view, stuck.stream().map(Handover::old).toList());
+    var tally = new ProjectTally(trial);
     var all = new PlanBuilder();
     var placed = new ArrayList<Handover>();
     for (var handover : stuck) {
-      var found = ask(inputs, trial, handover.successor());
+      var found = ask(inputs, tally, trial, handover);
       if (found.isPresent()) {
         all.addAll(found.get());
         trial = after(trial, found.get());
@@ -121,13 +127,23 @@ public final class SuccessorPlacement implements Reconciler {
     }
   }
 
-  /// The scheduler's plan, if it gives `successor` a node.
-  private static Optional<Plan> ask(Inputs inputs, ClusterState view, Task successor) {
+  /// The scheduler's plan, if it gives the successor a node.
+  private static Optional<Plan> ask(
+      Inputs inputs, ProjectTally tally, ClusterState view, Handover handover) {
+    var successor = handover.successor();
     var draft = new Draft(view);
     draft.put(successor);
     var dirty = new Dirty(new TreeSet<>(List.of(successor.serviceId())), new TreeSet<>());
-    var plan =
-        new Scheduler().reconcile(new Inputs(draft.state(), dirty, inputs.now(), inputs.ids()));
+    // The views differ in the tasks of this handover, and the plan may be dropped.
+    var own = List.of(handover.old(), successor);
+    own.forEach(tally::changed);
+    var plan = Scheduler.place(new Inputs(draft.state(), dirty, inputs.now(), inputs.ids()), tally);
+    own.forEach(tally::changed);
+    for (var decision : plan.decisions()) {
+      if (decision.action() instanceof StoreAction.Put(var object)) {
+        tally.changed(object);
+      }
+    }
     return after(view, plan)
         .task(successor.id())
         .filter(task -> task.state() == TaskState.ASSIGNED)

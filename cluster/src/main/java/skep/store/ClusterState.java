@@ -1,6 +1,7 @@
 package skep.store;
 
 import io.avaje.jsonb.Json;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +17,9 @@ import skep.model.ClusterObject.Version;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.RootKey;
+import skep.model.RouteLabels;
 import skep.model.Service;
+import skep.model.SharedNetwork;
 import skep.model.SocketAccess;
 import skep.model.StoredFile;
 import skep.model.StoredFile.Config;
@@ -36,6 +39,8 @@ import skep.model.Task.TaskState;
 /// @param objects by the name of their kind, then by id
 /// @param ids of objects with unique names, by the name of their kind, then by their name
 /// @param taskIndex tasks in the orders that the reconcilers need
+/// @param referrers by id: the services that may name another one, by the labels of a route or as
+///   the owner of their network namespace
 /// @param outcomes of recent requests, by request id
 /// @param outcomeOrder request ids by arrival, to drop the oldest first
 public record ClusterState(
@@ -44,6 +49,7 @@ public record ClusterState(
     PSortedMap<String, PSortedMap<String, ClusterObject>> objects,
     PSortedMap<String, PSortedMap<String, String>> ids,
     TaskIndex taskIndex,
+    PSortedMap<String, Service> referrers,
     PSortedMap<String, RequestOutcome> outcomes,
     PVector<String> outcomeOrder) {
 
@@ -57,6 +63,7 @@ public record ClusterState(
           TreePMap.empty(),
           TreePMap.empty(),
           TaskIndex.EMPTY,
+          TreePMap.empty(),
           TreePMap.empty(),
           TreePVector.empty());
 
@@ -187,6 +194,13 @@ public record ClusterState(
     return taskIndex.ofNode.getOrDefault(nodeId, TreePMap.empty());
   }
 
+  /// The node's tasks with a mount of this source, or of a template, in the order of their ids.
+  public Collection<Task> tasksThatMayMount(String nodeId, String source) {
+    var named = taskIndex.ofMount.getOrDefault(nodeId + "/" + source, TreePMap.empty());
+    var templated = taskIndex.ofMount.get(nodeId + "/" + TaskIndex.TEMPLATE);
+    return (templated == null ? named : templated.plusAll(named)).values();
+  }
+
   /// Live tasks without a node, by id.
   public PSortedMap<String, Task> waiting() {
     return taskIndex.waiting;
@@ -224,13 +238,21 @@ public record ClusterState(
 
   /// The same objects one revision later.
   ClusterState withRevision(long next) {
-    return new ClusterState(next, level, objects, ids, taskIndex, outcomes, outcomeOrder);
+    return new ClusterState(
+        next, level, objects, ids, taskIndex, referrers, outcomes, outcomeOrder);
   }
 
   /// The same objects, with features up to `needed` in use.
   ClusterState withLevel(int needed) {
     return new ClusterState(
-        revision, Math.max(level, needed), objects, ids, taskIndex, outcomes, outcomeOrder);
+        revision,
+        Math.max(level, needed),
+        objects,
+        ids,
+        taskIndex,
+        referrers,
+        outcomes,
+        outcomeOrder);
   }
 
   /// The state after `action`, with the same revision: for the state machine, and for drafts.
@@ -240,18 +262,25 @@ public record ClusterState(
     var before = object(kind, id);
     var names = ids;
     var index = taskIndex;
+    var referring = kind.equals(Service.KIND) ? referrers.minus(id) : referrers;
     if (before.isPresent()) {
       names = kind.access() == Access.FULL ? minus(names, kind.name(), before.get().name()) : names;
       index = before.get() instanceof Task task ? index.minus(task) : index;
     }
     if (!(action instanceof StoreAction.Put(var object))) {
       var left = minus(objects, kind.name(), id);
-      return new ClusterState(revision, level, left, names, index, outcomes, outcomeOrder);
+      return new ClusterState(
+          revision, level, left, names, index, referring, outcomes, outcomeOrder);
     }
     names = kind.access() == Access.FULL ? plus(names, kind.name(), object.name(), id) : names;
     index = object instanceof Task task ? index.plus(task) : index;
+    if (object instanceof Service service
+        && (RouteLabels.areIn(service.labels())
+            || SharedNetwork.owner(service.spec().taskTemplate().containerSpec()).isPresent())) {
+      referring = referring.plus(id, service);
+    }
     var more = plus(objects, kind.name(), id, object);
-    return new ClusterState(revision, level, more, names, index, outcomes, outcomeOrder);
+    return new ClusterState(revision, level, more, names, index, referring, outcomes, outcomeOrder);
   }
 
   ClusterState with(RequestOutcome outcome) {
@@ -264,7 +293,7 @@ public record ClusterState(
       known = known.minus(order.getFirst());
       order = order.minus(0);
     }
-    return new ClusterState(revision, level, objects, ids, taskIndex, known, order);
+    return new ClusterState(revision, level, objects, ids, taskIndex, referrers, known, order);
   }
 
   private static <V> PSortedMap<String, PSortedMap<String, V>> plus(
@@ -287,16 +316,20 @@ public record ClusterState(
   /// node.
   ///
   /// @param inNetworks by network id and node id: how many tasks have not ended
+  /// @param ofMount by `NODE/SOURCE` of each mount that is not a bind mount
   public record TaskIndex(
       PSortedMap<String, PSortedMap<String, Task>> ofService,
       PSortedMap<String, PSortedMap<String, Task>> ofNode,
       PSortedMap<String, Task> waiting,
       PSortedMap<String, Task> unattached,
       PSortedMap<String, NodeReservations> usage,
-      PSortedMap<String, PSortedMap<String, Integer>> inNetworks) {
+      PSortedMap<String, PSortedMap<String, Integer>> inNetworks,
+      PSortedMap<String, PSortedMap<String, Task>> ofMount) {
+    private static final String TEMPLATE = "{{";
 
     static final TaskIndex EMPTY =
         new TaskIndex(
+            TreePMap.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
@@ -312,7 +345,7 @@ public record ClusterState(
         boolean isUnattached =
             task.isLive() && task.state() == TaskState.NEW && !task.spec().networks().isEmpty();
         var lacking = isUnattached ? unattached.plus(id, task) : unattached;
-        return new TaskIndex(byService, ofNode, more, lacking, usage, inNetworks);
+        return new TaskIndex(byService, ofNode, more, lacking, usage, inNetworks, ofMount);
       }
       var node = task.nodeId().get();
       var used = usage;
@@ -320,7 +353,12 @@ public record ClusterState(
         used = used.plus(node, used.getOrDefault(node, NodeReservations.NONE).plus(task));
       }
       var byNode = ClusterState.plus(ofNode, node, id, task);
-      return new TaskIndex(byService, byNode, waiting, unattached, used, inNetworks(task, node, 1));
+      var byMount = ofMount;
+      for (var key : mountKeys(task, node)) {
+        byMount = ClusterState.plus(byMount, key, id, task);
+      }
+      return new TaskIndex(
+          byService, byNode, waiting, unattached, used, inNetworks(task, node, 1), byMount);
     }
 
     TaskIndex minus(Task task) {
@@ -328,7 +366,7 @@ public record ClusterState(
       var byService = ClusterState.minus(ofService, task.serviceId(), id);
       if (task.nodeId().isEmpty()) {
         return new TaskIndex(
-            byService, ofNode, waiting.minus(id), unattached.minus(id), usage, inNetworks);
+            byService, ofNode, waiting.minus(id), unattached.minus(id), usage, inNetworks, ofMount);
       }
       var node = task.nodeId().get();
       var used = usage;
@@ -337,8 +375,24 @@ public record ClusterState(
         used = left.tasks() == 0 ? used.minus(node) : used.plus(node, left);
       }
       var byNode = ClusterState.minus(ofNode, node, id);
+      var byMount = ofMount;
+      for (var key : mountKeys(task, node)) {
+        byMount = ClusterState.minus(byMount, key, id);
+      }
       return new TaskIndex(
-          byService, byNode, waiting, unattached, used, inNetworks(task, node, -1));
+          byService, byNode, waiting, unattached, used, inNetworks(task, node, -1), byMount);
+    }
+
+    private static List<String> mountKeys(Task task, String node) {
+      var mounts = task.spec().containerSpec().mounts();
+      return mounts.isEmpty()
+          ? List.of()
+          : mounts.stream()
+              .filter(mount -> !mount.type().equals("bind"))
+              .map(
+                  mount ->
+                      node + "/" + (mount.source().contains(TEMPLATE) ? TEMPLATE : mount.source()))
+              .toList();
     }
 
     private PSortedMap<String, PSortedMap<String, Integer>> inNetworks(

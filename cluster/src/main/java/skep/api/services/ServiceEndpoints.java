@@ -18,6 +18,7 @@ import skep.client.ApiClient;
 import skep.client.RandomName;
 import skep.client.ServiceCreated;
 import skep.client.ServiceCreated.ServiceUpdated;
+import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeWarnings;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
@@ -71,7 +72,7 @@ public final class ServiceEndpoints {
   private static CompletableFuture<List<String>> withDataWarnings(
       ClusterWrites writes, Call call, Service service, List<String> others) {
     var warnings = new ArrayList<>(others);
-    warnings.addAll(VolumeWarnings.of(writes.manager().state(), service.spec()));
+    warnings.addAll(VolumeWarnings.of(new VolumeFacts(writes.manager().state()), service.spec()));
     return call.isForDocker()
         ? DataWarnings.texts(writes.manager(), service)
             .thenApply(more -> Stream.concat(warnings.stream(), more.stream()).toList())

@@ -43,7 +43,7 @@ public record TiedGroup(
         ComposeLabels.isMarked(service.labels())
             || SharedNetwork.owner(service.spec().taskTemplate().containerSpec()).isPresent();
     return mayBeTied
-        ? Optional.ofNullable(byService(facts).get(service.id()))
+        ? Optional.ofNullable(facts.tiedGroups().get(service.id()))
             .filter(group -> !group.hubs.isEmpty())
         : Optional.empty();
   }
@@ -56,7 +56,7 @@ public record TiedGroup(
   /// one.
   static SortedMap<String, TiedGroup> byService(VolumeFacts facts) {
     var ties =
-        ServiceTie.all(facts.state()).stream()
+        facts.ties().stream()
             .filter(tie -> !tie.member().spec().mode().isJob())
             .sorted(
                 Comparator.comparing(ServiceTie::kind)

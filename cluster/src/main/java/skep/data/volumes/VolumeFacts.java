@@ -35,21 +35,45 @@ public final class VolumeFacts {
 
   private final ClusterState state;
 
-  /// By volume name; empty until it is needed.
-  private final SortedMap<String, List<VolumeUser>> users;
+  private final OfServices shared;
+
+  /// By service id; computed when it is needed.
+  private Optional<SortedMap<String, TiedGroup>> groups = Optional.empty();
+
+  /// What follows from the services and their slots; each part is computed when it is needed.
+  private static final class OfServices {
+    /// By volume name.
+    private Optional<SortedMap<String, List<VolumeUser>>> users = Optional.empty();
+
+    private Optional<List<ServiceTie>> ties = Optional.empty();
+  }
 
   public VolumeFacts(ClusterState state) {
-    this(state, new TreeMap<>());
+    this(state, new OfServices());
   }
 
-  private VolumeFacts(ClusterState state, SortedMap<String, List<VolumeUser>> users) {
+  private VolumeFacts(ClusterState state, OfServices shared) {
     this.state = state;
-    this.users = users;
+    this.shared = shared;
   }
 
-  /// The facts of a later state that has the same services and slots. Shares the index.
+  /// The facts of a later state that has the same services and slots. Shares the indexes.
   public VolumeFacts at(ClusterState later) {
-    return new VolumeFacts(later, users);
+    return new VolumeFacts(later, shared);
+  }
+
+  List<ServiceTie> ties() {
+    if (shared.ties.isEmpty()) {
+      shared.ties = Optional.of(ServiceTie.all(state));
+    }
+    return shared.ties.get();
+  }
+
+  SortedMap<String, TiedGroup> tiedGroups() {
+    if (groups.isEmpty()) {
+      groups = Optional.of(TiedGroup.byService(this));
+    }
+    return groups.get();
   }
 
   public ClusterState state() {
@@ -141,14 +165,16 @@ public final class VolumeFacts {
   }
 
   private SortedMap<String, List<VolumeUser>> index() {
-    if (users.isEmpty()) {
+    if (shared.users.isEmpty()) {
+      var users = new TreeMap<String, List<VolumeUser>>();
       for (var id : state.serviceIds().values()) {
         for (var user : state.service(id).map(this::mounts).orElse(List.of())) {
           users.computeIfAbsent(user.volume(), _ -> new ArrayList<>()).add(user);
         }
       }
+      shared.users = Optional.of(users);
     }
-    return users;
+    return shared.users.get();
   }
 
   /// The named volumes of all slots of a service.
@@ -345,7 +371,7 @@ public final class VolumeFacts {
 
   /// Tasks on the node that mount the volume, including ended ones.
   public Stream<Task> tasksOn(String nodeId, String name) {
-    return state.tasksOfNode(nodeId).values().stream().filter(task -> isMountedBy(task, name));
+    return state.tasksThatMayMount(nodeId, name).stream().filter(task -> isMountedBy(task, name));
   }
 
   boolean isMountedBy(Task task, String name) {

@@ -21,12 +21,12 @@ import skep.store.ClusterState;
 public final class VolumeWarnings {
   private VolumeWarnings() {}
 
-  /// Warnings for a service that is created or updated; `state` may or may not have it yet.
-  public static List<String> of(ClusterState state, ServiceSpec spec) {
+  /// Warnings for a service that is created or updated; the state may or may not have it yet.
+  public static List<String> of(VolumeFacts facts, ServiceSpec spec) {
     if (spec.taskTemplate().containerSpec().mounts().isEmpty()) {
       return List.of();
     }
-    var facts = new VolumeFacts(state);
+    var state = facts.state();
     var service =
         Service.created(
             state.serviceIds().getOrDefault(spec.name(), "new"), Instant.EPOCH, spec, Version.NONE);

@@ -62,6 +62,9 @@ public final class ControlHandler {
   /// A deployment checks the volumes of its services together, when all are in the draft.
   private final boolean isInDeployment;
 
+  /// In a deployment, capacity that is certainly left; spares a sum over all services for each.
+  private long spareBytes;
+
   /// @param group the leader's view of the managers, to refuse changes that lose the quorum
   public ControlHandler(Draft draft, Instant now, Supplier<String> ids, GroupView group) {
     this(draft, now, ids, group, false);
@@ -508,8 +511,10 @@ public final class ControlHandler {
   private void fits(Service service) {
     var state = draft.state();
     long before = state.service(service.id()).map(old -> Capacity.bytes(state, old)).orElse(0L);
-    if (Capacity.bytes(state, service) > before) {
+    long growth = Capacity.bytes(state, service) - before;
+    if (growth > spareBytes) {
       var capacity = Capacity.of(state);
+      spareBytes = isInDeployment ? capacity.spareBytes() : 0;
       long wanted = Capacity.wanted(state, service);
       long room = capacity.room(state, service);
       if (wanted > room) {
@@ -523,7 +528,9 @@ public final class ControlHandler {
                 .formatted(what, room, capacity.advice()));
       }
     }
-    if (Capacity.needsLargeSwarms(state, service)) {
+    spareBytes = Math.max(0, spareBytes - Math.max(0, growth));
+    if (!state.managersWithout(Feature.LARGE_SWARMS).isEmpty()
+        && Capacity.needsLargeSwarms(state, service)) {
       allManagersKnow(Feature.LARGE_SWARMS);
     }
   }

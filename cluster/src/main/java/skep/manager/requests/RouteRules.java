@@ -31,6 +31,9 @@ public final class RouteRules {
       }
       published.ifPresent(port -> refusePort(service, service, port));
     }
+    if (!isAsking && published.isEmpty()) {
+      return;
+    }
     for (var other : state.services().values()) {
       if (!other.id().equals(service.id())) {
         if (isAsking) {

@@ -13,6 +13,7 @@ import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.SpecDifference;
 import skep.data.volumes.TieWarnings;
+import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeWarnings;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.ControlRequest.DeployStack;
@@ -85,7 +86,7 @@ final class StackDeployment {
     refuse();
     project.ifPresent(it -> it.relabel(wanted.services()));
     new DeployOrder(before, draft, handler)
-        .deployed(wanted.stack(), ordered(names))
+        .deployed(wanted.stack(), new TreeSet<>(ordered(names)))
         .forEach(this::restarted);
     draft.state().all(Network.KIND).values().stream()
         .filter(network -> !servicesIn(network.name()).isEmpty())
@@ -102,7 +103,8 @@ final class StackDeployment {
     prune(Config.KIND, wanted.configs().stream().map(FileSpec::name).toList());
     ProjectRequests.removeIdleSources(draft);
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
-    wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(draft.state(), spec)));
+    var facts = new VolumeFacts(draft.state());
+    wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(facts, spec)));
     changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
     warnings.addAll(TieWarnings.ofStack(draft.state(), wanted.stack()));
     var result = new StackChanges(changes, unchanged, warnings);
