@@ -286,15 +286,20 @@ public final class ApiClient {
         Thread.interrupted();
       }
       boolean isChange = !request.method().equals("GET");
-      return new UnreachableException(why(cause), nextStep(cause), sent && isChange, cause);
+      return new UnreachableException(
+          why(cause), nextStep(cause), sent && isChange, isSlow(), cause);
+    }
+
+    /// A socket without a daemon refuses at once, and a dialer connects only to a daemon.
+    private boolean isSlow() {
+      return watchdog.hasBitten() && (isUnix || connection != NOT_YET);
     }
 
     private String nextStep(IOException cause) {
       if (cause instanceof SocketDenied denied) {
         return denied.hint();
       }
-      // A socket without a daemon refuses at once.
-      return isUnix && watchdog.hasBitten()
+      return isSlow()
           ? "the daemon is busy or stuck: try again, or check the host's load and the daemon's log"
           : hint.get();
     }

@@ -6,10 +6,13 @@ public final class UnreachableException extends RuntimeException {
 
   private final String hint;
   private final boolean outcomeUnknown;
+  private final boolean isSlow;
 
-  UnreachableException(String message, String hint, boolean outcomeUnknown, Throwable cause) {
+  UnreachableException(
+      String message, String hint, boolean outcomeUnknown, boolean isSlow, Throwable cause) {
     super(message, cause);
     this.hint = hint;
+    this.isSlow = isSlow;
     this.outcomeUnknown = outcomeUnknown;
   }
 
@@ -22,5 +25,10 @@ public final class UnreachableException extends RuntimeException {
   /// same request id is safe.
   public boolean isOutcomeUnknown() {
     return outcomeUnknown;
+  }
+
+  /// Whether a daemon is there, and has not answered in time.
+  public boolean isSlow() {
+    return isSlow;
   }
 }

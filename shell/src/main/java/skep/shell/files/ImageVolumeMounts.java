@@ -1,5 +1,7 @@
 package skep.shell.files;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.DeclaredVolumes;
 import skep.client.TransferRequest;
+import skep.client.UnreachableException;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeMounts.VolumesFrom;
 import skep.model.ClusterObject;
@@ -114,21 +117,49 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
         () -> pullOnAny(service, nodes), Thread::startVirtualThread);
   }
 
+  /// No node got as far as the pull, so the image is not at fault.
+  private static final class NoNode extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NoNode(String why) {
+      super(why);
+    }
+  }
+
   private DeclaredVolumes pullOnAny(ServiceMounts service, List<Node> nodes) {
-    Exception failure = new IOException("no node responds");
-    for (var node : nodes.stream().limit(NODES_TRIED).toList()) {
-      sendLogin(node, image(service));
-      var request = new TransferRequest(node.id(), MountSources.PULL, Map.of());
-      try (var stream = context.api().transfer(request)) {
-        stream.writeText(
-            JsonText.write(
-                service.spec().get("TaskTemplate").with("ContainerSpec.Image", image(service))));
-        return ModelJson.read(DeclaredVolumes.class, stream.readText());
-      } catch (IOException | ApiException e) {
-        failure = e;
+    var silent =
+        facts.nodes().stream().map(node -> node.name() + ": " + facts.sourcesOn(node).error());
+    IOException failure = new NoNode(silent.limit(NODES_TRIED).collect(joining("; ")));
+    for (int attempt = 0; attempt < SwarmFacts.ATTEMPTS && !nodes.isEmpty(); attempt++) {
+      if (attempt > 0) {
+        SwarmFacts.pause(context, attempt);
+      }
+      for (var node : nodes.stream().limit(NODES_TRIED).toList()) {
+        try {
+          return pullOn(node, service);
+        } catch (ApiException e) {
+          failure = failure instanceof NoNode ? new NoNode(ApiException.reason(e)) : failure;
+        } catch (IOException e) {
+          failure = e;
+        }
+      }
+      if (!(failure instanceof NoNode)) {
+        break;
       }
     }
     throw new CompletionException(failure);
+  }
+
+  /// @throws ApiException if the node cannot be reached
+  private DeclaredVolumes pullOn(Node node, ServiceMounts service) throws IOException {
+    sendLogin(node, image(service));
+    var request = new TransferRequest(node.id(), MountSources.PULL, Map.of());
+    try (var stream = context.api().transfer(request)) {
+      stream.writeText(
+          JsonText.write(
+              service.spec().get("TaskTemplate").with("ContainerSpec.Image", image(service))));
+      return ModelJson.read(DeclaredVolumes.class, stream.readText());
+    }
   }
 
   /// Has the leader give the node the swarm's login for the image, if there is one.
@@ -150,6 +181,16 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
     } catch (ExecutionException e) {
       if (SwarmFacts.deployedImage(service, facts.deployed()).isPresent()) {
         return Optional.empty();
+      }
+      if (e.getCause() instanceof UnreachableException silent) {
+        throw silent;
+      }
+      if (e.getCause() instanceof NoNode none) {
+        throw new UserError(
+            Exit.FAILED,
+            "no node responds to read the image of %s: %s"
+                .formatted(service.name(), none.getMessage()),
+            "the nodes may be busy or down: see `skep node ls`, and try again; nothing was changed");
       }
       // If a task pulled it later, it would keep its data in a volume that ends with the task.
       throw new UserError(

@@ -1,5 +1,6 @@
 package skep.shell.files;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,7 @@ import skep.model.Task.TaskState;
 import skep.model.VolumeInfo;
 import skep.shell.data.VolumeAliases;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.UserError;
 import skep.spec.ProjectVolume;
 
 /// The swarm before the deployment.
@@ -36,7 +38,8 @@ record SwarmFacts(
   /// Keeps a question within the size of a session's message.
   private static final int QUESTION_CHARS = 6_000;
 
-  private static final int ATTEMPTS = 4;
+  static final int ATTEMPTS = 4;
+  private static final Duration PAUSE = Duration.ofMillis(500);
 
   /// Asks again while a busy node has not responded in time.
   static SortedMap<String, NodeSources> askUntilComplete(
@@ -45,11 +48,21 @@ record SwarmFacts(
     for (int attempt = 1;
         attempt < ATTEMPTS && responses.values().stream().anyMatch(NodeSources::mayRecover);
         attempt++) {
+      pause(context, attempt);
       ask(context, paths, images)
           .forEach(
               (id, next) -> responses.merge(id, next, (old, now) -> old.mayRecover() ? now : old));
     }
     return responses;
+  }
+
+  /// Gives nodes the time to find a new leader.
+  static void pause(CommandContext context, int attempt) {
+    try {
+      context.pacer().pause(PAUSE.multipliedBy(attempt));
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", "nothing was changed");
+    }
   }
 
   private static SortedMap<String, NodeSources> ask(

@@ -158,7 +158,7 @@ public final class DetachedDaemon implements DaemonStarter {
       if (String.valueOf(e.getMessage()).contains("permission denied")) {
         throw e; // one runs, and is not for this user
       }
-      return false;
+      return e.isSlow(); // a second daemon would not help
     } catch (ApiException _) {
       // a daemon that refuses is running
       return true;

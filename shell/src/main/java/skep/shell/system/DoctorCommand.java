@@ -392,6 +392,11 @@ final class DoctorCommand {
         return new HostFindings.Engine.Answers(
             path, info.get("ServerVersion").text(), info.at("Swarm.LocalNodeState").text());
       } catch (UnreachableException e) {
+        if (e.isSlow()) {
+          return new HostFindings.Engine.Silent(
+              "the Docker Engine at " + path + " did not answer in time",
+              "it is busy or stuck: check the host's load and `journalctl -u docker`");
+        }
         var cause = e.getCause() == null ? "" : ": " + e.getCause().getMessage();
         return new HostFindings.Engine.Silent(
             "no Docker Engine answers at " + path + cause, e.hint());
