@@ -15,6 +15,7 @@ import skep.model.Volume.Marker;
 /// @param volumes by name: the markers that a round must find, or that an installation writes
 /// @param sourceId node that a round reads
 /// @param maxPause of a [CopyAction#FROZEN_ROUND]
+/// @param images of a [CopyAction#PULL]
 @Json
 public record CopyJob(
     @Json.Property("ID") String id,
@@ -22,7 +23,9 @@ public record CopyJob(
     @Json.Property("Copy") CopyLocation copy,
     @Json.Property("Volumes") SortedMap<String, Marker> volumes,
     @Json.Property("SourceID") String sourceId,
-    @Json.Property("MaxPause") Duration maxPause) {
+    @Json.Property("MaxPause") Duration maxPause,
+    @Json.Property("Images") List<JobImage> images) {
+  @Json.Creator
   public CopyJob {
     id = Fields.need(id, "ID");
     action = Fields.need(action, "Action");
@@ -30,6 +33,18 @@ public record CopyJob(
     volumes = Fields.map(volumes);
     sourceId = Fields.text(sourceId);
     maxPause = Fields.or(maxPause, StandbyPolicy.DEFAULT_MAX_PAUSE);
+    images = Fields.list(images);
+  }
+
+  /// A job without images.
+  public CopyJob(
+      String id,
+      CopyAction action,
+      CopyLocation copy,
+      SortedMap<String, Marker> volumes,
+      String sourceId,
+      Duration maxPause) {
+    this(id, action, copy, volumes, sourceId, maxPause, List.of());
   }
 
   /// The kinds of jobs.
@@ -42,15 +57,39 @@ public record CopyJob(
     FINAL_ROUND,
     /// Turns the copy into volumes.
     INSTALL,
-    DROP;
+    DROP,
+    /// Brings the images of the volumes' tasks to the copy's node. Needs [Feature#COPY_IMAGES].
+    PULL;
 
     public boolean isRound() {
-      return this != INSTALL && this != DROP;
+      return this != INSTALL && this != DROP && this != PULL;
     }
 
     @Json.Value
     public String wire() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// An image to pull.
+  ///
+  /// @param registryAuth empty without a login
+  /// @param pullPolicy empty for that of a task without one
+  @Json
+  public record JobImage(
+      @Json.Property("Name") String name,
+      @Json.Property("RegistryAuth") String registryAuth,
+      @Json.Property("PullPolicy") String pullPolicy) {
+    public JobImage {
+      name = Fields.need(name, "Name");
+      registryAuth = Fields.text(registryAuth);
+      pullPolicy = Fields.text(pullPolicy);
+    }
+
+    /// Without the login.
+    @Override
+    public String toString() {
+      return name;
     }
   }
 

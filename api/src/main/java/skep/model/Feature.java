@@ -63,9 +63,10 @@ public record Feature(String name, int level) {
       new Feature("a backup of the swarm in a repository", 32);
   public static final Feature COMMAND_CHANGES = new Feature("keeping changes by command", 33);
   public static final Feature PROJECT_VARIABLES = new Feature("a variable of a project", 34);
+  public static final Feature COPY_IMAGES = new Feature("images for a copy of volumes", 35);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 34;
+  public static final int LEVEL = 35;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -17,7 +17,7 @@ import skep.model.Volume.Marker;
 /// @param volumes by name; from [MovePhase#INSTALLING] on, with the markers of the new data
 /// @param sourceId node of the old home; empty for a restore, whose volumes may have none
 /// @param since start of the phase, or of its round
-/// @param round counts the rounds of copying, from 1
+/// @param round counts the rounds of copying, from 1; in round 0 the target gets the images
 /// @param heldAt when the services were told to stop
 /// @param error why it failed
 /// @param ownsCopy whether `target` still has to be dropped after the end

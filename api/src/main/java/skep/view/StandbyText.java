@@ -132,7 +132,9 @@ public final class StandbyText {
     var target = move.target().nodeName();
     return switch (move.phase()) {
       case COPYING ->
-          "copying to %s while the services run (round %d)".formatted(target, move.round());
+          move.round() == 0
+              ? "bringing the images to " + target
+              : "copying to %s while the services run (round %d)".formatted(target, move.round());
       case WAITING -> "waiting for running jobs and for the nodes";
       case STOPPING -> "stopping the services";
       case FINISHING -> "copying the rest to " + target;

@@ -97,7 +97,11 @@ final class CopyRunner {
   private boolean isBlocked(CopyJob job) {
     var others = running.values().stream().map(Running::job).toList();
     long alike = others.stream().filter(other -> other.action() == job.action()).count();
-    return others.stream().anyMatch(other -> other.copy().id().equals(job.copy().id()))
+    // A pull does not touch its copy, and must not delay a promotion.
+    boolean isPull = job.action() == CopyAction.PULL;
+    return others.stream()
+            .filter(other -> (other.action() == CopyAction.PULL) == isPull)
+            .anyMatch(other -> other.copy().id().equals(job.copy().id()))
         || (job.action() == CopyAction.INSTALL && alike > 0)
         || (job.action() == CopyAction.FROZEN_ROUND && alike >= FROZEN_ROUNDS_MAX);
   }
@@ -131,7 +135,7 @@ final class CopyRunner {
         switch (job.action()) {
           case FROZEN_ROUND -> Optional.empty();
           case DROP -> Optional.of(count < ATTEMPTS_MAX ? RETRY_DELAY : DROP_RETRY_DELAY);
-          case LIVE_ROUND, FINAL_ROUND, INSTALL ->
+          case LIVE_ROUND, FINAL_ROUND, INSTALL, PULL ->
               Optional.of(RETRY_DELAY).filter(_ -> count < ATTEMPTS_MAX);
         };
     delay.ifPresent(time -> delay(job, time));

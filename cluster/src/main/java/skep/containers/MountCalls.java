@@ -94,6 +94,17 @@ public record MountCalls(Engine engine) {
   public void pull(TransferStream stream, UnaryOperator<TaskSpec> withLogin) throws IOException {
     var spec = withLogin.apply(ModelJson.read(TaskSpec.class, stream.readText()));
     var image = spec.containerSpec().image();
+    pull(spec);
+    try {
+      var found = declared(image).orElseThrow(() -> new IOException("no such image: " + image));
+      stream.writeText(ModelJson.write(found));
+    } catch (EngineException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// Gets the image as a task with this spec would.
+  public void pull(TaskSpec spec) throws IOException {
     var task =
         new Task(
             "pull",
@@ -113,8 +124,6 @@ public record MountCalls(Engine engine) {
             0);
     try {
       engine.pull(task, _ -> {}).get();
-      var found = declared(image).orElseThrow(() -> new IOException("no such image: " + image));
-      stream.writeText(ModelJson.write(found));
     } catch (ExecutionException e) {
       throw new IOException(Optional.ofNullable(e.getCause()).orElse(e).getMessage(), e);
     } catch (EngineException e) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.data.volumes.CopyFacts;
+import skep.data.volumes.CopyImages;
 import skep.data.volumes.MoveRules;
 import skep.data.volumes.MoveRules.NodeFit;
 import skep.model.Feature;
@@ -81,7 +82,11 @@ public final class MoveReconciler implements Reconciler {
     }
 
     private void advance() {
-      if (move.phase() == MovePhase.WAITING && areNodesReady() && !isJobRunning()) {
+      if (move.phase() == MovePhase.COPYING && move.round() == 0) {
+        if (!CopyImages.comeFirst(facts.state(), move)) {
+          put(move.withRound(1).enter(MovePhase.COPYING, now));
+        }
+      } else if (move.phase() == MovePhase.WAITING && areNodesReady() && !isJobRunning()) {
         put(move.enter(MovePhase.STOPPING, now));
       } else if (move.phase() == MovePhase.STOPPING && tasks().isEmpty()) {
         put(

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
 import skep.data.copier.VolumeCopier;
+import skep.data.volumes.CopyImages;
 import skep.data.volumes.CopyJobs;
 import skep.data.volumes.UsedTrees;
 import skep.images.ImageCopies;
@@ -27,7 +28,10 @@ public final class TransferRules {
           UsedTrees.isNeededOn(state, nodeId, request.param(TreeExchange.TREE));
       case PushedImages.SEND ->
           PushedImage.idIn(request.param(PushedImages.IMAGE))
-              .filter(id -> ImageCopies.isNeededOn(state, nodeId, id))
+              .filter(
+                  id ->
+                      ImageCopies.isNeededOn(state, nodeId, id)
+                          || CopyImages.isNeededOn(state, nodeId, id))
               .isPresent();
       case VolumeCopier.TRANSFER ->
           CopyJobs.of(state, nodeId).stream()

@@ -17,8 +17,17 @@ record CopyingNodes(DataWorld swarm) {
     return new CopyFacts(swarm.facts());
   }
 
-  /// Of the nodes that are ready.
+  /// Of the nodes that are ready, without the pulls that accompany standby rounds.
   List<CopyJob> jobs() {
+    return allJobs().stream()
+        .filter(
+            job ->
+                facts().standbys().stream()
+                    .noneMatch(s -> job.id().equals(s.roundId() + "-images")))
+        .toList();
+  }
+
+  List<CopyJob> allJobs() {
     var state = swarm.world.state();
     return state.nodes().values().stream()
         .filter(VolumeFacts::isReady)

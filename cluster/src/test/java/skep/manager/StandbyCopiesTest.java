@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.api.view.VolumeView;
+import skep.data.volumes.CopyJobs;
 import skep.manager.requests.ControlRequest;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
@@ -83,6 +84,23 @@ class StandbyCopiesTest {
         .stream()
         .map(Problem::text)
         .toList();
+  }
+
+  @Test
+  void the_node_of_a_copy_gets_missing_images_and_a_failed_pull_changes_nothing() {
+    swarm.deploy(on("n2", DB));
+    swarm.deploy(DB);
+    set("5m");
+    var before = standby();
+
+    var pull = CopyJobs.of(swarm.world.state(), "n1").getFirst();
+    nodes.end(pull, "no such image");
+
+    assertThat(pull.action()).isEqualTo(CopyAction.PULL);
+    assertThat(pull.images()).extracting(CopyJob.JobImage::pullPolicy).containsExactly("missing");
+    assertThat(standby()).isEqualTo(before);
+    nodes.succeed();
+    assertThat(nodes.allJobs()).isEmpty();
   }
 
   @Test

@@ -6,6 +6,7 @@ import static skep.manager.DataWorld.on;
 import static skep.manager.DataWorld.spec;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,14 +15,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import skep.client.TransferRequest;
+import skep.data.volumes.CopyJobs;
 import skep.data.volumes.VolumeReports;
 import skep.manager.requests.ControlRequest;
+import skep.model.ClusterObject.Version;
+import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
+import skep.model.RegistryLogin;
 import skep.model.RetiredCopy;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
@@ -38,6 +43,8 @@ import skep.transfer.TransferRules;
 /// Moves and restores, phase by phase, on the pure pass.
 class VolumeMovesTest {
   private static final ServiceSpec DB = spec("db", 1, "data", "wal");
+  private static final RegistryLogin LOGIN =
+      new RegistryLogin("docker.io", Version.NONE, Instant.EPOCH, "me", "hush");
   private final DataWorld swarm = new DataWorld();
   private final CopyingNodes nodes = new CopyingNodes(swarm);
 
@@ -65,6 +72,48 @@ class VolumeMovesTest {
     return swarm.facts().volume(name).orElseThrow().setAside().stream()
         .map(SetAside::nodeId)
         .toList();
+  }
+
+  @Test
+  void the_target_gets_the_images_with_their_login_before_anything_is_copied() {
+    runOnN2(DB);
+    var image = DB.taskTemplate().containerSpec().image();
+    swarm.ask(new ControlRequest.PutLogin(LOGIN));
+    move("n3");
+
+    var pull = CopyJobs.of(swarm.world.state(), "n3").getFirst();
+    assertThat(nodes.jobs()).containsExactly(pull);
+    assertThat(pull.images())
+        .singleElement()
+        .satisfies(spec -> assertThat(spec.name()).isEqualTo(image))
+        .satisfies(spec -> assertThat(spec.registryAuth()).isEqualTo(LOGIN.registryAuth()));
+    nodes.succeed();
+    assertThat(nodes.jobs()).extracting(CopyJob::action).containsExactly(CopyAction.LIVE_ROUND);
+  }
+
+  @Test
+  void a_move_whose_target_cannot_get_an_image_stops_nothing() {
+    runOnN2(DB);
+    var first = swarm.live("db");
+    move("n3");
+
+    nodes.end(nodes.jobs().getFirst(), "n3 cannot get the image");
+    swarm.run();
+
+    assertThat(move().phase()).isEqualTo(MovePhase.FAILED);
+    assertThat(swarm.live("db")).isEqualTo(first);
+  }
+
+  @Test
+  void a_target_of_an_earlier_version_gets_no_pull_even_in_a_move_that_has_begun() {
+    runOnN2(DB);
+    move("n3");
+
+    swarm.level(Feature.COPY_IMAGES.level() - 1, "n3");
+    assertThat(nodes.jobs()).isEmpty();
+    swarm.run();
+
+    assertThat(nodes.jobs()).extracting(CopyJob::action).containsExactly(CopyAction.LIVE_ROUND);
   }
 
   @Test
@@ -285,6 +334,7 @@ class VolumeMovesTest {
   void a_worker_may_send_only_the_copy_that_it_was_told_to() {
     runOnN2(DB);
     move("n3");
+    nodes.succeed();
     var params = Map.of("copy", move().target().id(), "volumes", "data,wal");
     var state = swarm.world.state();
 

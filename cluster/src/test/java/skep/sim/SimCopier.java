@@ -103,7 +103,7 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
   private void finish(CopyJob job, SortedMap<String, Long> read) {
     var id = job.copy().id();
     switch (job.action()) {
-      case LIVE_ROUND -> {}
+      case LIVE_ROUND, PULL -> {}
       case FROZEN_ROUND, FINAL_ROUND -> target(job).copyStore.put(id, read);
       case DROP -> host.copyStore.remove(id);
       case INSTALL ->

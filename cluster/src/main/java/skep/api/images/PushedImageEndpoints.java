@@ -20,6 +20,7 @@ import skep.api.WorkerRules;
 import skep.client.PushedImages;
 import skep.client.PushedImages.ImageSources;
 import skep.client.PushedImages.ImageUse;
+import skep.data.volumes.CopyImages;
 import skep.images.BuiltTags;
 import skep.images.ImageCopies;
 import skep.images.NamedImages;
@@ -137,7 +138,9 @@ public final class PushedImageEndpoints {
     var state = manager.state();
     var node = call.sender(manager);
     var access = WorkerRules.accessOf(call, state);
-    if (access == WorkerAccess.NONE && !ImageCopies.isNeededOn(state, node.id(), call.id())) {
+    if (access == WorkerAccess.NONE
+        && !ImageCopies.isNeededOn(state, node.id(), call.id())
+        && !CopyImages.isNeededOn(state, node.id(), call.id())) {
       throw WorkerRules.refused(access, state);
     }
     var variant =

@@ -34,15 +34,23 @@ public final class CopyJobs {
 
   public static List<CopyJob> of(ClusterState state, String nodeId) {
     var jobs = new ArrayList<CopyJob>();
-    state.all(VolumeMove.KIND).values().forEach(move -> job(move).ifPresent(jobs::add));
-    state.all(Standby.KIND).values().forEach(standby -> job(standby).ifPresent(jobs::add));
+    state.all(VolumeMove.KIND).values().forEach(move -> job(state, move).ifPresent(jobs::add));
+    for (var standby : state.all(Standby.KIND).values()) {
+      job(standby).ifPresent(jobs::add);
+      if (standby.target().filter(target -> target.nodeId().equals(nodeId)).isPresent()) {
+        CopyImages.job(state, standby).ifPresent(jobs::add);
+      }
+    }
     state.all(RetiredCopy.KIND).values().forEach(copy -> job(copy).ifPresent(jobs::add));
     jobs.removeIf(
         job -> !nodeId.equals(job.action().isRound() ? job.sourceId() : job.copy().nodeId()));
     return jobs;
   }
 
-  private static Optional<CopyJob> job(VolumeMove move) {
+  private static Optional<CopyJob> job(ClusterState state, VolumeMove move) {
+    if (move.phase() == MovePhase.COPYING && move.round() == 0) {
+      return CopyImages.job(state, move);
+    }
     Optional<CopyAction> action =
         switch (move.phase()) {
           case COPYING -> Optional.of(CopyAction.LIVE_ROUND);
@@ -104,7 +112,7 @@ public final class CopyJobs {
     var error = Limits.shortened(outcome.error(), Limits.TASK_TEXT_MAX);
     addReplaced(draft, job.get().copy(), outcome, now);
     for (var move : state.all(VolumeMove.KIND).values()) {
-      if (job(move).equals(job)) {
+      if (job(state, move).equals(job)) {
         draft.put(error.isEmpty() ? advanced(state, move, now) : move.abandon(error, now));
       }
     }
@@ -145,7 +153,8 @@ public final class CopyJobs {
 
   private static VolumeMove advanced(ClusterState state, VolumeMove move, Instant now) {
     if (move.phase() == MovePhase.COPYING) {
-      return move.round() < LIVE_ROUNDS_MAX && now.isAfter(move.since().plus(SHORT_ROUND))
+      boolean wasLong = now.isAfter(move.since().plus(SHORT_ROUND));
+      return move.round() == 0 || (move.round() < LIVE_ROUNDS_MAX && wasLong)
           ? move.withRound(move.round() + 1).enter(MovePhase.COPYING, now)
           : move.enter(MovePhase.WAITING, now);
     }

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.data.volumes.CopyFacts;
+import skep.data.volumes.CopyImages;
 import skep.data.volumes.MoveRules;
 import skep.data.volumes.VolumeFacts;
 import skep.manager.requests.ControlException.Kind;
@@ -99,14 +100,16 @@ final class MoveRequests {
             .filter(standby -> standby.volumes().keySet().equals(group.keySet()))
             .flatMap(Standby::target)
             .filter(copy -> copy.nodeId().equals(node.id()));
-    return created(
-            MoveCause.MOVE,
-            CopyFacts.markers(group),
-            base.orElseGet(() -> CopyLocation.on(node, "move-" + ids.get())))
-        .withSourceId(home.nodeId())
-        .withSourceName(home.nodeName())
-        .withOwnsCopy(base.isEmpty())
-        .enter(MovePhase.COPYING, now);
+    var move =
+        created(
+                MoveCause.MOVE,
+                CopyFacts.markers(group),
+                base.orElseGet(() -> CopyLocation.on(node, "move-" + ids.get())))
+            .withSourceId(home.nodeId())
+            .withSourceName(home.nodeName())
+            .withOwnsCopy(base.isEmpty())
+            .enter(MovePhase.COPYING, now);
+    return CopyImages.comeFirst(state, move) ? move.withRound(0) : move;
   }
 
   /// To the node of the standby copy, or else to the one with the fewest tasks.

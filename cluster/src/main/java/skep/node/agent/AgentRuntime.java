@@ -189,7 +189,7 @@ public final class AgentRuntime implements AutoCloseable {
                 means.overlay(),
                 this::answer,
                 files,
-                new ThreadedCopyWorker(copier)),
+                new ThreadedCopyWorker(copier, new MountCalls(means.engine()))),
             new AgentConfig(
                 identity.nodeId(),
                 hostname,

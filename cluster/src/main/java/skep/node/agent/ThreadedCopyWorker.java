@@ -7,15 +7,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.agent.CopyWorker;
+import skep.containers.MountCalls;
 import skep.data.copier.CopyRound;
 import skep.data.copier.VolumeCopier;
 import skep.data.copier.WholeCopy;
+import skep.images.RegistryLogins;
+import skep.model.ContainerOption;
+import skep.model.ContainerSpec;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.CopyJob.ReplacedData;
+import skep.model.TaskSpec;
+import skep.text.Value;
 
 /// Runs the agent's copy jobs with the node's copier, each on its own thread.
-record ThreadedCopyWorker(VolumeCopier copier) implements CopyWorker {
+record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements CopyWorker {
   private static final System.Logger LOG = System.getLogger(ThreadedCopyWorker.class.getName());
 
   @Override
@@ -48,11 +54,37 @@ record ThreadedCopyWorker(VolumeCopier copier) implements CopyWorker {
       case FROZEN_ROUND -> round(job, CopyRound.Mode.FROZEN);
       case FINAL_ROUND -> round(job, CopyRound.Mode.STOPPED);
       case INSTALL -> install(job);
+      case PULL -> pull(job);
       case DROP -> {
         copier.delete(job.copy().id());
         yield new CopyOutcome(job.id(), "", Optional.empty(), List.of());
       }
     };
+  }
+
+  private CopyOutcome pull(CopyJob job) throws IOException {
+    for (var image : job.images()) {
+      var container = ContainerSpec.ofImage(image.name());
+      if (!image.pullPolicy().isEmpty()) {
+        container =
+            container.withOptions(
+                Value.nothing().with(ContainerOption.PULL_POLICY, image.pullPolicy()));
+      }
+      var spec = TaskSpec.of(container);
+      try {
+        images.pull(
+            image.registryAuth().isEmpty()
+                ? spec
+                : RegistryLogins.withLogin(spec, image.registryAuth()));
+      } catch (IOException e) {
+        throw new IOException(
+            "%s cannot get the image %s: %s"
+                .formatted(
+                    job.copy().nodeName(), image.name().replaceFirst("@.*", ""), e.getMessage()),
+            e);
+      }
+    }
+    return new CopyOutcome(job.id(), "", Optional.empty(), List.of());
   }
 
   private CopyOutcome round(CopyJob job, CopyRound.Mode mode) throws IOException {
