@@ -1,0 +1,62 @@
+package skep.shell.files;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.api.CommandHandler;
+import skep.client.ApiClient;
+import skep.node.Demo;
+import skep.shell.Run;
+
+/// The client's work for a project grows with its size, not with the square. Work is counted in
+/// allocated bytes, which the machine's load does not change.
+@Tag("slow")
+final class LargeUpTest {
+  @TempDir Path directory;
+
+  private record Work(long first, long again) {}
+
+  @Test
+  void ten_times_the_services_with_volumes_take_about_ten_times_the_work() throws IOException {
+    try (var demo = Demo.start(false, "test", CommandHandler.NONE)) {
+      var api = ApiClient.unix(demo.socket());
+      Run.live(api, "node wait node1 node2 node3 node4 node5").exits(0);
+      var _ = work(api, 5); // loads the classes
+      var small = work(api, 50);
+      var large = work(api, 500);
+
+      assertThat(large.first()).isLessThan(15 * small.first());
+      assertThat(large.again()).isLessThan(15 * small.again());
+    }
+  }
+
+  private Work work(ApiClient api, int services) throws IOException {
+    var service = "  s%1$d: {image: web, volumes: ['v%1$d:/data']}\n";
+    var text =
+        IntStream.range(0, services)
+                .mapToObj(service::formatted)
+                .collect(joining("", "services:\n", ""))
+            + IntStream.range(0, services)
+                .mapToObj("  v%d:\n"::formatted)
+                .collect(joining("", "volumes:\n", ""));
+    var file = Files.writeString(directory.resolve("compose.yaml"), text);
+    var up = "up --no-wait --pull never -f %s -p p%d".formatted(file, services);
+    return new Work(allocated(api, up), allocated(api, up + " --dry-run"));
+  }
+
+  private static long allocated(ApiClient api, String line) {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long start = threads.getCurrentThreadAllocatedBytes();
+    Run.live(api, line).exits(0);
+    return threads.getCurrentThreadAllocatedBytes() - start;
+  }
+}
