@@ -134,6 +134,10 @@ record PowerCuts(Host host, Consumer<String> afterBoot) {
           step += " and " + left.removeFirst().name();
         }
         host.kill();
+        // The lab leaves a cgroup that is still busy, and the next boot would freeze in it.
+        if (Files.exists(freezer)) {
+          Files.writeString(freezer, "0");
+        }
         System.out.printf(
             "%tT CUT %s after %s%n%s", run.start().toEpochMilli(), host.name(), step, run.output());
         return new Result(isHit ? -1 : process.exitValue(), run.output(), "");
@@ -152,7 +156,7 @@ record PowerCuts(Host host, Consumer<String> afterBoot) {
     descendants.forEach(ProcessHandle::destroyForcibly);
   }
 
-  /// The file that stops all processes of the host at once. It goes with the host's cgroup.
+  /// The file that stops all processes of the host at once.
   private Path freezer(Path root) throws IOException {
     var ofInit = Files.readString(root.resolveSibling("cgroup"));
     var group = Pattern.compile("(?m)^0::(/[^/]+/%s)/".formatted(host.name())).matcher(ofInit);
