@@ -141,6 +141,11 @@ public final class ComposeProject {
     return project;
   }
 
+  /// The files of a project that `up` has read, merged and with their variables filled in.
+  public static Value merged(ProjectOptions options) {
+    return open(options, Dialect.COMPOSE, _ -> false).complete.toValue();
+  }
+
   Mapping tree() {
     return tree;
   }

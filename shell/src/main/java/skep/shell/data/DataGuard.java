@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.compose.ComposeApp;
@@ -82,6 +84,25 @@ public final class DataGuard {
 
   public ComposeApp app() {
     return app;
+  }
+
+  /// The options that {@link #app} was read with.
+  public ProjectOptions options() {
+    return name.options();
+  }
+
+  /// The project's name without `-p` and `COMPOSE_PROJECT_NAME`.
+  public String usualName() {
+    return name.usual();
+  }
+
+  /// By the name of a volume, the project that has mounted it last; empty text if it is not known.
+  public SortedMap<String, String> volumeOwners() {
+    var owners = new TreeMap<String, String>();
+    swarm
+        .volumes()
+        .forEach(volume -> owners.put(volume.name(), VolumeHistory.of(volume).project()));
+    return owners;
   }
 
   /// Reads the swarm again, for a build or a restore may have come between.

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
@@ -110,6 +111,28 @@ public final class ProjectName {
       return "%08x".formatted((attributes.fileKey() + " " + attributes.creationTime()).hashCode());
     } catch (IOException _) {
       return "";
+    }
+  }
+
+  /// The stack that the project would be if the caller had not named one.
+  String usual() {
+    if (!origin.equals(VolumeHistory.EXPLICIT)) {
+      return stack;
+    }
+    var source = options.source();
+    var environment = new TreeMap<>(source.environment());
+    environment.remove("COMPOSE_PROJECT_NAME");
+    var unnamed =
+        new Source(
+            source.composeFiles(),
+            source.directory(),
+            environment,
+            source.profiles(),
+            source.files());
+    try {
+      return inCompose(new ProjectOptions(unnamed, "", options.directory(), List.of(), List.of()));
+    } catch (ComposeException _) {
+      return stack; // The directory's name is no project name.
     }
   }
 

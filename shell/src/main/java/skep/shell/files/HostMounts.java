@@ -22,7 +22,7 @@ import skep.tree.Utf8Paths;
 
 /// Gives writable host directories a home: each becomes a volume that binds the directory. Other
 /// host paths stay bind mounts. Pure.
-final class HostMounts {
+public final class HostMounts {
   /// Directories of the operating system; one below them may still hold a service's data.
   private static final Set<String> SYSTEM_DIRECTORIES =
       Set.of(
@@ -75,7 +75,8 @@ final class HostMounts {
     return Utf8Paths.of(bind.source()).normalize();
   }
 
-  static boolean isSystemPath(Path path) {
+  /// Whether the path belongs to the operating system, and holds no data of a service.
+  public static boolean isSystemPath(Path path) {
     var text = Utf8Paths.text(path);
     return DataMounts.isSystemPath(text)
         || SYSTEM_DIRECTORIES.contains(text)

@@ -59,6 +59,11 @@ final class ComposePatch {
     at(path).rest = "!override";
   }
 
+  /// Replaces what earlier files have there by the defaults.
+  void clear(List<String> path) {
+    at(path).rest = "!override {}";
+  }
+
   /// Dollar signs are escaped.
   private static String line(Value value) {
     return switch (value) {

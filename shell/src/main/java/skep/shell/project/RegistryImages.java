@@ -26,7 +26,7 @@ import skep.text.Value;
 record RegistryImages(CommandContext context, List<PushedImage> pushed, List<Service> deployed) {
   /// A service label: the id of the pushed image that the registry's has replaced. Without it, the
   /// next `up` would return to that image.
-  private static final String REPLACES = ComposeLabels.MARK + ".replaces-image";
+  static final String REPLACES = ComposeLabels.MARK + ".replaces-image";
 
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final String LOGIN = "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth";
@@ -68,7 +68,7 @@ record RegistryImages(CommandContext context, List<PushedImage> pushed, List<Ser
     return service.at("TaskTemplate.ContainerSpec.SkepOptions.PullPolicy").text().equals("always");
   }
 
-  private static List<PushedImage> pushedImages(CommandContext context) {
+  static List<PushedImage> pushedImages(CommandContext context) {
     try {
       return context.list(ImageUse.class, ApiPath.of("skep", "images")).stream()
           .map(ImageUse::image)

@@ -93,6 +93,7 @@ public final class UpCommand {
             ComposeFlags.ENV_FILE,
             ProjectFlags.FILE,
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
+            ImagesFrom.FLAG,
             DataChoice.KEEP,
             flag("--no-build", "", "Use the images that were built or pulled before"),
             flag("--no-deps", "", "Leave out the dependencies of the named services"),
@@ -111,6 +112,7 @@ public final class UpCommand {
             ProjectRestore.FROM,
             ProjectRestore.SKIP,
             Option.many("--send", "Also send the files at this path that git does not track"),
+            UpClashes.SHARE_DATA,
             DataChoice.EMPTY,
             TIMEOUT,
             flag("--wait", "", "Wait until the services run (the default)"),
@@ -141,6 +143,7 @@ public final class UpCommand {
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     boolean canSpare = checkManagers();
     var spared = checkOrphans(deployed, canSpare);
+    UpClashes.check(context, arguments, data, app, variant::withholds);
     UpPlacement.requireSharedNetworks(context, app.specs());
     var specs = UpPlacement.fitted(context, withImages(resolve, deployed), deployed);
     if (restores) {
@@ -249,6 +252,9 @@ public final class UpCommand {
 
   /// The specs with pinned images: those of `build:` are built and pushed, the others resolved.
   private StackSpecs withImages(Resolve resolve, List<Service> deployed) {
+    if (arguments.has(ImagesFrom.FLAG.name())) {
+      return ImagesFrom.pinned(context, arguments, app, deployed);
+    }
     UnaryOperator<StackSpecs> resolved = specs -> pinned(specs, resolve);
     return arguments.isOn("--no-build")
         ? ProjectImages.withoutBuilding(context, app, deployed, isDry, resolved)

@@ -1,0 +1,117 @@
+package skep.shell.project;
+
+import static java.util.stream.Collectors.joining;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.client.ApiPath;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeProject;
+import skep.model.Network;
+import skep.model.Service;
+import skep.model.StoredFile.Config;
+import skep.model.StoredFile.Secret;
+import skep.shell.data.DataGuard;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.kit.WorkingDirectory;
+import skep.shell.stack.ComposeFlags;
+import skep.text.ShellWords;
+
+/// Stops `up`, before it builds, with everything that the project would take from other stacks.
+final class UpClashes {
+  static final Option SHARE_DATA =
+      Option.flag(
+          "--share-data", "", "Let this copy of a project write another copy's volumes and paths");
+
+  private UpClashes() {}
+
+  /// @param isWithheld whether a service only runs as a job, without ports and routes
+  static void check(
+      CommandContext context,
+      Arguments arguments,
+      DataGuard data,
+      ComposeApp app,
+      Predicate<String> isWithheld) {
+    var copies =
+        new ProjectCopies(
+            app, data.usualName(), context.list(Service.class, ApiPath.of("services")));
+    var report = new ClashReport(() -> ComposeProject.merged(data.options()));
+    var specs = app.specs().services();
+    var addresses = new AddressClashes(copies, report);
+    specs.entrySet().stream()
+        .filter(service -> !isWithheld.test(service.getKey()))
+        .forEach(service -> addresses.check(service.getValue()));
+    if (!arguments.isOn(SHARE_DATA.name())) {
+      specs.values().forEach(new DataClashes(copies, data.volumeOwners(), report)::check);
+    }
+    if (!copies.services().isEmpty()) {
+      checkNames(context, copies, report);
+    }
+    report.warnings.forEach(warning -> context.warn("warning: " + warning));
+    var clashes =
+        Stream.of(report.addresses, report.names, report.data)
+            .flatMap(all -> all.stream())
+            .toList();
+    if (!clashes.isEmpty()) {
+      throw new UserError(
+          // As the leader's refusal of a port or route.
+          report.addresses.isEmpty() ? Exit.CONFLICT : Exit.FAILED,
+          "%s clashes with other stacks; nothing was built or changed:\n  %s"
+              .formatted(app.name(), String.join("\n  ", clashes)),
+          wayOut(context, arguments, app, report));
+    }
+  }
+
+  private static void checkNames(CommandContext context, ProjectCopies copies, ClashReport report) {
+    var specs = copies.app().specs();
+    var networks = context.list(Network.class, ApiPath.of("skep", "networks"));
+    var names = new NameClashes(copies, networks, report);
+    names.objects("networks", specs.networks(), networks);
+    if (!specs.secrets().isEmpty()) {
+      names.objects("secrets", specs.secrets(), context.list(Secret.class, ApiPath.of("secrets")));
+    }
+    if (!specs.configs().isEmpty()) {
+      names.objects("configs", specs.configs(), context.list(Config.class, ApiPath.of("configs")));
+    }
+    specs.services().values().forEach(names::check);
+  }
+
+  private static String wayOut(
+      CommandContext context, Arguments arguments, ComposeApp app, ClashReport report) {
+    var here = WorkingDirectory.of(context.console().environment());
+    var override = Path.of(app.directory(), "compose.%s.yaml".formatted(app.name())).toString();
+    var words = new ArrayList<>(List.of("skep", "up", "-p", app.name()));
+    Stream.concat(app.files().stream(), Stream.of(override))
+        .distinct()
+        .forEach(file -> words.addAll(List.of("-f", shown(here, file))));
+    for (var flag :
+        List.of(
+            ProjectFlags.DIRECTORY, ComposeFlags.ENV_FILE, ComposeFlags.PROFILE, ImagesFrom.FLAG)) {
+      arguments.texts(flag.name()).forEach(value -> words.addAll(List.of(flag.name(), value)));
+    }
+    words.addAll(arguments.positionals());
+    return "%s these lines %s %s, and from now on run `%s`\n%s%s"
+        .formatted(
+            app.files().contains(override) ? "merge" : "save",
+            app.files().contains(override) ? "into" : "as",
+            shown(here, override),
+            words.stream().map(ShellWords::quoted).collect(joining(" ")),
+            report.patch.text(),
+            report.data.isEmpty()
+                ? ""
+                : "a mount with :ro may stay shared, and --share-data lets both copies write")
+        .stripTrailing();
+  }
+
+  private static String shown(Path here, String file) {
+    var path = Path.of(file);
+    return path.startsWith(here) ? here.relativize(path).toString() : file;
+  }
+}
