@@ -3,6 +3,7 @@ package skep.spec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,6 +54,21 @@ public record CommandChanges(Value spec, List<ServiceSetting> kept, List<Overrul
       names.retainAll(now.keySet());
     }
     return after.withSetByCommand(List.copyOf(names));
+  }
+
+  /// `after`, which a deployment brings, without the names of the settings that it changes. Those
+  /// come from the file or its variables.
+  public static ServiceSpec deployed(
+      ServiceSpec before, ServiceSpec after, UnaryOperator<String> networkNames) {
+    if (after.setByCommand().isEmpty()) {
+      return after;
+    }
+    var old = ServiceSetting.of(before, networkNames);
+    var now = ServiceSetting.of(after, networkNames);
+    return after.withSetByCommand(
+        after.setByCommand().stream()
+            .filter(name -> Objects.equals(old.get(name), now.get(name)))
+            .toList());
   }
 
   /// The names of the ports and routes in a document. One service can have each.

@@ -122,6 +122,15 @@ final class CommandChangesTest {
   }
 
   @Test
+  void a_stored_variable_that_replaces_a_commands_value_is_the_files() {
+    var live = command(spec("X=1"), "X=2 Y=2");
+    var applied = spec("X=3 Y=2").withSetByCommand(live.setByCommand());
+
+    assertThat(CommandChanges.deployed(live, applied, id -> id).setByCommand())
+        .containsExactly("variable Y");
+  }
+
+  @Test
   void an_address_that_the_files_give_to_another_service_is_not_kept() {
     var deployed = command(spec(""), "a.test=80 8080=80 9090=90");
     var taken = CommandChanges.addresses(document("a.test=1 8080=1"));

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import skep.client.ProjectChange;
 import skep.client.StackDocument;
 import skep.data.volumes.FirstHomeDelay;
@@ -421,12 +422,11 @@ public final class ControlHandler {
     if (service.stack().isEmpty() || !state.managersWithout(Feature.COMMAND_CHANGES).isEmpty()) {
       return given.withSetByCommand(List.of());
     }
+    UnaryOperator<String> names =
+        id -> state.object(Network.KIND, id).map(Network::name).orElse(id);
     return isInDeployment
-        ? given
-        : CommandChanges.recorded(
-            service.spec(),
-            given,
-            id -> state.object(Network.KIND, id).map(Network::name).orElse(id));
+        ? CommandChanges.deployed(service.spec(), given, names)
+        : CommandChanges.recorded(service.spec(), given, names);
   }
 
   void changeService(Service service, ServiceSpec given, boolean isRollback) {
