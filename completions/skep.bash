@@ -653,8 +653,8 @@ _skep() {
     takes=' --format '
     ;;
   'down')
-    flags='--dry-run --env-file --file -f --profile --project-directory --project-name -p --remove-orphans --timeout --volumes -v --help'
-    takes=' --env-file --file -f --profile --project-directory --project-name -p --timeout --rmi '
+    flags='--confirm --dry-run --env-file --file -f --profile --project-directory --project-name -p --remove-orphans --timeout --volumes -v --yes -y --help'
+    takes=' --confirm --env-file --file -f --profile --project-directory --project-name -p --timeout --rmi '
     ;;
   'events')
     flags='--filter --follow -f --format --since --until --help'
@@ -717,8 +717,8 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --detach -d --dry-run --env-file --file -f --force-recreate --images-from --keep-data --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-from --restore-skip --send --share-data --start-empty --timeout --wait --with-registry-auth --yes -y --help'
-    takes=' --env-file --file -f --images-from --profile --project-directory --project-name -p --pull --restore-from --restore-skip --send --timeout --scale '
+    flags='--build --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --keep-data --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-from --restore-skip --send --share-data --start-empty --timeout --wait --with-registry-auth --yes -y --help'
+    takes=' --confirm --env-file --file -f --images-from --profile --project-directory --project-name -p --pull --restore-from --restore-skip --send --timeout --scale '
     ;;
   'version')
     flags='--format -f --help'

@@ -4,17 +4,34 @@ import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
 import skep.model.Fields;
+import skep.model.RevisionSource;
 
 /// An element of `GET /skep/services/{id}/revisions` and `GET /skep/stacks/{name}/revisions`,
 /// oldest first. The last one is current.
 ///
 /// @param changes since the revision before, for people; without values of variables
+/// @param source of a rollback, that of the revision to which it returned
+/// @param rollbackTo that revision; 0 if it is no rollback, or equals no revision that is kept
 @Json
 public record RevisionInfo(
     @Json.Property("Number") long number,
     @Json.Property("CreatedAt") Instant createdAt,
-    @Json.Property("Changes") List<String> changes) {
+    @Json.Property("Changes") List<String> changes,
+    @Json.Property("Source") RevisionSource source,
+    @Json.Property("RollbackTo") long rollbackTo) {
+  @Json.Creator
   public RevisionInfo {
     changes = Fields.list(changes);
+    source = Fields.or(source, RevisionSource.NONE);
+  }
+
+  /// Without a source.
+  public RevisionInfo(long number, Instant createdAt, List<String> changes) {
+    this(number, createdAt, changes, RevisionSource.NONE, 0);
+  }
+
+  /// `rollback to 3`; empty if it is no rollback.
+  public String rollbackText() {
+    return source.isRollback() ? "rollback" + (rollbackTo == 0 ? "" : " to " + rollbackTo) : "";
   }
 }

@@ -10,6 +10,7 @@ import skep.client.NetworkRequests.CreateNetwork;
 import skep.model.Feature;
 import skep.model.Fields;
 import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
 import skep.model.StoredFile.FileSpec;
 
 /// Body of `POST /skep/stacks/{name}`: all objects that a stack is to have, by name. The leader
@@ -21,7 +22,8 @@ public record StackDocument(
     @Json.Property("secrets") SortedMap<String, FileSpec> secrets,
     @Json.Property("configs") SortedMap<String, FileSpec> configs,
     @Json.Property("services") SortedMap<String, ServiceSpec> services,
-    @Json.Property("project") Optional<ProjectChange> project) {
+    @Json.Property("project") Optional<ProjectChange> project,
+    @Json.Property("origin") Optional<StackOrigin> origin) {
 
   /// The response is in the log, and it can be longer than a text that earlier versions read.
   public static final Feature FEATURE = Feature.STACK_DOCUMENTS;
@@ -33,6 +35,7 @@ public record StackDocument(
     configs = map(configs);
     services = map(services);
     project = Fields.option(project);
+    origin = Fields.option(origin);
   }
 
   /// A stack that is no project of `skep up`.
@@ -41,7 +44,7 @@ public record StackDocument(
       SortedMap<String, FileSpec> secrets,
       SortedMap<String, FileSpec> configs,
       SortedMap<String, ServiceSpec> services) {
-    this(networks, secrets, configs, services, Optional.empty());
+    this(networks, secrets, configs, services, Optional.empty(), Optional.empty());
   }
 
   private static <T> SortedMap<String, T> map(@Nullable SortedMap<String, T> given) {

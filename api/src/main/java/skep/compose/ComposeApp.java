@@ -179,6 +179,14 @@ public record ComposeApp(
     return location.name();
   }
 
+  /// The project's directory; empty if no Compose file is found.
+  public static Optional<String> directory(ProjectOptions options) {
+    var faults = new ComposeFaults();
+    var files = new SourceFiles(options.source(), faults);
+    var location = ProjectLocation.find(options, Dialect.COMPOSE, files, faults);
+    return Optional.of(location.directory()).filter(_ -> !location.files().isEmpty());
+  }
+
   /// The project's directory, if the project is named after it.
   public static Optional<String> namingDirectory(ProjectOptions options) {
     var faults = new ComposeFaults();

@@ -200,6 +200,7 @@ final class KnownKinds {
           ProjectVariables.KIND,
           ProjectSource.KIND,
           ServiceRevision.KIND,
+          StackOrigin.KIND,
           HistoryEntry.KIND,
           Service.KIND,
           Task.KIND);

@@ -2,6 +2,7 @@ package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.time.Instant;
+import java.util.Optional;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
@@ -14,6 +15,7 @@ import skep.model.ClusterObject.Version;
 ///   it
 /// @param spec without registry credentials and the counter of restarts
 /// @param bytes size of the spec as JSON
+/// @param source absent for other changes than those of `skep up` and rollbacks
 @Json
 public record ServiceRevision(
     @Json.Property("ID") String id,
@@ -23,17 +25,42 @@ public record ServiceRevision(
     @Json.Property("Number") long number,
     @Json.Property("StackNumber") long stackNumber,
     @Json.Property("Spec") ServiceSpec spec,
-    @Json.Property("Bytes") int bytes)
+    @Json.Property("Bytes") int bytes,
+    @Json.Property("Source") Optional<RevisionSource> source)
     implements ClusterObject {
   public static final ObjectKind<ServiceRevision> KIND =
       new ObjectKind<>("ServiceRevision", "SERVICE_REVISION", ServiceRevision.class, Access.HIDDEN);
 
+  @Json.Creator
   public ServiceRevision {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
     createdAt = Fields.or(createdAt, Instant.EPOCH);
     serviceId = Fields.need(serviceId, "ServiceID");
     spec = Fields.need(spec, "Spec");
+    source = Fields.option(source);
+  }
+
+  /// Without a source.
+  public ServiceRevision(
+      String id,
+      Version version,
+      Instant createdAt,
+      String serviceId,
+      long number,
+      long stackNumber,
+      ServiceSpec spec,
+      int bytes) {
+    this(id, version, createdAt, serviceId, number, stackNumber, spec, bytes, Optional.empty());
+  }
+
+  public ServiceRevision withSpec(ServiceSpec other) {
+    return of(serviceId, number, stackNumber, createdAt, other).withSource(source);
+  }
+
+  public ServiceRevision withSource(Optional<RevisionSource> other) {
+    return new ServiceRevision(
+        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, other);
   }
 
   public static ServiceRevision of(
@@ -72,11 +99,12 @@ public record ServiceRevision(
 
   @Override
   public Feature feature() {
-    return Feature.REVISIONS;
+    return source.isEmpty() ? Feature.REVISIONS : Feature.STACK_ORIGINS;
   }
 
   @Override
   public ServiceRevision withVersion(Version version) {
-    return new ServiceRevision(id, version, createdAt, serviceId, number, stackNumber, spec, bytes);
+    return new ServiceRevision(
+        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source);
   }
 }

@@ -26,6 +26,7 @@ import skep.manager.LeaderLoop.LeaderInput.Reported;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlHandler;
 import skep.manager.requests.ControlRequest;
+import skep.manager.requests.Rollbacks;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.HistoryEntry.Author;
 import skep.model.Node.NodeState;
@@ -414,7 +415,15 @@ public final class LeaderLoop implements Store.Listener {
     addVolumeLists(draft, volumeLists, now);
     var dirty = agenda.due(now).plus(Dirty.of(before, draft.state(), draft.batch()));
     var plan = Pass.run(draft, dirty, now, ids);
-    RevisionKeeper.record(before, draft, now);
+    RevisionKeeper.record(
+        before,
+        draft,
+        now,
+        service ->
+            inputs.stream()
+                .anyMatch(
+                    input ->
+                        input instanceof Asked it && Rollbacks.concerns(it.request(), service)));
     FailureRecorder.record(requested, draft, now);
     var batch = draft.batch();
     if (batch.isEmpty()) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.store.ClusterState;
@@ -58,6 +59,50 @@ public record RevisionHistory(
         .map(ServiceRevision::createdAt)
         .max(Comparator.naturalOrder())
         .orElseThrow();
+  }
+
+  /// What made a revision. A rollback has the commit of the revision to which it returned.
+  public RevisionSource source(long number) {
+    var sources = sources(number);
+    var made = sources.stream().filter(each -> !each.isRollback()).findFirst();
+    if (sources.stream().noneMatch(RevisionSource::isRollback)) {
+      return made.orElse(RevisionSource.NONE);
+    }
+    long target = rollbackTarget(number);
+    return (target == 0 ? made.orElse(RevisionSource.NONE) : source(target)).withRollback(true);
+  }
+
+  /// The revision that a rollback has restored; 0 if it is no rollback, or none is alike.
+  public long rollbackTarget(long number) {
+    if (sources(number).stream().noneMatch(RevisionSource::isRollback)) {
+      return 0;
+    }
+    return numbers().reversed().stream()
+        .filter(earlier -> earlier < number && isAlike(earlier, number))
+        .findFirst()
+        .orElse(0L);
+  }
+
+  /// A rollback leaves services that were created later, so these do not count.
+  private boolean isAlike(long earlier, long later) {
+    return members.stream()
+        .allMatch(
+            member ->
+                at(member, earlier)
+                    .flatMap(
+                        old ->
+                            at(member, later)
+                                .map(now -> Revisions.difference(state, old.spec(), now.spec())))
+                    .orElse(List.of())
+                    .isEmpty());
+  }
+
+  private List<RevisionSource> sources(long number) {
+    return members.stream()
+        .flatMap(List::stream)
+        .filter(revision -> number(revision) == number)
+        .flatMap(revision -> revision.source().stream())
+        .toList();
   }
 
   /// What a revision changed, for people. For the oldest one, the images that it has.

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.model.Feature;
 import skep.model.PushedImage;
@@ -35,9 +36,16 @@ public final class RevisionKeeper {
 
   private RevisionKeeper() {}
 
-  /// @param before the state on which `draft` is based
+  /// For a pass without a request to roll back.
   public static void record(ClusterState before, Draft draft, Instant now) {
-    recordChanges(before, draft, now);
+    record(before, draft, now, _ -> false);
+  }
+
+  /// @param before the state on which `draft` is based
+  /// @param isAskedBack whether a request of the pass rolls a service back
+  public static void record(
+      ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack) {
+    recordChanges(before, draft, now, isAskedBack);
     for (var action : draft.batch().actions()) {
       if (action instanceof StoreAction.Put(Service service)
           && before
@@ -58,13 +66,12 @@ public final class RevisionKeeper {
     }
     var last = stored.getLast();
     if (!last.spec().equals(spec) && Revisions.isSame(last.spec(), spec)) {
-      draft.put(
-          ServiceRevision.of(
-              service.id(), last.number(), last.stackNumber(), last.createdAt(), spec));
+      draft.put(last.withSpec(spec));
     }
   }
 
-  private static void recordChanges(ClusterState before, Draft draft, Instant now) {
+  private static void recordChanges(
+      ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack) {
     var after = draft.state();
     var changed = new ArrayList<Service>();
     for (var action : draft.batch().actions()) {
@@ -90,7 +97,12 @@ public final class RevisionKeeper {
         .forEach(old -> Revisions.implied(before, old, old.updatedAt()).ifPresent(draft::put));
     changed.forEach(service -> pinLast(draft, service));
     var recorded = draft.state();
-    changed.forEach(service -> Revisions.implied(recorded, service, now).ifPresent(draft::put));
+    var sources = new RevisionSources(before, recorded, isAskedBack);
+    for (var service : changed) {
+      Revisions.implied(recorded, service, now)
+          .map(revision -> revision.withSource(sources.of(service)))
+          .ifPresent(draft::put);
+    }
     excess(draft.state()).forEach(id -> draft.remove(ServiceRevision.KIND, id));
   }
 
@@ -112,9 +124,7 @@ public final class RevisionKeeper {
     var last = stored.getLast();
     var previous = Revisions.kept(service.previousSpec().get());
     if (ImageName.isPinned(image(previous), image(last.spec()))) {
-      draft.put(
-          ServiceRevision.of(
-              service.id(), last.number(), last.stackNumber(), last.createdAt(), previous));
+      draft.put(last.withSpec(previous));
     }
   }
 

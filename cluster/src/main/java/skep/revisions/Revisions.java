@@ -56,11 +56,13 @@ public final class Revisions {
     boolean isOriginal = stored.isEmpty() && service.previousSpec().isEmpty();
     return Optional.of(
         ServiceRevision.of(
-            service.id(),
-            stored.isEmpty() ? 1 : stored.getLast().number() + 1,
-            isUndone ? stackNumber : stackNumber + 1,
-            isOriginal ? service.createdAt() : changedAt,
-            spec));
+                service.id(),
+                stored.isEmpty() ? 1 : stored.getLast().number() + 1,
+                isUndone ? stackNumber : stackNumber + 1,
+                isOriginal ? service.createdAt() : changedAt,
+                spec)
+            .withSource(
+                stored.isEmpty() ? RevisionSources.ofFirst(state, service) : Optional.empty()));
   }
 
   /// The part of a spec that a revision keeps. A restart or a new login is not a revision.

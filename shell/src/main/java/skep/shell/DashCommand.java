@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,19 +14,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
 import skep.shell.context.DaemonApi;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Console;
+import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Terminals;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.names.CurrentProject;
+import skep.shell.names.ShortNames;
+import skep.shell.origin.OriginList;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.keys.KeysFile;
 import skep.tui.live.Dashboard;
+import skep.tui.model.LocalProjects;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.DashScreen;
 import skep.tui.terminal.TerminalDevice;
@@ -118,9 +127,33 @@ public final class DashCommand {
             isPlain || !Terminals.isUnicode(environment),
             notices,
             daemon.title(),
-            demo.map(running -> running));
+            demo.map(running -> running),
+            () -> projects(context));
     try (var screen = DashScreen.open(device, environment)) {
       return Dashboard.run(setup, screen);
+    }
+  }
+
+  private static LocalProjects projects(CommandContext context) {
+    var silence = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+    var console =
+        new Console(silence, silence, false, context.console().environment(), Keyboard.NOBODY);
+    var api = context.api() instanceof DaemonApi daemon ? daemon.telling(_ -> {}) : context.api();
+    var quiet =
+        new CommandContext(
+            console,
+            api,
+            context.pacer(),
+            context.daemonStarter(),
+            context.nodeEntry(),
+            context.release());
+    Optional<String> current = Optional.empty();
+    try {
+      current = CurrentProject.stack(quiet).filter(stack -> ShortNames.isDeployed(quiet, stack));
+      return new LocalProjects(current, OriginList.upFlags(quiet, current));
+    } catch (ApiException | UnreachableException | UserError _) {
+      // The dashboard itself shows what is wrong with the swarm.
+      return new LocalProjects(current, LocalProjects.NONE.upFlags());
     }
   }
 

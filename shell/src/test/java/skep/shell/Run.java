@@ -68,8 +68,10 @@ public final class Run implements Pacer, NodeEntry {
   }
 
   /// The same with an environment.
-  public static Run live(Map<String, String> environment, ApiClient client, String line) {
-    return of(new ClientApi(client), line, false, FakeKeyboard.NOBODY, environment);
+  public static Run live(
+      Map<String, String> environment, ApiClient client, String line, String... typed) {
+    var keyboard = typed.length == 0 ? FakeKeyboard.NOBODY : new FakeKeyboard(typed);
+    return of(new ClientApi(client), line, false, keyboard, environment);
   }
 
   private static Run of(FakeApi api, String line, boolean isTerminal, FakeKeyboard keyboard) {

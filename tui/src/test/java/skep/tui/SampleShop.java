@@ -6,12 +6,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ChangeHistory;
 import skep.client.PushedImages.ImageUse;
+import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.Platform;
 import skep.model.PushedImage;
+import skep.model.RevisionSource;
 import skep.model.ScheduleStatus;
 import skep.model.Service;
 import skep.model.StoredFile;
@@ -55,6 +57,18 @@ public final class SampleShop {
 
   private static Fetched response(Fetched.Request request) {
     return switch (request) {
+      case Fetched.Request.Revisions wanted -> {
+        var source = new RevisionSource("1a2b3c4d5e", false, "Ann", false);
+        var dirty = new RevisionSource("6f7e8d9c0b", true, "Bob", false);
+        var time = SampleSwarm.NOW.minusSeconds(90);
+        yield Fetched.of(
+            wanted,
+            List.of(
+                new RevisionInfo(1, time, List.of("api: image api:1"), source, 0),
+                new RevisionInfo(2, time, List.of("api: Image: api:1 -> api:2"), dirty, 0),
+                new RevisionInfo(
+                    3, time, List.of("api: Image: api:2 -> api:1"), source.withRollback(true), 1)));
+      }
       case Fetched.Request.Rehearse _ -> Fetched.NOTHING;
       case Fetched.Request.Changes changes -> Fetched.of(changes, history());
       case Fetched.Request.Images _ ->

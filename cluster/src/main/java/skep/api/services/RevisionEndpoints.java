@@ -13,6 +13,7 @@ import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.ControlRequest;
 import skep.manager.requests.Rollbacks;
+import skep.manager.requests.StackOrigins;
 import skep.model.ClusterSpec.WorkerAccess;
 
 /// The revisions of services and stacks. `GET .../rollback?to=N` says what the `POST` would change.
@@ -20,7 +21,18 @@ public final class RevisionEndpoints {
   private RevisionEndpoints() {}
 
   public static List<Route> routes() {
-    return Stream.concat(routes("/skep/services/{id}", false), routes("/skep/stacks/{id}", true))
+    var origins =
+        Route.of(
+            "GET",
+            "/skep/stack-origins",
+            WorkerAccess.FULL,
+            new Answerer.Read(
+                (reads, _) -> ApiResponse.json(200, StackOrigins.current(reads.state()))));
+    return Stream.of(
+            routes("/skep/services/{id}", false),
+            routes("/skep/stacks/{id}", true),
+            Stream.of(origins))
+        .flatMap(some -> some)
         .toList();
   }
 
@@ -52,7 +64,14 @@ public final class RevisionEndpoints {
     return ApiResponse.json(
         200,
         history.numbers().stream()
-            .map(number -> new RevisionInfo(number, history.time(number), history.changes(number)))
+            .map(
+                number ->
+                    new RevisionInfo(
+                        number,
+                        history.time(number),
+                        history.changes(number),
+                        history.source(number),
+                        history.rollbackTarget(number)))
             .toList());
   }
 

@@ -65,7 +65,8 @@ public final class StackEndpoints {
             List.copyOf(given.services().values()),
             call.flag("prune"),
             List.of(call.request().query().getOrDefault("spare", "").split(",", -1)),
-            given.project());
+            given.project(),
+            given.origin());
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

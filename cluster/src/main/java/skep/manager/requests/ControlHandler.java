@@ -337,6 +337,7 @@ public final class ControlHandler {
     var changes =
         new StackDeployment(stack, project, own, new ControlHandler(own, now, ids, group, true))
             .run();
+    StackOrigins.deployed(draft.state(), own, stack.stack(), stack.origin(), now);
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(changes);
   }

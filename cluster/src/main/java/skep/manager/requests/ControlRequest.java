@@ -21,6 +21,7 @@ import skep.model.PushedImage;
 import skep.model.RegistryLogin;
 import skep.model.RootKey;
 import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Volume.VolumeSpec;
@@ -125,7 +126,8 @@ public sealed interface ControlRequest {
       List<ServiceSpec> services,
       boolean prunes,
       List<String> spared,
-      Optional<ProjectChange> project)
+      Optional<ProjectChange> project,
+      Optional<StackOrigin> origin)
       implements ControlRequest {
     public DeployStack(
         String stack,
@@ -134,8 +136,9 @@ public sealed interface ControlRequest {
         List<FileSpec> configs,
         List<ServiceSpec> services,
         boolean prunes,
-        List<String> spared) {
-      this(stack, networks, secrets, configs, services, prunes, spared, Optional.empty());
+        List<String> spared,
+        Optional<ProjectChange> project) {
+      this(stack, networks, secrets, configs, services, prunes, spared, project, Optional.empty());
     }
 
     public DeployStack(
@@ -145,7 +148,7 @@ public sealed interface ControlRequest {
         List<FileSpec> configs,
         List<ServiceSpec> services,
         boolean prunes) {
-      this(stack, networks, secrets, configs, services, prunes, List.of());
+      this(stack, networks, secrets, configs, services, prunes, List.of(), Optional.empty());
     }
   }
 

@@ -30,6 +30,18 @@ public final class Rollbacks {
     return history;
   }
 
+  /// Whether the request asks to roll this service back.
+  public static boolean concerns(ControlRequest request, Service service) {
+    var names = List.of(service.id(), service.name());
+    return switch (request) {
+      case ControlRequest.RollBack(var name, var isStack, _) ->
+          isStack ? name.equals(service.stack()) : names.contains(name);
+      case ControlRequest.UpdateService update ->
+          update.isRollback() && names.contains(update.service());
+      default -> false;
+    };
+  }
+
   /// @param handler of `draft`, which the caller discards after a refusal
   static StackChanges run(ControlRequest.RollBack request, Draft draft, ControlHandler handler) {
     var before = draft.state();

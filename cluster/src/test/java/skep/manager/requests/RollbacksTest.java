@@ -15,18 +15,25 @@ import org.junit.jupiter.api.Test;
 import skep.SampleGroup;
 import skep.images.NamedImages;
 import skep.model.ClusterObject;
+import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.Feature;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
+import skep.model.RevisionSource;
 import skep.model.Service;
+import skep.model.Service.UpdateStatus;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
+import skep.model.StackOrigin.FileSelection;
+import skep.model.StackOrigin.OriginLocation;
 import skep.model.StoredFile.ConfigReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.FileTarget;
 import skep.model.StoredFile.FileVersion;
 import skep.model.TaskSpec;
+import skep.model.Volume;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.FileVersionReaper;
 import skep.orchestrator.Reconciler;
@@ -48,12 +55,13 @@ class RollbacksTest {
           new Batch(0, List.of(new StoreAction.Put(StoredObjects.cluster())), List.of()));
   private Instant now = StoredObjects.T;
   private int ids;
+  private Optional<StackOrigin> origin = Optional.empty();
 
   private String ask(ControlRequest request) {
     now = now.plusSeconds(1);
     var draft = new Draft(state);
     var result = new ControlHandler(draft, now, () -> "id" + ++ids, GROUP).handle(request);
-    RevisionKeeper.record(state, draft, now);
+    RevisionKeeper.record(state, draft, now, service -> Rollbacks.concerns(request, service));
     new FileVersionReaper()
         .reconcile(new Reconciler.Inputs(draft.state(), Dirty.everything(state), now, () -> ""))
         .decisions()
@@ -79,7 +87,17 @@ class RollbacksTest {
               .withTaskTemplate(TaskSpec.of(container)));
     }
     var file = new FileSpec("site", labels, data, Optional.empty(), Optional.empty());
-    ask(new ControlRequest.DeployStack("shop", List.of(), List.of(), List.of(file), specs, true));
+    ask(
+        new ControlRequest.DeployStack(
+            "shop",
+            List.of(),
+            List.of(),
+            List.of(file),
+            specs,
+            true,
+            List.of(),
+            Optional.empty(),
+            origin));
   }
 
   private ContainerSpec container(String service) {
@@ -153,6 +171,83 @@ class RollbacksTest {
 
     assertThat(numbers("web")).containsExactly(1L, 2L, 3L);
     assertThat(numbers("shop")).containsExactly(1L, 2L);
+  }
+
+  private void up(String commit, String... services) {
+    origin =
+        Optional.of(
+            new StackOrigin(
+                "shop",
+                Version.NONE,
+                now,
+                new OriginLocation("h/shop", "", "", ""),
+                new FileSelection(List.of("compose.yaml"), List.of(), List.of()),
+                Optional.of(new RevisionSource(commit, false, "Ann", false))));
+    deploy("one", services);
+    origin = Optional.empty();
+  }
+
+  private List<String> sources(String name) {
+    var history = Rollbacks.history(state, name, name.equals("shop"));
+    return history.numbers().stream()
+        .map(
+            n ->
+                history.source(n).commit()
+                    + (history.source(n).isRollback() ? "<" + history.rollbackTarget(n) : ""))
+        .toList();
+  }
+
+  @Test
+  void revisions_have_the_commit_that_made_them_and_a_rollback_that_of_its_target() {
+    up("a", "web=app:1", "db=pg:1");
+    var deployed = state.objects();
+    up("b", "web=app:1", "db=pg:1");
+    assertThat(state.objects()).isEqualTo(deployed);
+    assertThat(sources("shop")).containsExactly("a");
+
+    up("c", "web=app:1", "db=pg:2");
+    up("d", "web=app:2", "db=pg:2");
+    deploy("one", "web=app:3", "db=pg:2");
+    ask(new ControlRequest.RollBack("shop", true, 2));
+
+    assertThat(sources("shop")).containsExactly("a", "c", "d", "", "c<2");
+    assertThat(sources("web")).containsExactly("a", "d", "", "a<1");
+  }
+
+  @Test
+  void an_automatic_rollback_shows_the_commit_that_runs_again() {
+    up("a", "web=app:1");
+    up("b", "web=app:bad");
+    var web = Lookup.service(state, "web");
+    var draft = new Draft(state);
+
+    draft.put(
+        web.withSpec(web.previousSpec().orElseThrow())
+            .withPreviousSpec(Optional.empty())
+            .withUpdateStatus(Optional.of(UpdateStatus.rollingBack(now, "failed"))));
+    RevisionKeeper.record(state, draft, now);
+    state = StoredObjects.applied(state, draft.batch());
+
+    assertThat(sources("web")).containsExactly("a", "b", "a<1");
+    assertThat(sources("shop")).containsExactly("a", "a<1");
+  }
+
+  @Test
+  void a_first_origin_changes_no_service_and_lasts_as_long_as_a_volume() {
+    deploy("one", "web=app:1");
+    var services = state.services();
+    up("a", "web=app:1");
+    assertThat(state.services()).isEqualTo(services);
+    assertThat(sources("shop")).containsExactly("");
+
+    var draft = new Draft(state);
+    draft.put(Volume.named("shop_data", now));
+    state = StoredObjects.applied(state, draft.batch());
+    deploy("one");
+    assertThat(StackOrigins.current(state)).hasSize(1);
+
+    deploy("one", "web=app:1");
+    assertThat(state.all(StackOrigin.KIND)).isEmpty();
   }
 
   @Test

@@ -139,6 +139,6 @@ public record DeployedProject(
   /// Has the leader change the variables and these services at once.
   public StackChanges send(
       CommandContext context, StackSpecs changed, ProjectChange change, boolean isDry) {
-    return StackDeploy.send(context, changed, change, false, List.of(), isDry);
+    return StackDeploy.send(context, changed, change, Optional.empty(), false, List.of(), isDry);
   }
 }

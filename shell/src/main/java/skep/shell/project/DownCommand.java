@@ -2,9 +2,12 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
+import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectOptions;
 import skep.model.Service;
 import skep.shell.data.MountRecorder;
 import skep.shell.data.ProjectName;
@@ -14,6 +17,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.origin.OriginGuard;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackCommands;
@@ -29,6 +33,7 @@ public final class DownCommand {
   public static Command command() {
     return Command.of("down", "Remove the Compose project in this directory, and keep its data")
         .flags(
+            OriginGuard.CONFIRM,
             flag("--dry-run", "", "Show what would be removed, and change nothing"),
             ComposeFlags.ENV_FILE,
             ProjectFlags.FILE,
@@ -37,7 +42,8 @@ public final class DownCommand {
             ProjectFlags.NAME,
             flag("--remove-orphans", "", "Remove services that are in no file too (the default)"),
             ConvergenceWait.TIMEOUT,
-            flag("--volumes", "-v", "Refused: only `skep volume rm` deletes data"))
+            flag("--volumes", "-v", "Refused: only `skep volume rm` deletes data"),
+            flag("--yes", "-y", "Do not ask, unless the stack came from another repository"))
         .lacks("--rmi")
         .examples("skep down", "skep down -p shop")
         .runs(DownCommand::run);
@@ -49,11 +55,16 @@ public final class DownCommand {
           "skep down never deletes data",
           "run it without --volumes; it names the volumes for `skep volume rm`");
     }
-    var project = project(context, arguments);
+    var options = ProjectFlags.options(context, arguments, List.of());
+    var project = project(context, options);
     StackCommands.checked(project.stack());
     var swarm = VolumeCensus.read(context);
     project.follow(swarm);
     var name = project.stack();
+    if (!context.list(Service.class, StackDeploy.servicesOf(name)).isEmpty()) {
+      new OriginGuard(context, arguments, name)
+          .beforeDown(ComposeApp.directory(options).map(Path::of));
+    }
     var volumes = volumes(context, name);
     if (arguments.isOn("--dry-run")) {
       var plan = StackDeploy.send(context, name, Value.noFields(), true, true);
@@ -74,9 +85,9 @@ public final class DownCommand {
     return exit;
   }
 
-  private static ProjectName project(CommandContext context, Arguments arguments) {
+  private static ProjectName project(CommandContext context, ProjectOptions options) {
     try {
-      return new ProjectName(context, ProjectFlags.options(context, arguments, List.of()));
+      return new ProjectName(context, options);
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);
     }

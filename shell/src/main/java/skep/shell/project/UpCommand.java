@@ -32,6 +32,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.origin.OriginGuard;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
@@ -88,6 +89,7 @@ public final class UpCommand {
         .takes(Positionals.any("[SERVICE...]"))
         .flags(
             flag("--build", "", "Build images (the default)"),
+            OriginGuard.CONFIRM,
             flag("--detach", "-d", "Do not follow the logs (the default)"),
             flag("--dry-run", "", "Show the plan, and build and change nothing"),
             ComposeFlags.ENV_FILE,
@@ -140,6 +142,8 @@ public final class UpCommand {
     boolean restores = ProjectRestore.isWanted(arguments, app);
     ComposeFlags.warn(context, app.specs().warnings());
     variables.explain(data.app());
+    var guard = new OriginGuard(context, arguments, app.name());
+    var origin = guard.beforeUp(app);
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     boolean canSpare = checkManagers();
     var spared = checkOrphans(deployed, canSpare);
@@ -185,7 +189,8 @@ public final class UpCommand {
             context, specs, deployed, name -> isForced && isNamed(name), shown.onlyAddsLabels());
     var project = variables.deployment(data.app(), specs.services().keySet());
     var changes =
-        StackDeploy.send(context, restarts.addedTo(specs), project, prunes, spared, false);
+        StackDeploy.send(context, restarts.addedTo(specs), project, origin, prunes, spared, false);
+    guard.afterUp();
     data.finish();
     StackDeploy.warn(context, changes);
     var restarted = restarts.finish(plan);

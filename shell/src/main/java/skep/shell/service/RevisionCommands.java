@@ -58,10 +58,21 @@ public record RevisionCommands(String noun) {
             .column("Current", each -> each.equals(revisions.getLast()) ? "yes" : "")
             .column(
                 "Created", each -> HumanTime.of(Duration.between(each.createdAt(), now)) + " ago")
-            .column("Summary", each -> summary(each.changes()))
+            .column("Commit", each -> each.source().shortCommit())
+            .column("Author", each -> each.source().author())
+            .column("Summary", RevisionCommands::summary)
+            .wide("CommitID", each -> each.source().commit())
+            .wide("Uncommitted", each -> each.source().isUncommitted() ? "yes" : "")
+            .wide("Rollback", each -> each.source().isRollback() ? "yes" : "")
             .wide("CreatedAt", each -> each.createdAt().toString())
             .wide("Changes", each -> String.join("; ", each.changes())));
     return Exit.OK;
+  }
+
+  private static String summary(RevisionInfo revision) {
+    var fields = summary(revision.changes());
+    var rollback = revision.rollbackText();
+    return rollback.isEmpty() || fields.isEmpty() ? rollback + fields : rollback + ": " + fields;
   }
 
   /// The fields that changed, without their values.

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,6 +25,7 @@ import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Service.ServiceStatus;
+import skep.model.StackOrigin;
 import skep.shell.files.BindWarnings;
 import skep.shell.format.TextTable;
 import skep.shell.ingress.FirewallWarnings;
@@ -277,15 +279,19 @@ public final class StackDeploy {
     return send(context, path(specs, prunes, spared), specs.toValue(), prunes, isDry);
   }
 
-  /// The same for a project. An older leader ignores `project`.
+  /// The same for a project. An older leader ignores `project` and `origin`.
   public static StackChanges send(
       CommandContext context,
       StackSpecs specs,
       ProjectChange project,
+      Optional<StackOrigin> origin,
       boolean prunes,
       List<String> spared,
       boolean isDry) {
     var document = specs.toValue().with("project", JsonText.read(ModelJson.write(project)));
+    if (origin.isPresent()) {
+      document = document.with("origin", JsonText.read(ModelJson.write(origin.get())));
+    }
     return send(context, path(specs, prunes, spared), document, prunes, isDry);
   }
 

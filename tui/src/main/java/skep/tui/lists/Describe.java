@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.client.RevisionInfo;
 import skep.model.HistoryEntry;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -43,6 +44,7 @@ public final class Describe {
       case VOLUME -> describe.volume(ref.id());
       case STACK -> describe.stack(sight.servicesOfStack(ref.id()));
       case IMAGE -> ImageTable.find(sight, ref.id()).ifPresent(describe::image);
+      case REVISION -> RevisionTable.find(sight, ref.id()).ifPresent(describe::revision);
       case CHANGE -> HistoryTable.find(sight, ref.id()).ifPresent(describe::change);
       case SECRET, CONFIG -> StoredFileTable.find(sight, ref).ifPresent(describe::storedFile);
       default -> {
@@ -241,6 +243,13 @@ public final class Describe {
           "%s as %s%s"
               .formatted(use.service(), use.path(), use.isCurrent() ? "" : ", an earlier version"));
     }
+  }
+
+  private void revision(RevisionInfo revision) {
+    var source = revision.source();
+    add("Commit", source.commit() + (source.isUncommitted() ? " and uncommitted changes" : ""));
+    add("Author", source.author());
+    RevisionTable.changes(revision).forEach(change -> add("Change", change));
   }
 
   private void stack(List<ServiceHealth> services) {

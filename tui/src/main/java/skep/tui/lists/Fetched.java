@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.ChangeHistory;
 import skep.client.PushedImages.ImageUse;
+import skep.client.RevisionInfo;
 import skep.model.RehearsalReport;
 
 /// The response to the last [Request]: data that the swarm's events do not carry, and that is read
@@ -16,9 +17,10 @@ public record Fetched(
     List<ImageUse> images,
     Optional<ChangeHistory> history,
     Optional<RehearsalReport> rehearsal,
+    List<RevisionInfo> revisions,
     String error) {
   public static final Fetched NOTHING =
-      new Fetched(Optional.empty(), List.of(), Optional.empty(), Optional.empty(), "");
+      new Fetched(Optional.empty(), List.of(), Optional.empty(), Optional.empty(), List.of(), "");
 
   /// What a view needs.
   public sealed interface Request {
@@ -26,6 +28,8 @@ public record Fetched(
 
     /// @param subject id of a service; empty: the whole swarm
     record Changes(String subject) implements Request {}
+
+    record Revisions(String stack) implements Request {}
 
     /// @param isDrain whether the nodes are drained, or fail
     record Rehearse(List<String> nodeIds, boolean isDrain) implements Request {}
@@ -37,25 +41,38 @@ public record Fetched(
 
   public static Fetched of(List<ImageUse> images) {
     return new Fetched(
-        Optional.of(new Request.Images()), images, Optional.empty(), Optional.empty(), "");
+        Optional.of(new Request.Images()),
+        images,
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        "");
   }
 
   public static Fetched of(Request.Changes request, ChangeHistory history) {
-    return new Fetched(Optional.of(request), List.of(), Optional.of(history), Optional.empty(), "");
+    return new Fetched(
+        Optional.of(request), List.of(), Optional.of(history), Optional.empty(), List.of(), "");
   }
 
   public static Fetched of(Request.Rehearse request, RehearsalReport report) {
-    return new Fetched(Optional.of(request), List.of(), Optional.empty(), Optional.of(report), "");
+    return new Fetched(
+        Optional.of(request), List.of(), Optional.empty(), Optional.of(report), List.of(), "");
+  }
+
+  public static Fetched of(Request.Revisions request, List<RevisionInfo> revisions) {
+    return new Fetched(
+        Optional.of(request), List.of(), Optional.empty(), Optional.empty(), revisions, "");
   }
 
   public static Fetched failed(Request request, String error) {
-    return new Fetched(Optional.of(request), List.of(), Optional.empty(), Optional.empty(), error);
+    return new Fetched(
+        Optional.of(request), List.of(), Optional.empty(), Optional.empty(), List.of(), error);
   }
 
   /// What to show after `next`. A failure keeps the rows of the same request, but no rehearsal.
   public Fetched then(Fetched next) {
     return !next.error.isEmpty() && next.request.equals(request)
-        ? new Fetched(request, images, history, Optional.empty(), next.error)
+        ? new Fetched(request, images, history, Optional.empty(), revisions, next.error)
         : next;
   }
 

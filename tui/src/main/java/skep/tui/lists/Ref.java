@@ -30,6 +30,7 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     IMAGE,
     /// An entry of the history.
     CHANGE,
+    REVISION,
     /// A row of the list of views.
     VIEW,
     /// What all logs are searched for; its id is the pattern.

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.tui.cells.Frame;
@@ -26,6 +27,7 @@ import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoKeys;
 import skep.tui.model.DemoMode;
+import skep.tui.model.LocalProjects;
 import skep.tui.model.Popup;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.DashScreen;
@@ -47,6 +49,7 @@ public final class Dashboard {
   /// @param notices messages to show at the start, such as mistakes in the keymap
   /// @param context name of the swarm on this machine; empty: it has none
   /// @param demo the swarm's nodes, if it is the demo of this process
+  /// @param projects called once, on a thread that may block
   public record Setup(
       ApiClient client,
       CommandRunner desk,
@@ -55,7 +58,8 @@ public final class Dashboard {
       boolean isPlain,
       List<String> notices,
       String context,
-      Optional<DemoNodes> demo) {
+      Optional<DemoNodes> demo,
+      Supplier<LocalProjects> projects) {
     public Setup {
       notices = List.copyOf(notices);
     }
@@ -148,6 +152,7 @@ public final class Dashboard {
     screen.watch(() -> events.offer(new DashEvent.Resized(model.size())));
     var keys = Thread.ofPlatform().daemon(true).name("dash-input").start(this::readKeys);
     watch.start();
+    questions.execute(() -> post(new DashEvent.ProjectsFound(setup.projects().get())));
     try {
       draw();
       boolean isDue = false;
@@ -200,6 +205,7 @@ public final class Dashboard {
           DashEvent.Resized _,
           DashEvent.Completed _,
           DashEvent.Ran _,
+          DashEvent.ProjectsFound _,
           DashEvent.Noticed _ ->
           true;
       case DashEvent.Polled _ -> true;

@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import skep.client.ApiClient;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.client.ChangeHistory;
 import skep.client.PushedImages;
 import skep.client.PushedImages.ImageUse;
+import skep.client.RevisionInfo;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.model.RehearsalReport;
@@ -91,6 +93,11 @@ final class DetailPoller implements AutoCloseable {
       return switch (request) {
         case Fetched.Request.Images _ ->
             Fetched.of(ModelJson.readList(ImageUse.class, client.get(PushedImages.PATH).bytes()));
+        case Fetched.Request.Revisions wanted -> {
+          var path = ApiPath.of("skep", "stacks", wanted.stack(), "revisions");
+          yield Fetched.of(
+              wanted, ModelJson.readList(RevisionInfo.class, client.get(path.toString()).bytes()));
+        }
         case Fetched.Request.Rehearse rehearse -> rehearse(rehearse);
         case Fetched.Request.Changes changes -> {
           int limit = changes.subject().isEmpty() ? ENTRIES : ENTRIES_OF_SERVICE;

@@ -38,6 +38,8 @@ public sealed interface DashEvent {
   /// The response to a [DashCall.Poll].
   record Polled(Fetched fetched) implements DashEvent {}
 
+  record ProjectsFound(LocalProjects projects) implements DashEvent {}
+
   /// No more lines come for now.
   record LogsEnded(Ref about, String why) implements DashEvent {}
 

@@ -37,7 +37,8 @@ public record DashModel(
     KeyMap keys,
     Size size,
     Instant now,
-    Fetched fetched)
+    Fetched fetched,
+    LocalProjects projects)
     implements DashModelBuilder.With {
   private static final int HISTORY_KEPT = 500;
 
@@ -133,7 +134,8 @@ public record DashModel(
         keys,
         size,
         now,
-        Fetched.NOTHING);
+        Fetched.NOTHING,
+        LocalProjects.NONE);
   }
 
   /// What the screen shows of the swarm.

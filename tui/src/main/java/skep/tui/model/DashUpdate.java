@@ -38,6 +38,7 @@ public final class DashUpdate {
   private static DashStep happened(DashModel model, DashEvent event) {
     return switch (event) {
       case DashEvent.Pressed(var key) -> pressed(model, key);
+      case DashEvent.ProjectsFound(var projects) -> DashStep.of(inProject(model, projects));
       case DashEvent.Clicked(ClickTarget.KeyHint(var key)) ->
           Key.parse(key).map(known -> pressed(model, known)).orElse(DashStep.of(model));
       case DashEvent.Clicked(ClickTarget.ListRow row) -> DashStep.of(clicked(model, row));
@@ -139,6 +140,16 @@ public final class DashUpdate {
     var here = model.here();
     boolean isAsked = here.view() == View.WHY && here.about().filter(about::equals).isPresent();
     return isAsked ? model.with(here.with(new Place.Text("", lines))) : model;
+  }
+
+  /// Opens the current project, unless the user has gone elsewhere already.
+  private static DashModel inProject(DashModel model, LocalProjects projects) {
+    var known = model.withProjects(projects);
+    return projects
+        .current()
+        .filter(_ -> model.trail().past().isEmpty() && model.popup().equals(Popup.NONE))
+        .map(stack -> known.withTrail(model.trail().down(Place.of(View.STACK, Ref.stack(stack)))))
+        .orElse(known);
   }
 
   private static DashStep withPoll(DashModel before, DashStep step) {

@@ -165,7 +165,7 @@ final class Keys {
     if (able.isEmpty() || Verb.of(able.getFirst().kind()).isEmpty()) {
       return model.saying("nothing here to act on", Style.DIM);
     }
-    var proposals = new ProposedActions(sight);
+    var proposals = new ProposedActions(model);
     var names = String.join(" ", proposals.names(able));
     return model.withPopup(
         new Popup.Menu(names, able, proposals.items(able, model.settings().isReadOnly()), 0));
@@ -196,7 +196,7 @@ final class Keys {
     if (service.isEmpty()) {
       return model.saying("only a service can be rolled back", Style.DIM);
     }
-    var proposals = new ProposedActions(model.sight());
+    var proposals = new ProposedActions(model);
     var targets = List.of(service.get());
     var refusal = proposals.refusal(Verb.ROLL_BACK, targets, model.settings().isReadOnly());
     return refusal.isEmpty()
@@ -222,7 +222,7 @@ final class Keys {
     if (service.isEmpty()) {
       return model.saying("only tasks and services are restarted", Style.DIM);
     }
-    var proposals = new ProposedActions(sight);
+    var proposals = new ProposedActions(model);
     var targets = List.of(service.get());
     var refusal = proposals.refusal(Verb.RESTART, targets, model.settings().isReadOnly());
     if (!refusal.isEmpty()) {
@@ -242,7 +242,7 @@ final class Keys {
       return DashStep.of(model.saying("not now: nothing can be changed from here", Style.BAD));
     }
     return service(model)
-        .map(ref -> new ProposedActions(model.sight()).names(List.of(ref)).getFirst())
+        .map(ref -> new ProposedActions(model).names(List.of(ref)).getFirst())
         .map(name -> Navigation.lend(model, "service edit --detach " + name))
         .orElse(DashStep.of(model.saying("only a service can be edited", Style.DIM)));
   }
@@ -250,7 +250,7 @@ final class Keys {
   private static DashStep copyName(DashModel model) {
     var sight = model.sight();
     return Panes.chosen(sight, model.here())
-        .map(ref -> new ProposedActions(sight).names(List.of(ref)).getFirst())
+        .map(ref -> new ProposedActions(model).names(List.of(ref)).getFirst())
         .map(
             name -> DashStep.of(model.saying("copied " + name, Style.DIM), new DashCall.Copy(name)))
         .orElse(DashStep.of(model));
@@ -452,7 +452,8 @@ final class Keys {
             Optional.of(Place.of(isUpdating(sight, ref) ? View.ROLLOUT : View.SERVICE, ref));
         case TASK -> Optional.of(Place.of(View.LOGS, ref));
         case NETWORK -> Optional.of(Place.of(View.NETWORK, ref));
-        case VOLUME, SECRET, CONFIG, IMAGE, CHANGE -> Optional.of(Place.of(View.DESCRIBE, ref));
+        case VOLUME, SECRET, CONFIG, IMAGE, CHANGE, REVISION ->
+            Optional.of(Place.of(View.DESCRIBE, ref));
         case STACK -> Optional.of(Place.of(View.STACK, ref));
         case PORT -> Optional.of(Place.of(View.PORT, ref));
         case ROUTE -> subject(sight, ref).flatMap(service -> place(sight, service));

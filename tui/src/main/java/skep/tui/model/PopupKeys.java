@@ -164,7 +164,7 @@ final class PopupKeys {
           new Popup.Ask(
               item.verb(), menu.targets(), item.verb().question(), EditLine.of(initial), ""));
     }
-    var proposal = new ProposedActions(model.sight()).proposal(item.verb(), menu.targets(), "");
+    var proposal = new ProposedActions(model).proposal(item.verb(), menu.targets(), "");
     return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
   }
 
@@ -201,7 +201,7 @@ final class PopupKeys {
   }
 
   private static DashModel proposed(DashModel model, Popup.Ask ask, String typed) {
-    var proposal = new ProposedActions(model.sight()).proposal(ask.verb(), ask.targets(), typed);
+    var proposal = new ProposedActions(model).proposal(ask.verb(), ask.targets(), typed);
     return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
   }
 

@@ -6,11 +6,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.compose.SpecDifference;
+import skep.model.ComposeLabels;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.StoredFile;
+import skep.text.ShellWords;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched.Request.Rehearse;
 import skep.tui.lists.Ref;
@@ -27,20 +29,48 @@ import skep.watch.SwarmView.DaemonConnection;
 /// Entries of the actions menu: their effects, and the commands that they run.
 public final class ProposedActions {
   private final DashRows sight;
+  private final LocalProjects projects;
 
-  public ProposedActions(DashRows sight) {
-    this.sight = sight;
+  public ProposedActions(DashModel model) {
+    this.sight = model.sight();
+    this.projects = model.projects();
   }
 
   /// The menu for things of one kind.
   public List<Popup.Menu.Item> items(List<Ref> targets, boolean isReadOnly) {
     var items = new ArrayList<Popup.Menu.Item>();
     for (var verb : Verb.of(targets.getFirst().kind())) {
-      if (verb != Verb.RUN_JOB || isJobs(targets)) {
+      if (fits(verb, targets)) {
         items.add(new Popup.Menu.Item(verb, refusal(verb, targets, isReadOnly)));
       }
     }
     return items;
+  }
+
+  private boolean fits(Verb verb, List<Ref> targets) {
+    return switch (verb) {
+      case RUN_JOB -> isJobs(targets);
+      case DIFF_STACK, DEPLOY_STACK -> targets.stream().noneMatch(this::isProject);
+      case PREVIEW_UP, UP -> targets.stream().anyMatch(this::isProject);
+      default -> true;
+    };
+  }
+
+  /// Whether `skep up` has deployed the stack.
+  private boolean isProject(Ref stack) {
+    return sight.servicesOfStack(stack.id()).stream()
+        .anyMatch(row -> ComposeLabels.isMarked(row.service().labels()));
+  }
+
+  private List<String> up(String mode, List<Ref> stacks) {
+    return stacks.stream()
+        .map(stack -> projects.upFlags().getOrDefault(stack.id(), List.of()))
+        .map(
+            flags ->
+                flags.stream()
+                    .map(word -> " " + ShellWords.quoted(word))
+                    .collect(Collectors.joining("", "up " + mode, "")))
+        .toList();
   }
 
   /// Why it cannot be done now; empty: it can.
@@ -71,6 +101,11 @@ public final class ProposedActions {
               .map(name -> "in use by " + name)
               .orElse("");
       case RUN_JOB -> isJobs(targets) ? "" : "not a job";
+      case PREVIEW_UP, UP ->
+          targets.stream()
+                  .allMatch(ref -> isProject(ref) && projects.upFlags().containsKey(ref.id()))
+              ? ""
+              : "only from its directory";
       case HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME -> VolumeActions.refusal(sight, verb, targets);
       case ROLL_BACK ->
           services(targets).stream().allMatch(row -> row.service().previousSpec().isPresent())
@@ -151,6 +186,16 @@ public final class ProposedActions {
                   "services that differ from the file are updated, one task after the other, as"
                       + " their update settings say"),
               stacks("deploy --detach", typed, names));
+      case PREVIEW_UP ->
+          plain(
+              "compare " + list + " with its files",
+              List.of("shows what `up` would change, and changes nothing"),
+              up("--dry-run", targets));
+      case UP ->
+          plain(
+              "deploy " + list + " again",
+              List.of("builds its images, and updates the services that differ from its files"),
+              up("--no-wait", targets));
       case REMOVE_STACK ->
           new ProposedAction(
               "remove " + list,

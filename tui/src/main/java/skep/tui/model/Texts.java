@@ -47,6 +47,7 @@ public final class Texts {
               swarm.object(ref.kind().name(), ref.id()).map(ClusterObject::name);
           case IMAGE -> Optional.of(ServiceHealth.image(ref.id()));
           case CHANGE -> Optional.of("change");
+          case REVISION -> Optional.of("revision " + ref.id());
           case SEARCH -> Optional.of("of all tasks: " + ref.id());
           default -> Optional.of(ref.id());
         };

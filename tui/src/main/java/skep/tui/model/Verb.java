@@ -21,6 +21,8 @@ public enum Verb {
   REMOVE_SERVICE('r', "remove", Ref.Kind.SERVICE),
   DIFF_STACK('d', "show what a deploy would change ...", Ref.Kind.STACK),
   DEPLOY_STACK('u', "deploy again ...", Ref.Kind.STACK),
+  PREVIEW_UP('d', "show what `up` would change", Ref.Kind.STACK),
+  UP('u', "build and deploy again with `up`", Ref.Kind.STACK),
   REMOVE_STACK('r', "remove", Ref.Kind.STACK),
   REMOVE_NETWORK('r', "remove", Ref.Kind.NETWORK),
   REMOVE_SECRET('r', "remove", Ref.Kind.SECRET),

@@ -12,6 +12,7 @@ import skep.tui.lists.JobTable;
 import skep.tui.lists.ManagerTable;
 import skep.tui.lists.NetworkTables;
 import skep.tui.lists.OperationTable;
+import skep.tui.lists.RevisionTable;
 import skep.tui.lists.RouteTables;
 import skep.tui.lists.ServiceTable;
 import skep.tui.lists.StackTable;
@@ -77,7 +78,8 @@ public enum View {
   STACK(
       "stack",
       "",
-      Pane.about("Services", (rows, ref) -> ServiceTable.of(rows, rows.servicesOfStack(ref.id())))),
+      Pane.about("Services", (rows, ref) -> ServiceTable.of(rows, rows.servicesOfStack(ref.id()))),
+      Pane.about("Revisions", RevisionTable::of).fetching(Request.Revisions::new)),
   PORT(
       "port",
       "",

@@ -4,18 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.model.ComposeLabels;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.view.SwarmObjects.ObjectChange;
 
 /// Goes through every key of every view: nothing that is pressed once, and no Enter after it, may
 /// reach the swarm.
@@ -128,6 +132,29 @@ final class NothingWritesByAccidentTest {
         .containsExactly(new DashCall.Run("stack deploy --detach -c a.yml -c b.yml shop"));
     assertThat(pressed(stacks, "a", "d", "Enter", "y").calls())
         .containsExactly(new DashCall.Run("stack diff -c a.yml -c b.yml shop"));
+  }
+
+  @Test
+  void a_project_is_opened_and_deployed_again_by_up_where_its_files_are() {
+    var start = SampleSwarm.dashboard(SIZE);
+    var service = start.sight().servicesOfStack("shop").getFirst().service();
+    var labels = new TreeMap<>(service.labels());
+    labels.put(ComposeLabels.MARK, "true");
+    var marked = service.withSpec(service.spec().withLabels(labels));
+    var model =
+        SampleSwarm.changed(start, new ObjectChange(1_000_000, SampleSwarm.NOW, false, marked, ""));
+    var flags = new TreeMap<>(Map.of("shop", List.of("-f", "my file.yml")));
+    var found = new DashEvent.ProjectsFound(new LocalProjects(Optional.of("shop"), flags));
+    var stacks = pressed(model, typing("stack")).model();
+
+    assertThat(SampleSwarm.after(model, found).here().view()).isEqualTo(View.STACK);
+    assertThat(pressed(stacks, "a", "u").model().echo().text()).contains("only from its directory");
+    var known = SampleSwarm.after(stacks, found);
+    assertThat(known.here().view()).isEqualTo(View.STACKS);
+    assertThat(pressed(known, "a", "d", "y").calls())
+        .containsExactly(new DashCall.Run("up --dry-run -f 'my file.yml'"));
+    assertThat(pressed(known, "a", "u", "y").calls())
+        .containsExactly(new DashCall.Run("up --no-wait -f 'my file.yml'"));
   }
 
   @Test

@@ -1,0 +1,90 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Where `skep up` last deployed a stack from. It is no part of a service, so it replaces no task
+/// and outlasts `down` and rollbacks.
+///
+/// @param id the stack's name
+/// @param source of the last deployment that changed a service
+@Json
+public record StackOrigin(
+    @Json.Property("ID") String id,
+    @Json.Property("Version") Version version,
+    @Json.Property("UpdatedAt") Instant updatedAt,
+    @Json.Property("Location") OriginLocation location,
+    @Json.Property("Selection") FileSelection selection,
+    @Json.Property("Source") Optional<RevisionSource> source)
+    implements ClusterObject {
+  public static final ObjectKind<StackOrigin> KIND =
+      new ObjectKind<>("StackOrigin", "STACK_ORIGIN", StackOrigin.class, Access.HIDDEN);
+
+  public StackOrigin {
+    id = Fields.need(id, "ID");
+    version = Fields.or(version, Version.NONE);
+    updatedAt = Fields.or(updatedAt, Instant.EPOCH);
+    location = Fields.need(location, "Location");
+    selection = Fields.need(selection, "Selection");
+    source = Fields.option(source);
+  }
+
+  /// A project's directory.
+  ///
+  /// @param repository its remote as `host/path`, or `file:PATH`; empty: none
+  /// @param rootCommit the repository's first; empty: not known
+  /// @param machine host name; only outside git
+  /// @param path within the repository, and empty for its top; outside git absolute
+  @Json
+  public record OriginLocation(
+      @Json.Property("Repository") String repository,
+      @Json.Property("RootCommit") String rootCommit,
+      @Json.Property("Machine") String machine,
+      @Json.Property("Path") String path) {
+    public OriginLocation {
+      repository = Fields.text(repository);
+      rootCommit = Fields.text(rootCommit);
+      machine = Fields.text(machine);
+      path = Fields.text(path);
+    }
+
+    public boolean isInGit() {
+      return !repository.isEmpty() || !rootCommit.isEmpty();
+    }
+  }
+
+  /// What was read there. Paths are relative to the project's directory.
+  @Json
+  public record FileSelection(
+      @Json.Property("Files") List<String> files,
+      @Json.Property("EnvFiles") List<String> envFiles,
+      @Json.Property("Profiles") List<String> profiles) {
+    public FileSelection {
+      files = Fields.list(files);
+      envFiles = Fields.list(envFiles);
+      profiles = Fields.list(profiles);
+    }
+  }
+
+  @Override
+  public ObjectKind<StackOrigin> kind() {
+    return KIND;
+  }
+
+  @Override
+  public String name() {
+    return id;
+  }
+
+  @Override
+  public Feature feature() {
+    return Feature.STACK_ORIGINS;
+  }
+
+  @Override
+  public StackOrigin withVersion(Version version) {
+    return new StackOrigin(id, version, updatedAt, location, selection, source);
+  }
+}

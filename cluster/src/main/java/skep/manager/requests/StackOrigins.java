@@ -1,0 +1,71 @@
+package skep.manager.requests;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import skep.model.ClusterObject.Version;
+import skep.model.Feature;
+import skep.model.Service;
+import skep.model.StackOrigin;
+import skep.model.Volume;
+import skep.revisions.Revisions;
+import skep.store.ClusterState;
+import skep.store.Draft;
+import skep.store.StoreAction;
+
+/// Keeps where stacks were deployed from.
+public final class StackOrigins {
+  private static final int BYTES_MAX = 16 << 10;
+
+  private StackOrigins() {}
+
+  /// Those of stacks that still have a service or a volume.
+  public static List<StackOrigin> current(ClusterState state) {
+    return state.all(StackOrigin.KIND).values().stream()
+        .filter(origin -> isInUse(state, origin.id()))
+        .toList();
+  }
+
+  private static boolean isInUse(ClusterState state, String stack) {
+    return state.services().values().stream().anyMatch(service -> service.stack().equals(stack))
+        || state.all(Volume.KIND).values().stream()
+            .anyMatch(
+                volume -> volume.stack().equals(stack) || volume.name().startsWith(stack + "_"));
+  }
+
+  /// Writes nothing if neither a service nor the origin has changed.
+  ///
+  /// @param draft has the deployment and nothing else
+  /// @param given empty for other deployments than those of `skep up`
+  static void deployed(
+      ClusterState before, Draft draft, String stack, Optional<StackOrigin> given, Instant now) {
+    given.ifPresent(origin -> ServiceSpecCheck.size("origin", origin, BYTES_MAX));
+    var stored = before.object(StackOrigin.KIND, stack);
+    boolean isChanged =
+        draft.batch().actions().stream()
+            .anyMatch(action -> action instanceof StoreAction.Put(Service _));
+    if (given.isEmpty()) {
+      if (stored.isPresent() && isChanged && Revisions.servicesOf(before, stack).isEmpty()) {
+        draft.remove(StackOrigin.KIND, stack);
+      }
+    } else if (before.managersWithout(Feature.STACK_ORIGINS).isEmpty()
+        && (isChanged || stored.filter(old -> isAlike(old, given.get())).isEmpty())) {
+      var origin = given.get();
+      var source = isChanged ? origin.source() : stored.flatMap(StackOrigin::source);
+      draft.put(
+          new StackOrigin(stack, Version.NONE, now, origin.location(), origin.selection(), source));
+    }
+    // Only deployments that write anyway clean up, so that an unchanged one stays without an entry.
+    if (!draft.batch().isEmpty()) {
+      for (var name : draft.state().all(StackOrigin.KIND).keySet()) {
+        if (!isInUse(draft.state(), name)) {
+          draft.remove(StackOrigin.KIND, name);
+        }
+      }
+    }
+  }
+
+  private static boolean isAlike(StackOrigin one, StackOrigin other) {
+    return one.location().equals(other.location()) && one.selection().equals(other.selection());
+  }
+}

@@ -1,0 +1,132 @@
+package skep.shell.origin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import skep.api.CommandHandler;
+import skep.base.Subprocess;
+import skep.client.ApiClient;
+import skep.node.Demo;
+import skep.shell.Run;
+
+/// `up` and `down` from several checkouts, with git and a swarm in this process.
+@Tag("slow")
+@Timeout(180)
+final class OriginsTest {
+  private static final String UP = "up --no-wait --pull never";
+
+  @AutoClose private static Demo demo;
+
+  @TempDir Path root;
+
+  @BeforeAll
+  static void start() throws IOException {
+    demo = Demo.start(false, "test", CommandHandler.NONE);
+  }
+
+  private Run in(String directory, String line, String... typed) {
+    var environment = Map.of("HOME", root.toString(), "PWD", root.resolve(directory).toString());
+    return Run.live(environment, ApiClient.unix(demo.socket()), line, typed);
+  }
+
+  private void sh(String script) {
+    var tools =
+        """
+        project() { mkdir -p "$1"; echo "services: {web: {image: '$2'}}" >"$1/compose.yaml"; }
+        commit() { git -C "$1" add -A; git -C "$1" -c user.name="$2" -c user.email=a@b commit -qm "$1" --allow-empty; }
+        """;
+    var result = Subprocess.of("sh", "-ec", tools + script).in(root).run();
+    assertThat(result.isOk()).as(result.stderr()).isTrue();
+  }
+
+  @Test
+  void another_repository_or_path_needs_consent_and_a_clone_does_not() {
+    sh(
+        """
+        project shop/deploy shop; project shop/old/deploy old; git init -q shop; commit shop Ann
+        git -C shop remote add origin https://ann:hunter2@git.example/acme/shop.git
+        git clone -q shop clone; git -C clone remote set-url origin git@git.example:acme/shop
+        project blog/deploy blog; git init -q blog; commit blog Bob
+        project copy/deploy shop
+        """);
+    in("shop/deploy", UP).exits(0).complains("");
+    var version = "service inspect web -f {{.Version.Index}}";
+    var before = in("shop/deploy", version).exits(0).out();
+
+    assertThat(in("clone/deploy", UP).exits(0).complains("").out()).contains("up to date");
+    assertThat(in("blog/deploy", UP + " --yes").exits(9).err())
+        .contains("deployed from deploy/ in git.example/acme/shop,", "--confirm deploy")
+        .doesNotContain("hunter2");
+    in("shop/old/deploy", UP).exits(9);
+    in("blog/deploy", "down").exits(9);
+    in("blog/deploy", UP, "n").exits(9);
+    in("blog/deploy", UP + " --confirm blog").exits(9);
+    assertThat(in("blog/deploy", UP + " --dry-run").exits(0).err()).startsWith("warning: stack");
+    assertThat(in("copy/deploy", UP).exits(0).err()).contains("warning:", "(outside git)");
+    in("copy/deploy", UP, "").exits(9);
+    in("blog/deploy", UP).exits(9);
+    in("shop/deploy", version).prints(before);
+
+    in("blog/deploy", UP, "y").exits(0);
+    in("blog/deploy", UP).exits(0).complains("");
+    in("shop/deploy", UP).exits(9);
+    in("shop/deploy", UP + " --confirm deploy").exits(0);
+    in("shop/deploy", "down", "").exits(9);
+    in("shop/deploy", "down", "y").exits(0);
+    in("blog/deploy", UP).exits(0).complains("");
+    in(".", "down -p deploy").exits(0);
+  }
+
+  @Test
+  void revisions_tell_commit_author_and_rollback() {
+    sh("project wiki wiki:1; git init -q wiki; git -C wiki config user.name Eve; commit wiki Ann");
+    in("wiki", UP).exits(0);
+    sh("commit wiki Bob");
+    in("wiki", UP).exits(0);
+    sh("project wiki wiki:2");
+    in("wiki", UP).exits(0);
+    in("wiki", "scale --detach web=2").exits(0);
+    in("wiki", "stack rollback --detach --to 1 wiki").exits(0);
+
+    var format =
+        " --format '{{.Revision}} {{len .Commit}} {{.Author}} {{.Uncommitted}} {{.Rollback}}'";
+    var expected = "1 7 Ann  \n2 13 Eve yes \n3 0   \n4 7 Ann  yes\n";
+    in("wiki", "stack revisions wiki" + format).prints(expected);
+    in("wiki", "service revisions web" + format).prints(expected);
+    assertThat(in("wiki", "stack revisions wiki").out()).contains("rollback to 1: ");
+  }
+
+  @Test
+  void releases_behind_a_link_are_one_place_and_an_earlier_name_is_kept() {
+    sh("project r1 a; project r2 a; ln -s r1 current; project r3 b; ln -s r3 live");
+    in("current", UP).exits(0);
+    sh("ln -sfn r2 current");
+    assertThat(in("current", UP).exits(0).complains("").out()).contains("current is up to date");
+
+    in("r3", UP).exits(0);
+    assertThat(in("live", UP).exits(0).err()).contains("goes on as stack r3").hasLineCount(1);
+    in("live", "service inspect web -f {{.Spec.Name}}").prints("r3_web\n");
+  }
+
+  @Test
+  void another_swarm_than_last_time_asks_and_warns() throws IOException {
+    sh("project mail mail");
+    in("mail", UP).exits(0);
+    try (var files = Files.list(root.resolve(".local/state/skep/projects"))) {
+      Files.writeString(files.findFirst().orElseThrow(), "other\nswarm prod (ID other)\n");
+    }
+
+    in("mail", UP, "no").exits(9);
+    assertThat(in("mail", UP).exits(0).err()).contains("mail last went to swarm prod");
+    in("mail", UP, "no").exits(0).complains("");
+  }
+}

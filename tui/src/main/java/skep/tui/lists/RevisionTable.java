@@ -1,0 +1,43 @@
+package skep.tui.lists;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.client.RevisionInfo;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+
+/// The revisions of a stack, newest first, as `skep stack revisions` has them.
+public final class RevisionTable {
+  private RevisionTable() {}
+
+  public static Table<RevisionInfo> of(DashRows rows, Ref stack) {
+    var fetched = rows.fetched().to(new Fetched.Request.Revisions(stack.id()));
+    List<Column<RevisionInfo>> columns =
+        List.of(
+            Column.number("NO", 2, 0, row -> Cell.of(id(row)), row -> (double) row.number()),
+            Column.text("WHEN", 7, 0, row -> Cell.dim(rows.relative(row.createdAt()))),
+            Column.text("COMMIT", 6, 0, row -> Cell.of(row.source().shortCommit())),
+            Column.text("AUTHOR", 6, 1, row -> Cell.of(row.source().author())),
+            Column.wide("CHANGES", 12, 0, row -> Cell.of(String.join("; ", changes(row)))));
+    var table =
+        Table.of(
+                columns, fetched.revisions().reversed(), row -> new Ref(Ref.Kind.REVISION, id(row)))
+            .whenEmpty(fetched.gap());
+    return table.size() == 0 ? table : table.withFootnote(fetched.gap());
+  }
+
+  static Optional<RevisionInfo> find(DashRows rows, String id) {
+    return rows.fetched().revisions().stream().filter(row -> id(row).equals(id)).findFirst();
+  }
+
+  static List<String> changes(RevisionInfo row) {
+    return row.source().isRollback()
+        ? Stream.concat(Stream.of(row.rollbackText()), row.changes().stream()).toList()
+        : row.changes();
+  }
+
+  private static String id(RevisionInfo row) {
+    return Long.toString(row.number());
+  }
+}
