@@ -8,7 +8,8 @@ public final class TaskTransfers {
   /// The client sends an {@link ExecSpec} as text; then both sides use an {@link ExecChannel}.
   public static final String EXEC = "task.exec";
 
-  /// The output of a container with {@link #ATTACH_LABEL}, on an {@link ExecChannel}.
+  /// The output of a container with {@link #ATTACH_LABEL}, on an {@link ExecChannel}. With {@link
+  /// #WITH_INPUT}, also its input.
   public static final String OUTPUT = "task.output";
 
   /// A TCP connection to {@link #PORT}. The node sends an empty text once it is connected, and then
@@ -36,6 +37,10 @@ public final class TaskTransfers {
 
   /// Container label: the node attaches to the output before the start, for {@link #OUTPUT}.
   public static final String ATTACH_LABEL = "skep.run.attach";
+
+  /// Value of {@link #ATTACH_LABEL}: the node attaches to the input too, which ends with the
+  /// transfer.
+  public static final String WITH_INPUT = "input";
 
   private TaskTransfers() {}
 

@@ -106,6 +106,7 @@ public record TaskPipes(
     }
     try (var process = held.get()) {
       process.start();
+      Thread.ofPlatform().daemon().name("skep-run-input").start(() -> input(channel, process));
       copyOutput(process, channel, stream);
     }
   }

@@ -33,6 +33,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.client.TaskTransfers;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
@@ -88,6 +89,9 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
         .withExposedPorts(
             task.endpoint().ports().stream().map(ContainerRequest::exposed).distinct().toList())
         .withHostConfig(hostConfig(spec, templates));
+    if (TaskTransfers.WITH_INPUT.equals(spec.labels().get(TaskTransfers.ATTACH_LABEL))) {
+      command.withStdInOnce(true);
+    }
     if (!spec.command().isEmpty()) {
       command.withEntrypoint(spec.command());
     }

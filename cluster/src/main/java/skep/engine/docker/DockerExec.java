@@ -93,7 +93,7 @@ final class DockerExec implements ExecProcess {
         });
   }
 
-  /// The first process of a container; takes no input.
+  /// The first process of a container.
   static DockerExec ofContainer(DockerStreams engine, String id, ExecConnection attached) {
     return new DockerExec(
         engine,
@@ -111,7 +111,7 @@ final class DockerExec implements ExecProcess {
 
           @Override
           public void resize(int rows, int columns) {
-            // It has no terminal.
+            engine.client().resizeContainerCmd(id).withSize(rows, columns).exec();
           }
         });
   }
@@ -258,9 +258,11 @@ final class DockerExec implements ExecProcess {
       return upgrade(config, "/exec/" + execId + "/start", body, isTty);
     }
 
-    /// Connects to the output of a container without a terminal.
-    static ExecConnection attach(DockerClientConfig config, String id) throws IOException {
-      return upgrade(config, "/containers/" + id + "/attach?stream=1&stdout=1&stderr=1", "", false);
+    /// Connects to the first process of a container.
+    static ExecConnection attach(
+        DockerClientConfig config, String id, boolean hasInput, boolean isTty) throws IOException {
+      var streams = "stream=1&stdout=1&stderr=1" + (hasInput ? "&stdin=1" : "");
+      return upgrade(config, "/containers/" + id + "/attach?" + streams, "", isTty);
     }
 
     private static ExecConnection upgrade(

@@ -39,7 +39,12 @@ final class HeldOutputs {
     var id = created.getId();
     ExecConnection connection;
     try {
-      connection = ExecConnection.attach(config, id);
+      connection =
+          ExecConnection.attach(
+              config,
+              id,
+              TaskTransfers.WITH_INPUT.equals(labels.get(TaskTransfers.ATTACH_LABEL)),
+              Boolean.TRUE.equals(created.getConfig().getTty()));
     } catch (IOException e) {
       throw EngineException.unreachable("cannot attach to the container: " + e.getMessage());
     }

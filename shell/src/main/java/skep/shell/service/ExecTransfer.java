@@ -25,12 +25,26 @@ final class ExecTransfer {
 
   /// Runs a command in the task's container.
   static Optional<Exit> exec(CommandContext context, TaskTarget task, ExecSpec spec) {
-    return open(context, task, TaskTransfers.EXEC).flatMap(stream -> exec(context, stream, spec));
+    return open(context, task, TaskTransfers.EXEC)
+        .flatMap(
+            stream -> join(context, stream, ModelJson.write(spec), spec.hasInput(), spec.isTty()));
   }
 
-  private static Optional<Exit> exec(CommandContext context, TransferStream stream, ExecSpec spec) {
-    var terminal =
-        spec.isTty() && spec.hasInput() ? RawTerminal.open() : Optional.<RawTerminal>empty();
+  /// Connects to the task's own process.
+  static Optional<Exit> attach(
+      CommandContext context, TaskTarget task, boolean hasInput, boolean isTty) {
+    return open(context, task, TaskTransfers.OUTPUT)
+        .flatMap(stream -> join(context, stream, "", hasInput, isTty));
+  }
+
+  /// @param opening what the node expects first; empty: nothing
+  private static Optional<Exit> join(
+      CommandContext context,
+      TransferStream stream,
+      String opening,
+      boolean hasInput,
+      boolean isTty) {
+    var terminal = isTty && hasInput ? RawTerminal.open() : Optional.<RawTerminal>empty();
     var channel = new ExecChannel(stream);
     try (stream;
         var input =
@@ -48,27 +62,16 @@ final class ExecTransfer {
                   context.warn(why);
                   stream.close();
                 })) {
-      stream.writeText(ModelJson.write(spec));
-      input.start(spec.hasInput(), spec.isTty());
+      if (!opening.isEmpty()) {
+        stream.writeText(opening);
+      }
+      input.start(hasInput, isTty);
       return print(context, channel);
     } catch (IOException e) {
       return Optional.of(failed(e));
     } finally {
       terminal.ifPresent(RawTerminal::close);
     }
-  }
-
-  /// Prints the output of the task's own process.
-  static Optional<Exit> output(CommandContext context, TaskTarget task) {
-    return open(context, task, TaskTransfers.OUTPUT)
-        .flatMap(
-            stream -> {
-              try (stream) {
-                return print(context, new ExecChannel(stream));
-              } catch (IOException e) {
-                return Optional.of(failed(e));
-              }
-            });
   }
 
   private static Optional<TransferStream> open(

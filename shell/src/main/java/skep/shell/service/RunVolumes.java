@@ -115,7 +115,7 @@ final class RunVolumes {
         .anyMatch(home -> task.nodeId().equals(Optional.of(home.nodeId())));
   }
 
-  private static List<Node> activeNodes(CommandContext context) {
+  static List<Node> activeNodes(CommandContext context) {
     return context.list(Node.class, ApiPath.of("nodes")).stream()
         .filter(
             node ->

@@ -24,6 +24,7 @@ import skep.client.ExecSpec.ExecLine;
 import skep.client.LogLine;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
+import skep.model.Task;
 import skep.shell.kit.Api.LineFeed;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -103,9 +104,14 @@ public final class ServiceExec {
   }
 
   /// The command after the name of a service or task. As for kubectl, `--` may stand before it.
-  static List<String> command(List<String> words) {
+  public static List<String> command(List<String> words) {
     int at = words.get(1).equals("--") && words.size() > 2 ? 2 : 1;
     return words.subList(at, words.size());
+  }
+
+  /// Runs a command in a task whose process runs.
+  public static Exit run(CommandContext context, Task task, ExecSpec spec) {
+    return run(context, new TaskTarget(task.id(), task.nodeId().orElse(""), true), spec);
   }
 
   /// Runs a command in the container of a task.

@@ -19,8 +19,10 @@ import skep.client.LogLine;
 import skep.client.TaskTransfers;
 import skep.client.UnreachableException;
 import skep.model.ComposeOrder;
+import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.ModelJson;
+import skep.model.Node;
 import skep.model.RouteLabels;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
@@ -28,19 +30,27 @@ import skep.model.Task.TaskState;
 import skep.shell.kit.Api.LineFeed;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.PassedOnExit;
 import skep.shell.kit.Wait;
-import skep.text.JsonText;
+import skep.text.ShellWords;
 import skep.text.Value;
 
 /// `skep run`: runs a command in a new container that is like those of a service, with its image,
 /// environment, networks, secrets and mounts, and removes it afterwards. The container is the one
 /// task of a job.
 public final class ServiceRun {
+  public static final Option ENTRYPOINT =
+      value("--entrypoint", "command", "Replace the entrypoint; '' for none");
+  public static final Option USER =
+      value("--user", "-u", "string", "Username or UID (format: \"<name|uid>[:<group|gid>]\")");
+  public static final Option WORKDIR =
+      value("--workdir", "-w", "string", "Working directory inside the container");
+
   private static final Duration POLL = Duration.ofMillis(200);
 
   /// The last lines of a container may come after the news of its end.
@@ -56,6 +66,7 @@ public final class ServiceRun {
   private final String id;
   private String reportedWait = "";
   private boolean isAltered;
+  private boolean isKept;
 
   private ServiceRun(CommandContext context, String id) {
     this.context = context;
@@ -66,14 +77,18 @@ public final class ServiceRun {
     return Command.of("run", "Run a command in a new container like those of a service")
         .takes(new Positionals("SERVICE COMMAND [ARG...]", 2, Integer.MAX_VALUE, true))
         .flags(
+            ENTRYPOINT,
             many("--env", "-e", "Set environment variables"),
             flag("--interactive", "-i", "Send standard input to the command"),
+            flag("--rm", "", "Remove the container afterwards (the default)"),
             flag("--tty", "-t", "Give the command a terminal"),
             value(
                 "--timeout",
                 "duration",
                 "Longest wait for the start of the container (default 2m0s)"),
-            flag("--with-registry-auth", "", "Send registry authentication details to the node"))
+            USER,
+            flag("--with-registry-auth", "", "Send registry authentication details to the node"),
+            WORKDIR)
         .examples("skep run web ./manage.py migrate", "skep run -it db psql -h db")
         .runs(ServiceRun::run);
   }
@@ -90,11 +105,8 @@ public final class ServiceRun {
     }
     var service = context.get("services", words.getFirst());
     var command = ServiceExec.command(words);
-    var spec =
-        spec(
-            RunVolumes.spec(context, service),
-            isAttached ? List.of() : command,
-            arguments.texts("--env"));
+    var spec = spec(RunVolumes.spec(context, service), command, arguments.texts("--env"));
+    spec = withFlags(spec, arguments);
     if (arguments.isOn("--with-registry-auth")) {
       var image = spec.at(CONTAINER + ".Image").text();
       spec =
@@ -102,35 +114,134 @@ public final class ServiceRun {
               CONTAINER + ".PullOptions.RegistryAuth",
               RegistryAuth.of(image, context.console().environment()));
     }
-    var created = context.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
-    var run = new ServiceRun(context, JsonText.read(created).get("ID").text());
-    JsonText.read(created).get("Warnings").texts().forEach(context::warn);
+    boolean hasInput = arguments.isOn("--interactive");
+    boolean isTty = arguments.isOn("--tty");
+    var limit = ConvergenceWait.timeout(arguments);
+    var older = isAttached ? nodesWithoutInput(context) : List.<Node>of();
+    if (older.isEmpty()) {
+      return attached(context, spec, limit, hasInput, isTty);
+    }
+    if (!older.stream().allMatch(ServiceRun::isSimulated)) {
+      context.warn(
+          "warning: with the skep on %s, -i and -t skip the entrypoint; `skep bootstrap apply` upgrades it"
+              .formatted(older.getFirst().name()));
+    }
+    var whole =
+        new ArrayList<>(arguments.parsed(ENTRYPOINT.name(), ShellWords::split).orElse(List.of()));
+    whole.addAll(command);
+    var exec = new ExecSpec(whole, isTty, hasInput, List.of(), "", "");
+    return inJob(
+        context, idle(spec), limit, (_, task) -> ServiceExec.run(context, target(task), exec));
+  }
+
+  /// The spec of a deployed service, with the volumes and the node that give a job its data.
+  ///
+  /// @param service its document
+  public static Value withData(CommandContext context, Value service) {
+    return RunVolumes.spec(context, service);
+  }
+
+  /// Applies [#ENTRYPOINT], [#USER] and [#WORKDIR].
+  public static Value withFlags(Value job, Arguments arguments) {
+    var entrypoint =
+        arguments
+            .parsed(ENTRYPOINT.name(), ShellWords::split)
+            .map(words -> Value.ofTexts(words.isEmpty() ? List.of("") : words));
+    return job.withFilled(CONTAINER + ".Command", entrypoint.orElse(job.at(CONTAINER + ".Command")))
+        .with(CONTAINER + ".User", given(arguments, USER, job.at(CONTAINER + ".User")))
+        .with(CONTAINER + ".Dir", given(arguments, WORKDIR, job.at(CONTAINER + ".Dir")));
+  }
+
+  private static Value given(Arguments arguments, Option flag, Value otherwise) {
+    var text = arguments.text(flag.name());
+    return text.isEmpty() ? otherwise : Value.of(text);
+  }
+
+  /// The nodes that may get a job, and cannot give its first process input or a terminal.
+  public static List<Node> nodesWithoutInput(CommandContext context) {
+    return RunVolumes.activeNodes(context).stream()
+        .filter(node -> node.description().level() < Feature.RUN_INPUT.level() || isSimulated(node))
+        .toList();
+  }
+
+  /// Whether it is a node of `skep demo`.
+  public static boolean isSimulated(Node node) {
+    return node.description().engine().engineVersion().startsWith("embedded-");
+  }
+
+  /// Runs a job of [#spec] with the caller's streams, and removes it.
+  ///
+  /// @param limit for the start of the container
+  /// @throws PassedOnExit with the exit code of the process, unless that is 0
+  public static Exit attached(
+      CommandContext context, Value job, Duration limit, boolean hasInput, boolean isTty) {
+    var spec =
+        withAttachLabel(job, hasInput ? Value.of(TaskTransfers.WITH_INPUT) : Value.of("true"))
+            .with(CONTAINER + ".OpenStdin", hasInput)
+            .with(CONTAINER + ".TTY", isTty);
+    return inJob(context, spec, limit, (run, task) -> run.print(task, hasInput, isTty));
+  }
+
+  /// Starts a job of [#spec], leaves it to itself, and prints the id of its task.
+  ///
+  /// @param limit for the start of the container
+  public static Exit detached(CommandContext context, Value job, Duration limit) {
+    return inJob(
+        context,
+        withAttachLabel(job, Value.nothing()),
+        limit,
+        (run, task) -> {
+          if (!TaskStart.hasStarted(task)) {
+            throw new UserError(Exit.FAILED, "the command did not run: " + task.reason(), "");
+          }
+          run.isKept = true;
+          context.line(task.id());
+          return Exit.OK;
+        });
+  }
+
+  /// What is done with a job once its container runs or has ended.
+  @FunctionalInterface
+  private interface JobUse {
+    Exit run(ServiceRun run, Task task) throws InterruptedException;
+  }
+
+  private static Exit inJob(CommandContext context, Value job, Duration limit, JobUse use) {
+    var created = context.post(ApiPath.of("services", "create"), job);
+    var run = new ServiceRun(context, created.get("ID").text());
+    created.get("Warnings").texts().forEach(context::warn);
     try (var _ = context.pacer().onInterrupt(run::remove)) {
-      var task = run.started(ConvergenceWait.timeout(arguments));
-      return isAttached
-          ? ServiceExec.run(
-              context,
-              target(task),
-              new ExecSpec(
-                  command,
-                  arguments.isOn("--tty"),
-                  arguments.isOn("--interactive"),
-                  List.of(),
-                  "",
-                  ""))
-          : run.print(task);
+      return use.run(run, run.started(limit));
     } catch (InterruptedException _) {
       return Exit.INTERRUPTED;
     } finally {
-      run.remove();
+      if (!run.isKept) {
+        run.remove();
+      }
     }
+  }
+
+  /// The job with a container that only waits for `exec`.
+  private static Value idle(Value job) {
+    return withAttachLabel(job, Value.nothing())
+        .with(CONTAINER + ".Command", Value.ofTexts(List.of("cat")))
+        .with(CONTAINER + ".Args", Value.nothing())
+        .with(CONTAINER + ".OpenStdin", true)
+        .with(CONTAINER + ".StopSignal", "SIGKILL");
+  }
+
+  private static Value withAttachLabel(Value job, Value value) {
+    var labels = new LinkedHashMap<>(job.at(CONTAINER + ".Labels").fields());
+    labels.put(TaskTransfers.ATTACH_LABEL, value);
+    labels.values().removeIf(label -> !label.isPresent());
+    return job.with(CONTAINER + ".Labels", new Value.Fields(labels));
   }
 
   /// A job with one task. It is in no stack, publishes no port, and the service's names and routes
   /// do not lead to it.
   ///
-  /// @param command empty: the container waits for a command
-  static Value spec(Value service, List<String> command, List<String> environment) {
+  /// @param command empty: that of the image
+  public static Value spec(Value service, List<String> command, List<String> environment) {
     var suffix =
         "-run-" + Integer.toHexString(ThreadLocalRandom.current().nextInt(0x1000, 0x10000));
     var name = service.get("Name").text();
@@ -164,17 +275,9 @@ public final class ServiceRun {
                 CONTAINER + ".Healthcheck",
                 Value.noFields().with("Test", Value.ofTexts(List.of("NONE"))))
             .with(CONTAINER + ".Env", Value.ofTexts(variables));
-    var attached = new LinkedHashMap<>(spec.at(CONTAINER + ".Labels").fields());
-    attached.put(TaskTransfers.ATTACH_LABEL, Value.of("true"));
-    return command.isEmpty()
-        ? spec.with(CONTAINER + ".Command", Value.ofTexts(List.of("cat")))
-            .with(CONTAINER + ".Args", Value.nothing())
-            .with(CONTAINER + ".OpenStdin", true)
-            .with(CONTAINER + ".TTY", false)
-            .with(CONTAINER + ".StopSignal", "SIGKILL")
-        : spec.with(CONTAINER + ".Args", Value.ofTexts(command))
-            .with(CONTAINER + ".TTY", false)
-            .with(CONTAINER + ".Labels", new Value.Fields(attached));
+    return withAttachLabel(spec, Value.of("true"))
+        .with(CONTAINER + ".Args", Value.ofTexts(command))
+        .with(CONTAINER + ".TTY", false);
   }
 
   private static Map<String, Value> withoutRoutes(Value labels) {
@@ -214,13 +317,16 @@ public final class ServiceRun {
     return new TaskTarget(task.id(), task.nodeId().orElse(""), task.state() == TaskState.RUNNING);
   }
 
-  private Exit print(Task started) throws InterruptedException {
+  private Exit print(Task started, boolean hasInput, boolean isTty) throws InterruptedException {
     boolean hasContainer =
         started.state() == TaskState.RUNNING || started.status().containerStatus().isPresent();
     var exit =
         hasContainer && started.nodeId().isPresent()
-            ? ExecTransfer.output(context, target(started))
+            ? ExecTransfer.attach(context, target(started), hasInput, isTty)
             : Optional.<Exit>empty();
+    if (exit.isEmpty() && hasInput && TaskStart.hasStarted(started)) {
+      throw ServiceExec.lost("its node could not give it the input");
+    }
     if (exit.isEmpty()) {
       return printLog(started);
     }
