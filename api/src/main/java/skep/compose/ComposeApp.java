@@ -58,6 +58,14 @@ public record ComposeApp(
     return specs.stack();
   }
 
+  public ComposeApp withSpecs(StackSpecs changed) {
+    return new ComposeApp(directory, files, changed, builds, omitted, mounts, variables, inputs);
+  }
+
+  public ComposeApp withBuilds(SortedMap<String, ComposeBuild> changed) {
+    return new ComposeApp(directory, files, specs, changed, omitted, mounts, variables, inputs);
+  }
+
   /// The name of the volume that keeps the data of one replica at `target`.
   ///
   /// @param service its name in the swarm

@@ -299,7 +299,9 @@ public final class ComposeProject {
         faults.fault(
             ComposeNode.Place.NOWHERE,
             "",
-            "there is no service " + name + meant(name, services.keySet()));
+            "there is no service %s%s (the project has %s)"
+                .formatted(
+                    name, meant(name, services.keySet()), String.join(", ", services.keySet())));
       }
     }
     var chosen = new TreeSet<String>();

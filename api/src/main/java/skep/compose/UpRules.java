@@ -93,12 +93,17 @@ final class UpRules {
     return changed;
   }
 
+  /// The name of a build without `image:`.
+  static String builtImage(String project, String service) {
+    return ProjectLocation.normalized(project + "-" + service.replace('.', '-'));
+  }
+
   Mapping withImage(String name, Mapping service) {
     if (!service.has("build")) {
       return service;
     }
     if (service.text("image").isEmpty()) {
-      var image = ProjectLocation.normalized(project + "-" + name.replace('.', '-'));
+      var image = builtImage(project, name);
       return service.with("image", ComposeNode.text(image, service.place())).without("pull_policy");
     }
     return service.text("pull_policy").equals("always")

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import skep.shell.bootstrap.BootstrapCommands;
+import skep.shell.compose.ComposeCommands;
 import skep.shell.context.ContextCommands;
 import skep.shell.image.ImageCommands;
 import skep.shell.image.RegistryCommands;
@@ -14,6 +15,7 @@ import skep.shell.ingress.MiddlewareCommands;
 import skep.shell.ingress.RouteCommands;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandTable;
+import skep.shell.kit.NounGrammar;
 import skep.shell.network.NetworkCommands;
 import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
@@ -56,7 +58,7 @@ public final class Commands {
     others.add(UpCommand.command());
     others.add(DownCommand.command());
     commands.addAll(both(others, SystemCommands.all(Commands::table)));
-    return new CommandTable(nouns(), commands);
+    return new CommandTable(nouns(), commands, grammars());
   }
 
   private static List<Command> both(List<Command> some, List<Command> others) {
@@ -75,13 +77,19 @@ public final class Commands {
   /// made.
   static CommandTable table(List<String> words) {
     var first = words.isEmpty() ? "" : words.getFirst();
-    return nouns().containsKey(first) ? new CommandTable(nouns(), under(first)) : table();
+    var grammars = first.equals(ComposeCommands.NOUN) ? grammars() : Map.<String, NounGrammar>of();
+    return nouns().containsKey(first) ? new CommandTable(nouns(), under(first), grammars) : table();
+  }
+
+  private static Map<String, NounGrammar> grammars() {
+    return Map.of(ComposeCommands.NOUN, ComposeCommands.grammar());
   }
 
   private static Map<String, String> nouns() {
     var nouns = new LinkedHashMap<String, String>();
     nouns.put("bootstrap", "Make a swarm of hosts over SSH");
     nouns.put("certificate", "Manage certificates of HTTPS hosts");
+    nouns.put(ComposeCommands.NOUN, "Run Docker Compose's commands on the swarm");
     nouns.put("config", "Manage configs: files for services");
     nouns.put("context", "Manage contexts: swarms by name");
     nouns.put("env", "Manage the variables of a Compose project");
@@ -105,6 +113,7 @@ public final class Commands {
     return switch (noun) {
       case "bootstrap" -> BootstrapCommands.all();
       case "certificate" -> CertificateCommands.all();
+      case ComposeCommands.NOUN -> ComposeCommands.all();
       case "config", "secret" -> new FileCommands(noun).all();
       case "context" -> ContextCommands.all();
       case "env" -> EnvCommands.all();

@@ -159,7 +159,8 @@ class DocumentedCommandsTest {
     }
   }
 
-  private static void parse(List<String> words, boolean isMention) {
+  private static void parse(List<String> typed, boolean isMention) {
+    var words = Commands.table().verbFirst(typed);
     if (words.getFirst().equals("--context")) {
       parse(words.subList(2, words.size()), isMention);
       return;

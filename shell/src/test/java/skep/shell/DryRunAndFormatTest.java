@@ -23,7 +23,8 @@ import skep.shell.image.SampleImages;
 import skep.text.JsonText;
 
 /// Runs every command that has `--dry-run` or `--format` against a swarm in this process, whose
-/// simulated Engines contact no registry. `bootstrap` needs hosts with SSH and is left to the lab.
+/// simulated Engines contact no registry. `bootstrap` needs hosts with SSH and is left to the lab;
+/// `compose` has tests of its own.
 @Tag("lab")
 final class DryRunAndFormatTest {
   /// Commands, their arguments and, where this swarm must refuse, the exit code and the error. A
@@ -148,7 +149,7 @@ final class DryRunAndFormatTest {
     return Commands.table().commands().stream()
         .filter(command -> command.option(flag).isPresent())
         .map(command -> String.join(" ", command.path()))
-        .filter(command -> !command.startsWith("bootstrap "));
+        .filter(command -> !command.matches("(bootstrap|compose) .*"));
   }
 
   static Stream<String> withDryRun() {

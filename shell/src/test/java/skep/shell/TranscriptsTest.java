@@ -168,7 +168,7 @@ class TranscriptsTest {
   void every_command_with_a_format_is_shown_in_all_of_them_or_has_tests_of_its_own() {
     for (var command : Commands.table().commands()) {
       var path = String.join(" ", command.path());
-      boolean isOfHosts = path.startsWith("bootstrap ");
+      boolean isOfHosts = path.startsWith("bootstrap ") || path.startsWith("compose ");
       if (command.option("--format").isPresent() && !isOfHosts) {
         assertThat(SHOWN.containsKey(path) != ELSEWHERE.contains(path)).as(path).isTrue();
       }
@@ -179,7 +179,7 @@ class TranscriptsTest {
   void every_command_that_has_a_dry_run_is_shown_done_and_refused() {
     for (var command : Commands.table().commands()) {
       var path = String.join(" ", command.path());
-      boolean isOfSwarm = !path.startsWith("bootstrap ") && !OF_FILES.contains(path);
+      boolean isOfSwarm = !path.matches("(bootstrap|compose) .*") && !OF_FILES.contains(path);
       if (isOfSwarm && command.option("--dry-run").isPresent()) {
         assertThat(transcript(command)).as(path).contains("# refused\n$ skep " + path);
       }

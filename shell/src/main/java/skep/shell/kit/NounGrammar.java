@@ -13,8 +13,8 @@ import skep.shell.kit.Command.Option;
 public record NounGrammar(List<Option> flags, Map<String, String> absent) {
   static final NounGrammar PLAIN = new NounGrammar(List.of(), Map.of());
 
-  /// Moves the leading flags behind the verb, under their long names. A line without a verb, or
-  /// with an unknown flag before it, loses the flags that are known.
+  /// Moves the leading flags behind the verb, under their long names. Of a line without a verb,
+  /// only a flag that lacks its value stays.
   ///
   /// @param words the noun is the first
   List<String> verbFirst(List<String> words) {
@@ -30,8 +30,10 @@ public record NounGrammar(List<Option> flags, Map<String, String> absent) {
       var rest = word.substring(word.startsWith("--") ? name.length() : 2);
       if (!rest.isEmpty() || flag.get().isSwitch()) {
         moved.add(name + (rest.isEmpty() ? "=true" : rest.startsWith("=") ? rest : "=" + rest));
-      } else if (++at < words.size()) {
-        moved.addAll(List.of(name, words.get(at)));
+      } else if (at + 1 < words.size()) {
+        moved.addAll(List.of(name, words.get(++at)));
+      } else {
+        return List.of(words.getFirst(), name);
       }
     }
     if (at == 1) {

@@ -161,6 +161,13 @@ public final class Shell {
     if (instead != null) {
       throw UserError.usage("there is no %s: %s".formatted(name, instead), "");
     }
+    var leading = table.grammar(path.getFirst()).flags();
+    if (!leading.isEmpty() && path.getLast().startsWith("-")) {
+      boolean isKnown = leading.stream().anyMatch(flag -> flag.name().equals(path.getLast()));
+      throw UserError.usage(
+          (isKnown ? "flag needs an argument: " : "unknown flag: ") + path.getLast(),
+          "see '" + parent + " --help'");
+    }
     if (path.getFirst().startsWith("-")) {
       throw UserError.usage(
           "unknown flag: " + path.getFirst(), "put a command's flags after it; see 'skep --help'");

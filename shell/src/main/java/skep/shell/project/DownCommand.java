@@ -24,7 +24,6 @@ import skep.shell.stack.StackCommands;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.StackRemoval;
 import skep.shell.volume.VolumeClient;
-import skep.text.Value;
 
 /// `skep down`: removes the stack of a Compose project, and keeps its data.
 public final class DownCommand {
@@ -55,7 +54,14 @@ public final class DownCommand {
           "skep down never deletes data",
           "run it without --volumes; it names the volumes for `skep volume rm`");
     }
-    var options = ProjectFlags.options(context, arguments, List.of());
+    return remove(
+        context, arguments, ProjectFlags.options(context, arguments, List.of()), List.of());
+  }
+
+  /// @param arguments with the flags of [#command]; `--volumes` only leaves out the hint
+  /// @param staying names of the services that are not removed, with all that they use
+  public static Exit remove(
+      CommandContext context, Arguments arguments, ProjectOptions options, List<String> staying) {
     var project = project(context, options);
     StackCommands.checked(project.stack());
     var swarm = VolumeCensus.read(context);
@@ -65,19 +71,20 @@ public final class DownCommand {
       new OriginGuard(context, arguments, name)
           .beforeDown(ComposeApp.directory(options).map(Path::of));
     }
-    var volumes = volumes(context, name);
+    var volumes = volumes(context, name, staying);
     if (arguments.isOn("--dry-run")) {
-      var plan = StackDeploy.send(context, name, Value.noFields(), true, true);
+      var plan = StackRemoval.send(context, name, staying, true);
       StackDeploy.show(context, plan, "WOULD");
       return Exit.OK;
     }
     new MountRecorder(context, swarm, name).beforeRemoval(project);
-    if (!StackRemoval.remove(context, name)) {
+    boolean hadJobs = staying.isEmpty() && OneOffs.remove(context, name);
+    if (!StackRemoval.remove(context, name, staying) && !hadJobs) {
       context.warn("%s is not deployed; see `skep stack ls`".formatted(name));
       return Exit.OK;
     }
-    var exit = StackRemoval.await(context, arguments, List.of(name), Exit.OK);
-    if (!volumes.isEmpty()) {
+    var exit = StackRemoval.await(context, arguments, List.of(name), staying, Exit.OK);
+    if (!volumes.isEmpty() && !arguments.isOn("--volumes")) {
       context.line(
           "the data is kept for the next `skep up`; to delete it: skep volume rm "
               + String.join(" ", volumes));
@@ -94,9 +101,10 @@ public final class DownCommand {
   }
 
   /// The volumes that only services of the stack mount.
-  private static List<String> volumes(CommandContext context, String stack) {
+  private static List<String> volumes(CommandContext context, String stack, List<String> staying) {
     var services = new TreeSet<String>();
     context.list(Service.class, StackDeploy.servicesOf(stack)).forEach(s -> services.add(s.name()));
+    staying.forEach(services::remove);
     return new VolumeClient(context)
         .all().stream()
             .filter(used -> !used.services().isEmpty() && services.containsAll(used.services()))

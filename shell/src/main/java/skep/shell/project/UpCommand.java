@@ -74,7 +74,10 @@ public final class UpCommand {
     this.answerLimit = arguments.duration("--timeout").orElse(ANSWER_LIMIT);
     try {
       var options =
-          ProjectFlags.options(context, arguments, arguments.positionals()).withStored(variables);
+          variant
+              .options()
+              .orElseGet(() -> ProjectFlags.options(context, arguments, arguments.positionals()))
+              .withStored(variables);
       this.arguments =
           withDefaultTimeout(ProjectRestore.variables(context, arguments, options, variables));
       this.data = DataGuard.open(context, this.arguments, options);
@@ -213,7 +216,7 @@ public final class UpCommand {
   }
 
   private StackSpecs withoutWithheld(StackSpecs specs) {
-    variant.prepared(specs);
+    variant.prepared(kept(specs).specs());
     var services = new TreeMap<>(specs.services());
     services.keySet().removeIf(variant::withholds);
     return specs.withServices(services);
@@ -260,7 +263,8 @@ public final class UpCommand {
     if (arguments.has(ImagesFrom.FLAG.name())) {
       return ImagesFrom.pinned(context, arguments, app, deployed);
     }
-    UnaryOperator<StackSpecs> resolved = specs -> pinned(specs, resolve);
+    UnaryOperator<StackSpecs> resolved =
+        specs -> PulledImages.applied(pinned(specs, resolve), deployed);
     return arguments.isOn("--no-build")
         ? ProjectImages.withoutBuilding(context, app, deployed, isDry, resolved)
         : new ProjectImages(context, app, arguments.isOn("--quiet"))

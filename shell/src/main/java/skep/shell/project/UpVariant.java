@@ -1,6 +1,8 @@
 package skep.shell.project;
 
+import java.util.Optional;
 import skep.compose.ComposeApp;
+import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.view.ServiceHealth;
 
@@ -8,6 +10,11 @@ import skep.view.ServiceHealth;
 /// their names in the swarm.
 public interface UpVariant {
   UpVariant PLAIN = new UpVariant() {};
+
+  /// The project, if the caller has read it already: a pipe gives its content only once.
+  default Optional<ProjectOptions> options() {
+    return Optional.empty();
+  }
 
   /// Applies flags to the project as it was read.
   default ComposeApp adjusted(ComposeApp app) {

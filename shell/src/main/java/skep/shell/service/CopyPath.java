@@ -8,7 +8,7 @@ import skep.shell.kit.UserError;
 ///
 /// @param task name of a service or task; empty: this machine
 /// @param path as it was typed
-record CopyPath(String task, String path) {
+public record CopyPath(String task, String path) {
   /// What is at a path.
   enum Found {
     NOTHING,
@@ -17,7 +17,7 @@ record CopyPath(String task, String path) {
   }
 
   /// A local name with a colon needs a slash before it, as in `./a:b`.
-  static CopyPath parse(String text) {
+  public static CopyPath parse(String text) {
     int colon = text.indexOf(':');
     boolean isLocal = colon <= 0 || text.startsWith(".") || text.lastIndexOf('/', colon) >= 0;
     var parsed =
@@ -34,7 +34,7 @@ record CopyPath(String task, String path) {
     return parsed;
   }
 
-  boolean isLocal() {
+  public boolean isLocal() {
     return task.isEmpty();
   }
 

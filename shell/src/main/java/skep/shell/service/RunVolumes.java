@@ -9,8 +9,6 @@ import skep.client.ApiPath;
 import skep.model.Constraint;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.Node.Availability;
-import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -43,7 +41,7 @@ final class RunVolumes {
     }
     var service = ModelJson.read(Service.class, JsonText.write(document));
     var container = service.spec().taskTemplate().containerSpec();
-    var nodes = activeNodes(context);
+    var nodes = ServiceRun.activeNodes(context);
     var task = firstRunningTask(context, service, nodes);
     var volumes = new VolumeClient(context).ofService(service.id());
     var perNode =
@@ -113,15 +111,6 @@ final class RunVolumes {
         .filter(homes -> homes.size() > 1)
         .flatMap(List::stream)
         .anyMatch(home -> task.nodeId().equals(Optional.of(home.nodeId())));
-  }
-
-  static List<Node> activeNodes(CommandContext context) {
-    return context.list(Node.class, ApiPath.of("nodes")).stream()
-        .filter(
-            node ->
-                node.status().state() == NodeState.READY
-                    && node.spec().availability() == Availability.ACTIVE)
-        .toList();
   }
 
   private static Optional<Task> firstRunningTask(

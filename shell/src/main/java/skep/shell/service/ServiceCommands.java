@@ -19,6 +19,7 @@ import skep.client.ApiPath;
 import skep.client.RandomName;
 import skep.model.PortConfig;
 import skep.model.Service;
+import skep.model.ServiceMode;
 import skep.model.Task;
 import skep.shell.format.Listing;
 import skep.shell.ingress.FirewallWarnings;
@@ -340,6 +341,25 @@ public final class ServiceCommands {
   /// Has the tasks of a service replaced, and does not wait for that.
   public static void restart(CommandContext context, String id) {
     restart(context, find(context, id));
+  }
+
+  /// Takes the replicas of a service away, and does not wait for that.
+  public static void stop(CommandContext context, String id) {
+    var service = find(context, id);
+    post(
+        context, service, StoppedReplicas.stopped(service.get("Spec")), "registryAuthFrom", "spec");
+  }
+
+  /// Whether [#stop] has taken its replicas, and not its own spec.
+  public static boolean wasStopped(Service service) {
+    return service.spec().mode().replicas() == 0
+        && service.labels().containsKey(ServiceMode.STOPPED_LABEL);
+  }
+
+  /// Brings back the replicas that [#stop] took, and does not wait for them.
+  public static void start(CommandContext context, String id) {
+    var service = find(context, id);
+    scale(context, id, service, StoppedReplicas.earlier(service));
   }
 
   private static void restart(CommandContext context, Value service) {

@@ -23,6 +23,8 @@ import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
 import skep.model.RouteLabels;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
@@ -157,9 +159,19 @@ public final class ServiceRun {
     return text.isEmpty() ? otherwise : Value.of(text);
   }
 
+  /// The nodes that may get a job.
+  public static List<Node> activeNodes(CommandContext context) {
+    return context.list(Node.class, ApiPath.of("nodes")).stream()
+        .filter(
+            node ->
+                node.status().state() == NodeState.READY
+                    && node.spec().availability() == Availability.ACTIVE)
+        .toList();
+  }
+
   /// The nodes that may get a job, and cannot give its first process input or a terminal.
   public static List<Node> nodesWithoutInput(CommandContext context) {
-    return RunVolumes.activeNodes(context).stream()
+    return activeNodes(context).stream()
         .filter(node -> node.description().level() < Feature.RUN_INPUT.level() || isSimulated(node))
         .toList();
   }

@@ -66,12 +66,21 @@ public final class TaskCopy {
   private static Exit run(CommandContext context, Arguments arguments) {
     var from = CopyPath.parse(arguments.positional(0));
     var to = CopyPath.parse(arguments.positional(1));
+    requireOneRemote(from, to);
+    return copy(context, from, to, arguments.isOn("--follow-link"));
+  }
+
+  public static void requireOneRemote(CopyPath from, CopyPath to) {
     if (from.isLocal() == to.isLocal()) {
       throw UserError.usage(
           "exactly one of the two paths must be in a task",
           "write it as SERVICE:/path, and a local name with a colon as ./a:b");
     }
-    var copy = new TaskCopy(context, from, to, arguments.isOn("--follow-link"));
+  }
+
+  /// Exactly one of the paths is in a task.
+  public static Exit copy(CommandContext context, CopyPath from, CopyPath to, boolean followsLink) {
+    var copy = new TaskCopy(context, from, to, followsLink);
     try {
       if (from.isLocal()) {
         copy.upload();

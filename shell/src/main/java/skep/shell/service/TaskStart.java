@@ -17,20 +17,18 @@ public final class TaskStart {
 
   private TaskStart() {}
 
-  /// Whether the task's process runs, healthy or not.
+  /// Whether the task's process runs, healthy or not, or is about to.
   public static boolean isUp(Task task) {
-    return task.state() == TaskState.RUNNING
-        || (task.state() == TaskState.STARTING
-            && task.status()
-                .containerStatus()
-                .filter(container -> container.pid() > 0)
-                .isPresent());
+    return task.state() == TaskState.RUNNING || task.state() == TaskState.STARTING;
   }
 
-  /// Whether the task's process runs, or has ended without being told to.
+  /// Whether the task's process is known to run, or has ended without being told to.
   public static boolean hasStarted(Task task) {
-    return isUp(task)
-        || task.state() == TaskState.COMPLETE
-        || (task.state() == TaskState.FAILED && AFTER_START.contains(task.status().cause().kind()));
+    return switch (task.state()) {
+      case RUNNING, COMPLETE -> true;
+      case STARTING -> task.status().containerStatus().filter(its -> its.pid() > 0).isPresent();
+      case FAILED -> AFTER_START.contains(task.status().cause().kind());
+      default -> false;
+    };
   }
 }

@@ -1,12 +1,18 @@
 package skep.shell.stack;
 
 import java.util.List;
+import java.util.TreeMap;
 import skep.client.ApiPath;
+import skep.client.StackDocument.StackChanges;
+import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
+import skep.model.Feature;
+import skep.model.Node;
 import skep.model.Task;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
 import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
 import skep.text.Value;
@@ -19,20 +25,54 @@ public final class StackRemoval {
   ///
   /// @return whether there was anything to remove
   public static boolean remove(CommandContext context, String stack) {
-    var changes = StackDeploy.send(context, stack, Value.noFields(), true, false);
+    return remove(context, stack, List.of());
+  }
+
+  /// @param staying names of the services that are not removed, with all that they use
+  public static boolean remove(CommandContext context, String stack, List<String> staying) {
+    var changes = send(context, stack, staying, false);
     StackDeploy.print(context, changes);
     return !changes.changes().isEmpty();
+  }
+
+  /// @throws UserError if services are to stay, and a manager would remove them too
+  public static StackChanges send(
+      CommandContext context, String stack, List<String> staying, boolean isDry) {
+    if (staying.isEmpty()) {
+      return StackDeploy.send(context, stack, Value.noFields(), true, isDry);
+    }
+    if (context.list(Node.class, ApiPath.of("nodes")).stream()
+        .anyMatch(
+            node ->
+                node.isManagerOrToBe()
+                    && node.description().level() < Feature.ORDERED_DEPLOYS.level())) {
+      throw NewerManagers.tooOld(
+          "removing a part of a stack needs a newer version of skep on the managers");
+    }
+    var none = new TreeMap<String, Value>();
+    return StackDeploy.send(
+        context, new StackSpecs(stack, none, none, none, none, List.of()), true, staying, isDry);
   }
 
   /// @param exit code of the removals
   public static Exit await(
       CommandContext context, Arguments arguments, List<String> stacks, Exit exit) {
+    return await(context, arguments, stacks, List.of(), exit);
+  }
+
+  /// @param staying names of the services that were not removed
+  public static Exit await(
+      CommandContext context,
+      Arguments arguments,
+      List<String> stacks,
+      List<String> staying,
+      Exit exit) {
     var waited =
         ConvergenceWait.asLongAs(context, arguments)
             .until(
                 context,
                 "The tasks go on ending.",
-                () -> stacks.stream().allMatch(stack -> hasEnded(context, stack)),
+                () -> stacks.stream().allMatch(stack -> hasEnded(context, stack, staying)),
                 () -> {
                   throw new UserError(
                       Exit.TIMED_OUT,
@@ -42,9 +82,9 @@ public final class StackRemoval {
     return waited == Exit.OK ? exit : waited;
   }
 
-  private static boolean hasEnded(CommandContext context, String stack) {
+  private static boolean hasEnded(CommandContext context, String stack, List<String> staying) {
     var label = ClusterObject.STACK_LABEL + "=" + stack;
     return context.list(Task.class, ApiPath.of("tasks").filter("label", label)).stream()
-        .allMatch(task -> task.state().isTerminal());
+        .allMatch(task -> task.state().isTerminal() || staying.contains(task.serviceName()));
   }
 }

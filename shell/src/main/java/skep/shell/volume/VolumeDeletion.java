@@ -21,9 +21,9 @@ import skep.shell.kit.Wait;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 
-/// `skep volume rm` and `skep volume prune`, the only commands that delete data. Both list the
-/// copies and ask first.
-final class VolumeDeletion {
+/// `skep volume rm` and `skep volume prune`, the only code that deletes data. Both list the copies
+/// and ask first.
+public final class VolumeDeletion {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final Duration POLL = Duration.ofMillis(250);
 
@@ -77,6 +77,17 @@ final class VolumeDeletion {
     Confirmation.severe(context, arguments, "volume", name);
     delete(context, path.with("dryRun", "0"));
     context.line(name);
+  }
+
+  /// For a caller that has asked. A volume that does not exist is no error.
+  public static void deleteConfirmed(CommandContext context, String name) {
+    try {
+      delete(context, VolumeClient.path(name));
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+    }
   }
 
   static Exit prune(CommandContext context, Arguments arguments) {

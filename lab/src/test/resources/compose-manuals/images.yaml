@@ -1,0 +1,7 @@
+services:
+  app:
+    build: .
+    stop_grace_period: 2s
+  moving:
+    image: $MOVING
+    stop_grace_period: 2s

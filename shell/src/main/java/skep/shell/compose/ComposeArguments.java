@@ -1,0 +1,82 @@
+package skep.shell.compose;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static skep.shell.kit.Command.Option.value;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.TreeMap;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Console;
+
+/// Flags that several commands of Compose have, and their translation into skep's.
+final class ComposeArguments {
+  static final Option INDEX = value("--index", "int", "Number of the replica");
+  static final Option STOP_TIMEOUT =
+      value("--timeout", "-t", "int", "Only checked: tasks get their stop_grace_period");
+  static final Option WAIT_TIMEOUT = value("--wait-timeout", "int", "Longest wait, in seconds");
+
+  private ComposeArguments() {}
+
+  static void checkGlobals(Arguments arguments) {
+    var _ = choice(arguments, "--ansi", "auto", "never", "always");
+    var _ = choice(arguments, "--progress", "auto", "tty", "plain", "quiet");
+    var _ = arguments.parsed("--parallel", Integer::parseInt);
+    var _ = arguments.parsed(STOP_TIMEOUT.name(), Integer::parseInt);
+  }
+
+  /// @param words the first is the default
+  static String choice(Arguments arguments, String flag, String... words) {
+    return arguments
+        .parsed(
+            flag,
+            text -> {
+              if (!List.of(words).contains(text)) {
+                throw new IllegalArgumentException("valid: " + String.join(", ", words));
+              }
+              return text;
+            })
+        .orElse(words[0]);
+  }
+
+  static boolean isDry(Arguments arguments) {
+    return arguments.isOn("--dry-run");
+  }
+
+  static Arguments with(Arguments arguments, String flag, String value) {
+    var values = new TreeMap<>(arguments.values());
+    values.put(flag, List.of(value));
+    return new Arguments(arguments.command(), values, arguments.positionals());
+  }
+
+  /// The arguments for one of skep's commands, whose `--timeout` limits the wait.
+  static Arguments forSkep(Arguments arguments, List<String> positionals) {
+    var values = new TreeMap<>(arguments.values());
+    values.remove(STOP_TIMEOUT.name());
+    arguments
+        .count(WAIT_TIMEOUT.name())
+        .filter(seconds -> seconds > 0)
+        .ifPresent(seconds -> values.put("--timeout", List.of(seconds + "s")));
+    return new Arguments(arguments.command(), values, positionals);
+  }
+
+  /// Compose prints progress on stderr, so that stdout has only what containers print.
+  static CommandContext progress(CommandContext context, Arguments arguments) {
+    var console = context.console();
+    var kind = arguments.text("--progress");
+    boolean isQuiet = kind.equals("quiet") || arguments.isOn("--quiet");
+    boolean isPlain = isQuiet || kind.equals("plain") || arguments.text("--ansi").equals("never");
+    return context.with(
+        new Console(
+            isQuiet
+                ? new PrintStream(OutputStream.nullOutputStream(), false, UTF_8)
+                : console.err(),
+            console.err(),
+            console.isTerminal() && !isPlain,
+            console.environment(),
+            console.keyboard()));
+  }
+}

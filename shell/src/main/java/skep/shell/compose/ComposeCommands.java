@@ -1,0 +1,161 @@
+package skep.shell.compose;
+
+import static java.util.Map.entry;
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.value;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import skep.client.ApiException;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.Failure;
+import skep.shell.kit.NounGrammar;
+import skep.shell.kit.UserError;
+import skep.shell.project.ProjectFlags;
+import skep.shell.stack.ComposeFlags;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// The table of `skep compose`, and what its commands share: global flags and exit codes.
+public final class ComposeCommands {
+  public static final String NOUN = "compose";
+
+  /// What install scripts compare with their minimum. Some accept only the major version 2.
+  private static final String VERSION = "2.40.0";
+
+  /// Compose has exit code 1 for all of these.
+  private static final Set<Exit> PLAIN_FAILURES =
+      Set.of(Exit.NOT_FOUND, Exit.CONFLICT, Exit.TIMED_OUT, Exit.PARTLY_FAILED);
+
+  private static final List<Option> GLOBALS =
+      List.of(
+          flag("--all-resources", "", "For config: also what no service uses"),
+          value("--ansi", "string", "Redraw progress on a terminal (auto, never, always)"),
+          flag("--compatibility", "", "No effect: deploy: always applies"),
+          flag("--dry-run", "", "Show what would be done, and change nothing"),
+          ComposeFlags.ENV_FILE,
+          ProjectFlags.FILE,
+          value("--parallel", "int", "No effect: images are built one at a time"),
+          ComposeFlags.PROFILE,
+          value("--progress", "string", "Kind of progress (auto, tty, plain, quiet)"),
+          ProjectFlags.DIRECTORY,
+          ProjectFlags.NAME);
+
+  private ComposeCommands() {}
+
+  public static NounGrammar grammar() {
+    var noFreeze = "tasks cannot be frozen; use `skep compose stop` and `start`";
+    var noSnapshot =
+        "build an image with `skep compose build`, or copy files with `skep compose cp`";
+    return new NounGrammar(
+        GLOBALS,
+        Map.ofEntries(
+            entry("attach", "use `skep compose logs -f`, or `skep compose exec SERVICE sh`"),
+            entry("bridge", "`skep compose config` prints the project"),
+            entry("commit", noSnapshot),
+            entry("convert", "use `skep compose config`"),
+            entry("create", "a task's container is made when it starts; use `skep compose up -d`"),
+            entry("events", "use `skep events -f`"),
+            entry("export", noSnapshot),
+            entry("images", "use `skep compose config --images`, or `skep compose ps`"),
+            entry("kill", "use `skep compose stop`, or `skep compose exec SERVICE kill -HUP 1`"),
+            entry("pause", noFreeze),
+            entry("port", "`skep compose ps` shows the ports; `skep forward` reaches the others"),
+            entry("publish", "deploy the project with `skep compose up -d`"),
+            entry("push", "`skep compose build` sends images to the nodes, without a registry"),
+            entry("rm", "use `skep compose down SERVICE`; stopped services have no containers"),
+            entry("scale", "use `skep scale SERVICE=3`, or `skep compose up -d --scale SERVICE=3`"),
+            entry("stats", "use `skep dash`"),
+            entry("top", "use `skep compose exec SERVICE ps`"),
+            entry("unpause", noFreeze),
+            entry("volumes", "use `skep volume ls`"),
+            entry("wait", "use `skep service wait`, or `skep compose up --exit-code-from SERVICE`"),
+            entry("watch", "run `skep compose up -d --build` after a change")));
+  }
+
+  public static List<Command> all() {
+    return List.of(
+            ComposeImages.build(),
+            ConfigPrinter.command(),
+            ComposeExec.copy(),
+            ComposeDown.command(),
+            ComposeExec.exec(),
+            ComposeLogs.command(),
+            ComposeLists.projects(),
+            ComposeLists.containers(),
+            ComposeImages.pull(),
+            ComposeLifecycle.restartCommand(),
+            ComposeRun.command(),
+            ComposeLifecycle.startCommand(),
+            ComposeLifecycle.stopCommand(),
+            ComposeUp.command(),
+            Command.of("compose version", "Show the version of Docker Compose that skep follows")
+                .flags(
+                    value("--format", "-f", "string", "Format output: pretty or json"),
+                    flag("--short", "", "Only the number"))
+                .examples("skep compose version --short")
+                .runs(ComposeCommands::version))
+        .stream()
+        .map(ComposeCommands::complete)
+        .toList();
+  }
+
+  /// Adds the global flags, without the letters that the command uses itself.
+  private static Command complete(Command command) {
+    var options = new ArrayList<>(command.options());
+    options.removeIf(own -> GLOBALS.stream().anyMatch(all -> all.name().equals(own.name())));
+    var letters = options.stream().map(Option::letter).toList();
+    for (var global : GLOBALS) {
+      var letter = letters.contains(global.letter()) ? "" : global.letter();
+      options.add(new Option(global.name(), letter, global.type(), global.help(), global.isMany()));
+    }
+    options.sort(Comparator.comparing(Option::name));
+    return new Command(
+        command.path(),
+        command.summary(),
+        command.positionals(),
+        options,
+        command.lacking(),
+        command.examples(),
+        false,
+        (context, arguments) -> run(command, context, arguments));
+  }
+
+  private static Exit run(Command command, CommandContext context, Arguments arguments) {
+    ComposeArguments.checkGlobals(arguments);
+    try {
+      var exit = command.handler().run(context, arguments);
+      return PLAIN_FAILURES.contains(exit) ? Exit.FAILED : exit;
+    } catch (UserError e) {
+      throw PLAIN_FAILURES.contains(e.exit())
+          ? new UserError(Exit.FAILED, String.valueOf(e.getMessage()), e.hint())
+          : e;
+    } catch (ApiException e) {
+      var failure = Failure.of(e);
+      if (!PLAIN_FAILURES.contains(failure.exit())) {
+        throw e;
+      }
+      failure.show(context.console(), false);
+      return Exit.FAILED;
+    }
+  }
+
+  private static Exit version(CommandContext context, Arguments arguments) {
+    var format = ComposeArguments.choice(arguments, "--format", "pretty", "json");
+    if (arguments.isOn("--short")) {
+      context.line(VERSION);
+    } else if (format.equals("json")) {
+      context.line(JsonText.write(Value.noFields().with("version", "v" + VERSION)));
+    } else {
+      context.line("Docker Compose version v%s (emulated by skep)".formatted(VERSION));
+    }
+    return Exit.OK;
+  }
+}

@@ -1,0 +1,200 @@
+package skep.shell.compose;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.value;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import skep.model.ClusterObject;
+import skep.model.Service;
+import skep.model.VolumeInfo;
+import skep.shell.data.VolumeAliases;
+import skep.shell.image.ProjectImages;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
+import skep.shell.kit.Exit;
+import skep.shell.project.DownCommand;
+import skep.shell.project.OneOffs;
+import skep.shell.volume.VolumeClient;
+import skep.shell.volume.VolumeDeletion;
+import skep.view.VolumeText;
+
+/// `skep compose down`: `skep down`, and what Compose adds to it.
+///
+/// @param leaving the deployed services that it removes
+record ComposeDown(ComposeStack stack, List<Service> leaving) {
+
+  static Command command() {
+    var own =
+        List.of(
+            Confirmation.confirm("project"),
+            value(
+                "--rmi",
+                "string",
+                "Remove built images too: local, or all with those under image:"),
+            ComposeArguments.STOP_TIMEOUT,
+            flag("--volumes", "-v", "Delete the named and anonymous volumes too; asks first"),
+            Confirmation.YES);
+    var flags = new ArrayList<>(DownCommand.command().options());
+    flags.removeIf(flag -> own.stream().anyMatch(other -> other.name().equals(flag.name())));
+    flags.addAll(own);
+    return Command.of("compose down", "Remove the project, or services and their dependents")
+        .takes(Positionals.any("[SERVICE...]"))
+        .flags(flags)
+        .examples("skep compose down", "skep compose down --volumes --confirm shop")
+        .runs(ComposeDown::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var _ = ComposeArguments.choice(arguments, "--rmi", "local", "all");
+    var stack = ComposeStack.open(context, arguments, arguments.positionals());
+    var leaving =
+        arguments.positionals().isEmpty()
+            ? stack.deployed()
+            : ComposeStack.closure(stack.selected(), stack::dependents);
+    return new ComposeDown(stack, leaving).run();
+  }
+
+  private boolean isWhole() {
+    return stack.arguments().positionals().isEmpty();
+  }
+
+  private Set<String> keys() {
+    var keys = new TreeSet<>(isWhole() ? stack.keys() : stack.arguments().positionals());
+    leaving.forEach(service -> keys.add(stack.keyOf(service.name())));
+    return keys;
+  }
+
+  private Exit run() {
+    var arguments = stack.arguments();
+    var progress = ComposeArguments.progress(stack.context(), arguments);
+    boolean isDry = ComposeArguments.isDry(arguments);
+    stack.warnOfStopTimeout(leaving);
+    var volumes = arguments.isOn("--volumes") ? volumes() : List.<VolumeInfo>of();
+    if (!volumes.isEmpty()) {
+      progress.warn(
+          isDry ? "It would delete these volumes:" : "This deletes these volumes for good:");
+      volumes.forEach(
+          volume ->
+              progress.warn("    %s: %s".formatted(volume.name(), VolumeText.location(volume))));
+      Confirmation.severe(progress, arguments, "project", stack.name());
+    }
+    if (!isWhole()) {
+      stack.warnOfAbsence();
+    }
+    var staying =
+        stack.deployed().stream()
+            .filter(each -> !leaving.contains(each))
+            .map(Service::name)
+            .toList();
+    var exit =
+        !isWhole() && leaving.isEmpty()
+            ? Exit.OK
+            : DownCommand.remove(
+                progress, ComposeArguments.forSkep(arguments, List.of()), stack.given(), staying);
+    if (exit != Exit.OK) {
+      return exit;
+    }
+    for (var volume : isDry ? List.<VolumeInfo>of() : volumes) {
+      progress.line("Removing volume " + volume.name());
+      VolumeDeletion.deleteConfirmed(progress, volume.name());
+    }
+    for (var image : images()) {
+      if (isDry) {
+        progress.line("would remove image " + image);
+      } else {
+        ProjectImages.remove(progress, image);
+      }
+    }
+    return Exit.OK;
+  }
+
+  /// What Compose would delete: the volumes that the files declare, and the anonymous ones. The
+  /// copies of the project's directories stand for bind mounts, and stay.
+  private List<VolumeInfo> volumes() {
+    var all = new VolumeClient(stack.context()).all();
+    var aliases = VolumeAliases.of(stack.name(), all);
+    // Without its `external: true`, a volume would look like the project's own.
+    var files =
+        stack.files().complete().get("services").isTrue() ? stack.checkedFiles() : stack.files();
+    var declared = new TreeSet<String>();
+    var external = new TreeSet<String>();
+    files
+        .complete()
+        .get("volumes")
+        .fields()
+        .forEach(
+            (key, volume) -> {
+              if (isWhole() || keys().stream().anyMatch(service -> mounts(service, key))) {
+                (volume.get("external").isTrue() ? external : declared)
+                    .add(aliases.resolve(files.objectName("volumes", key)));
+              }
+            });
+    if (!files.complete().get("services").isTrue()) {
+      stack
+          .context()
+          .warn("warning: without the project's files, only anonymous volumes are deleted");
+    }
+    var users = new TreeSet<String>();
+    leaving.forEach(service -> users.add(service.name()));
+    if (isWhole()) {
+      OneOffs.of(stack.context(), stack.name()).forEach(job -> users.add(job.name()));
+    }
+    var chosen = new ArrayList<VolumeInfo>();
+    for (var volume : all) {
+      if (external.contains(volume.name())
+          || !(declared.contains(volume.name()) || isAnonymous(volume))) {
+        continue;
+      }
+      if (users.containsAll(volume.services())) {
+        chosen.add(volume);
+      } else {
+        stack.context().warn("volume %s stays: other services mount it".formatted(volume.name()));
+      }
+    }
+    return chosen;
+  }
+
+  private boolean mounts(String service, String volume) {
+    return stack.files().complete().get("services").get(service).get("volumes").items().stream()
+        .anyMatch(mount -> mount.get("source").text().equals(volume));
+  }
+
+  /// Whether it is an anonymous volume of a service that leaves. `web-api-data-1a2b3c4d.1` belongs
+  /// to `web-api`, and not to `web`.
+  private boolean isAnonymous(VolumeInfo volume) {
+    return stack.keys().stream()
+        .filter(
+            key ->
+                volume
+                    .name()
+                    .matches(Pattern.quote(stack.serviceName(key)) + "-.*-[0-9a-f]{8}\\.\\d+"))
+        .max(Comparator.comparingInt(String::length))
+        .filter(keys()::contains)
+        .filter(
+            _ ->
+                stack
+                    .name()
+                    .equals(volume.labels().getOrDefault(ClusterObject.STACK_LABEL, stack.name())))
+        .isPresent();
+  }
+
+  /// Pulled images are left to the nodes, which remove unused ones by themselves.
+  private List<String> images() {
+    var kind = stack.arguments().text("--rmi");
+    var services = stack.files().complete().get("services");
+    return keys().stream()
+        .filter(key -> !kind.isEmpty() && services.get(key).get("build").isPresent())
+        .filter(key -> kind.equals("all") || !services.get(key).get("image").isTrue())
+        .map(stack.files()::image)
+        .distinct()
+        .toList();
+  }
+}

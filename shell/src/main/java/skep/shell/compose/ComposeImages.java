@@ -1,0 +1,194 @@
+package skep.shell.compose;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.many;
+import static skep.shell.kit.Command.Option.value;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.client.ImageRequests.ResolvedImage;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeBuild;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.model.Service;
+import skep.shell.flags.Environment;
+import skep.shell.image.ProjectImages;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Console;
+import skep.shell.kit.Exit;
+import skep.shell.project.PulledImages;
+import skep.shell.service.ImageResolver;
+import skep.shell.stack.ComposeFlags;
+import skep.text.ImageName;
+
+/// `skep compose pull` and `build`. Both prepare images for the next `up`, and replace no task.
+final class ComposeImages {
+  private static final Positionals SERVICES = Positionals.any("[SERVICE...]");
+
+  private ComposeImages() {}
+
+  static Command pull() {
+    return Command.of("compose pull", "Look up the newest images, which the next up deploys")
+        .takes(SERVICES)
+        .flags(
+            flag("--ignore-buildable", "", "Leave out images that can be built"),
+            flag("--ignore-pull-failures", "", "Exit with 0 although an image is not found"),
+            flag("--include-deps", "", "Also the dependencies of the named services"),
+            value("--policy", "string", "Which images: always, or missing for those not deployed"),
+            flag("--quiet", "-q", "Print only errors"))
+        .examples("skep compose pull")
+        .runs(ComposeImages::runPull);
+  }
+
+  static Command build() {
+    return Command.of("compose build", "Build images and send them to the nodes, for the next up")
+        .takes(SERVICES)
+        .flags(
+            many("--build-arg", "Set build-time variables"),
+            value("--builder", "string", "Builder to use"),
+            flag("--force-rm", "", "No effect, as in Compose"),
+            flag("--no-cache", "", "Do not use the cache"),
+            flag("--pull", "", "Ask registries for newer base images"),
+            flag("--quiet", "-q", "Show the builder's output only if it fails"),
+            many("--ssh", "SSH agent or keys for the build (default, or ID=PATH)"),
+            flag("--with-dependencies", "", "Also the dependencies of the named services"))
+        .refuses(
+            "--check! --print!",
+            "skep runs `docker build` and no bake file; use `docker build --check`")
+        .refuses("--memory -m", "BuildKit has no memory limit; limit the builder itself")
+        .refuses("--provenance --sbom", "nodes get images without attestations")
+        .refuses("--push!", "nodes get the images without a registry; for one, use `docker push`")
+        .examples("skep compose build", "skep compose build --no-cache --build-arg VERSION=2 web")
+        .runs(ComposeImages::runBuild);
+  }
+
+  private static Exit runPull(CommandContext context, Arguments arguments) {
+    var policy = ComposeArguments.choice(arguments, "--policy", "", "always", "missing");
+    var stack = ComposeStack.open(context, arguments, arguments.positionals());
+    var progress = ComposeArguments.progress(context, arguments);
+    var files = stack.checkedFiles();
+    var named = arguments.positionals();
+    var responses = new TreeMap<String, Optional<ResolvedImage>>();
+    boolean hasFailed = false;
+    for (var entry : files.chosen().get("services").fields().entrySet()) {
+      var key = entry.getKey();
+      if (!named.isEmpty() && !named.contains(key) && !arguments.isOn("--include-deps")) {
+        continue;
+      }
+      var image = ImageName.complete(files.image(key));
+      var own = policy.isEmpty() ? entry.getValue().get("pull_policy").text() : policy;
+      var deployed = stack.service(key).filter(service -> runs(service, image));
+      boolean isBuilt = entry.getValue().get("build").isPresent();
+      if ((isBuilt
+              && (arguments.isOn("--ignore-buildable") || !entry.getValue().get("image").isTrue()))
+          || List.of("never", "build").contains(own)
+          || (List.of("missing", "if_not_present").contains(own) && deployed.isPresent())) {
+        progress.line(key + ": skipped");
+        continue;
+      }
+      var response =
+          responses.computeIfAbsent(image, _ -> ImageResolver.ofRegistry(context, image, ""));
+      if (response.filter(found -> !found.digest().isEmpty()).isEmpty() && !image.contains("@")) {
+        var why = response.map(ResolvedImage::error).filter(text -> !text.isEmpty());
+        // Without an error, the node has no registry to ask.
+        hasFailed |= why.isPresent() && !isBuilt;
+        context.warn(
+            "%s: %s is not pulled: %s"
+                .formatted(
+                    why.isEmpty() || isBuilt ? "warning" : "error",
+                    image,
+                    why.orElse("no registry was asked")));
+        continue;
+      }
+      var pinned = image.contains("@") ? image : image + "@" + response.orElseThrow().digest();
+      if (ComposeArguments.isDry(arguments)) {
+        progress.line("%s: would use %s".formatted(key, pinned));
+      } else {
+        boolean isNew =
+            deployed.map(service -> PulledImages.store(context, service, pinned)).orElse(true);
+        progress.line(
+            "%s: %s %s".formatted(key, isNew ? "the next up deploys" : "already runs", pinned));
+      }
+    }
+    return hasFailed && !arguments.isOn("--ignore-pull-failures") ? Exit.FAILED : Exit.OK;
+  }
+
+  private static boolean runs(Service service, String image) {
+    var current = service.spec().taskTemplate().containerSpec().image();
+    return current.equals(image) || ImageName.isPinned(current, image);
+  }
+
+  private static Exit runBuild(CommandContext context, Arguments arguments) {
+    var stack = ComposeStack.open(context, arguments, arguments.positionals());
+    ComposeApp app;
+    try {
+      app = ComposeApp.read(stack.options(), arguments.isOn("--with-dependencies"));
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(context, e);
+    }
+    var progress = withBuilder(ComposeArguments.progress(context, arguments), arguments);
+    if (app.builds().isEmpty()) {
+      context.warn("warning: no services to build");
+      return Exit.OK;
+    }
+    var builds = new TreeMap<>(app.builds());
+    builds.replaceAll((_, build) -> withFlags(build, arguments, stack.files().variables()));
+    var _ =
+        new ProjectImages(progress, app.withBuilds(builds), false)
+            .pinned(app.specs(), ComposeArguments.isDry(arguments), specs -> specs);
+    return Exit.OK;
+  }
+
+  private static CommandContext withBuilder(CommandContext context, Arguments arguments) {
+    var console = context.console();
+    var environment = new TreeMap<>(console.environment());
+    arguments
+        .parsed("--builder", name -> name)
+        .ifPresent(name -> environment.put("BUILDX_BUILDER", name));
+    return context.with(
+        new Console(
+            console.out(), console.err(), console.isTerminal(), environment, console.keyboard()));
+  }
+
+  private static ComposeBuild withFlags(
+      ComposeBuild build, Arguments arguments, Map<String, String> variables) {
+    var args = new TreeMap<>(build.args());
+    args.putAll(
+        Environment.toMap(
+            arguments.texts("--build-arg").stream()
+                .map(
+                    entry ->
+                        arguments.parsed(
+                            "--build-arg", entry, text -> Environment.completed(text, variables)))
+                .filter(entry -> entry.contains("="))
+                .toList()));
+    var ssh = new ArrayList<>(build.ssh());
+    ssh.addAll(arguments.texts("--ssh"));
+    return new ComposeBuild(
+        build.image(),
+        build.context(),
+        build.dockerfile(),
+        build.dockerfileInline(),
+        build.target(),
+        args,
+        build.labels(),
+        build.secrets(),
+        ssh,
+        build.additionalContexts(),
+        build.cacheFrom(),
+        build.cacheTo(),
+        build.noCache() || arguments.isOn("--no-cache"),
+        build.pull() || arguments.isOn("--pull"),
+        build.network(),
+        build.extraHosts(),
+        build.shmSize(),
+        build.tags(),
+        build.platforms());
+  }
+}

@@ -1,0 +1,179 @@
+package skep.shell.compose;
+
+import static java.util.stream.Collectors.joining;
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.many;
+import static skep.shell.kit.Command.Option.value;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import skep.client.ApiPath;
+import skep.model.ClusterObject;
+import skep.model.Service;
+import skep.model.Task;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.OutputFlags;
+import skep.shell.project.OneOffs;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// `skep compose ps` and `ls`, with Compose's columns and JSON fields.
+final class ComposeLists {
+  private static final List<String> STATES =
+      List.of(
+          "created", "dead", "exited", "paused", "removing", "restarting", "running", "unknown");
+
+  private ComposeLists() {}
+
+  static Command containers() {
+    return Command.of("compose ps", "List the containers of the project")
+        .takes(Positionals.any("[SERVICE...]"))
+        .flags(
+            flag("--all", "-a", "Also those that do not run, and those of `compose run`"),
+            many("--filter", "Only containers in this state: status=running"),
+            value(
+                "--format", "string", "Format output: table, json, 'table TEMPLATE' or 'TEMPLATE'"),
+            OutputFlags.NO_TRUNC,
+            flag("--orphans", "", "Also services that are no longer in the files (default true)"),
+            flag("--quiet", "-q", "Only the IDs of the tasks"),
+            flag("--services", "", "Only the names of the services"),
+            many(
+                "--status", "Only containers in this state (running, restarting, created, exited)"))
+        .examples("skep compose ps", "skep compose ps --services --status running")
+        .runs(ComposeLists::runPs);
+  }
+
+  static Command projects() {
+    return Command.of("compose ls", "List the projects that run")
+        .flags(
+            flag("--all", "-a", "Also stopped projects"),
+            many("--filter", "Only projects whose name matches: name=shop"),
+            value("--format", "string", "Format output: table or json"),
+            flag("--quiet", "-q", "Only the names"))
+        .examples("skep compose ls")
+        .runs(ComposeLists::runLs);
+  }
+
+  /// The values of `--filter KEY=VALUE`.
+  private static List<String> filters(Arguments arguments, String key) {
+    return arguments.texts("--filter").stream()
+        .map(
+            filter ->
+                arguments.parsed(
+                    "--filter",
+                    filter,
+                    text -> {
+                      if (!text.startsWith(key + "=")) {
+                        throw new IllegalArgumentException("write %s=VALUE".formatted(key));
+                      }
+                      return text.substring(key.length() + 1);
+                    }))
+        .toList();
+  }
+
+  private static Exit runPs(CommandContext context, Arguments arguments) {
+    var states = new ArrayList<>(arguments.texts("--status"));
+    states.addAll(filters(arguments, "status"));
+    for (var state : states) {
+      var _ =
+          ComposeArguments.choice(
+              ComposeArguments.with(arguments, "--status", state),
+              "--status",
+              STATES.toArray(String[]::new));
+    }
+    var stack = ComposeStack.open(context, arguments, arguments.positionals());
+    stack.warnOfAbsence();
+    var rows = rows(stack, arguments.isOn("--all") || !states.isEmpty());
+    rows.removeIf(row -> !states.isEmpty() && !states.contains(row.state()));
+    if (arguments.isOn("--quiet")) {
+      rows.forEach(row -> row.task().ifPresent(task -> context.line(task.id())));
+    } else if (arguments.isOn("--services")) {
+      rows.stream().map(ContainerRow::key).distinct().forEach(context::line);
+    } else {
+      var now = context.pacer().now();
+      OutputFlags.list(
+          context,
+          arguments,
+          ContainerRow.listing(rows, stack.name(), now, !arguments.isOn("--no-trunc")));
+    }
+    return Exit.OK;
+  }
+
+  private static List<ContainerRow> rows(ComposeStack stack, boolean isAll) {
+    var arguments = stack.arguments();
+    var keys = arguments.positionals();
+    var services = new ArrayList<>(stack.deployed());
+    if (isAll) {
+      services.addAll(OneOffs.of(stack.context(), stack.name()));
+    }
+    var rows = new ArrayList<ContainerRow>();
+    for (var service : services) {
+      var key = stack.keyOf(service.labels().getOrDefault(OneOffs.SERVICE, service.name()));
+      boolean isOrphan = !stack.files().chosen().get("services").get(key).isPresent();
+      if ((keys.isEmpty() || keys.contains(key))
+          && !(isOrphan && arguments.text("--orphans").equals("false"))) {
+        rows.addAll(ContainerRow.of(key, service, stack.tasks(service)));
+      }
+    }
+    rows.removeIf(row -> !isAll && !row.isActive());
+    return rows;
+  }
+
+  private static Exit runLs(CommandContext context, Arguments arguments) {
+    boolean isJson = ComposeArguments.choice(arguments, "--format", "table", "json").equals("json");
+    var patterns =
+        filters(arguments, "name").stream()
+            .map(text -> arguments.parsed("--filter", text, Pattern::compile))
+            .toList();
+    var tasks =
+        context.list(Task.class, ApiPath.of("tasks").filter("label", ClusterObject.STACK_LABEL));
+    var projects = new TreeMap<String, Map<String, Integer>>();
+    var ofStacks = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL);
+    for (var service : context.list(Service.class, ofStacks)) {
+      if (patterns.isEmpty()
+          || patterns.stream().anyMatch(p -> p.matcher(service.stack()).find())) {
+        var own = tasks.stream().filter(task -> task.serviceId().equals(service.id())).toList();
+        ContainerRow.of("", service, own).stream()
+            .filter(row -> row.isActive() || arguments.isOn("--all"))
+            .forEach(
+                row ->
+                    projects
+                        .computeIfAbsent(service.stack(), _ -> new TreeMap<>())
+                        .merge(row.state(), 1, Integer::sum));
+      }
+    }
+    if (isJson && !arguments.isOn("--quiet")) {
+      var all =
+          Value.list(
+              projects.entrySet(),
+              project ->
+                  Value.noFields()
+                      .with("Name", project.getKey())
+                      .with("Status", status(project.getValue()))
+                      .with("ConfigFiles", ""));
+      context.console().data(JsonText.write(all) + "\n");
+    } else {
+      OutputFlags.list(
+          context,
+          arguments,
+          Listing.of(projects.entrySet())
+              .column("Name", project -> project.getKey())
+              .column("Status", project -> status(project.getValue())));
+    }
+    return Exit.OK;
+  }
+
+  private static String status(Map<String, Integer> counts) {
+    return counts.entrySet().stream()
+        .map(count -> "%s(%d)".formatted(count.getKey(), count.getValue()))
+        .collect(joining(", "));
+  }
+}

@@ -1,0 +1,222 @@
+package skep.shell.compose;
+
+import static java.util.stream.Collectors.joining;
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.value;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import skep.client.ApiPath;
+import skep.client.LogLine;
+import skep.model.Service;
+import skep.model.Task;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.MergedLog;
+import skep.shell.kit.UserError;
+import skep.shell.kit.Wait;
+import skep.shell.service.TaskStart;
+
+/// Logs in Compose's layout, all on stdout: `skep compose logs`, and an attached `up`.
+final class ComposeLogs implements MergedLog.Lines {
+  static final Option NO_COLOR = flag("--no-color", "", "No colours (the default)");
+  static final Option NO_PREFIX = flag("--no-log-prefix", "", "Leave out the names of services");
+
+  private static final Duration CHECK = Duration.ofMillis(500);
+
+  /// The last lines of a container may come after the news of its end.
+  private static final Duration LAST_LINES = Duration.ofSeconds(1);
+
+  private final ComposeStack stack;
+  private final List<Service> services;
+  private final Predicate<LogLine> isWanted;
+  private final BooleanSupplier hasEnded;
+  private final int width;
+  private Instant nextCheck = Instant.EPOCH;
+  private boolean isEnding;
+
+  /// The task whose line is not ended yet.
+  private String open = "";
+
+  /// @param hasEnded whether a followed log is complete
+  ComposeLogs(
+      ComposeStack stack,
+      List<Service> services,
+      Predicate<LogLine> isWanted,
+      BooleanSupplier hasEnded) {
+    this.stack = stack;
+    this.services = services;
+    this.isWanted = isWanted;
+    this.hasEnded = hasEnded;
+    this.width =
+        services.stream()
+            .mapToInt(
+                each -> (stack.keyOf(each.name()) + "-" + each.spec().mode().replicas()).length())
+            .max()
+            .orElse(0);
+  }
+
+  static Command command() {
+    return Command.of("compose logs", "Show the output of services")
+        .takes(Positionals.any("[SERVICE...]"))
+        .flags(
+            MergedLog.FOLLOW,
+            ComposeArguments.INDEX,
+            NO_COLOR,
+            NO_PREFIX,
+            MergedLog.SINCE,
+            value("--tail", "-n", "string", "Number of lines from the end of each container's log"),
+            flag("--timestamps", "-t", "Show timestamps"),
+            value("--until", "string", "Show logs before a time, or a duration ago (42m)"))
+        .examples("skep compose logs -f --tail 100 web")
+        .runs(ComposeLogs::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var index = arguments.count(ComposeArguments.INDEX.name()).filter(number -> number > 0);
+    if (index.isPresent() && arguments.positionals().size() != 1) {
+      throw UserError.usage("--index needs one service", "name it after the flags");
+    }
+    var stack = ComposeStack.open(context, arguments, arguments.positionals());
+    stack.warnOfAbsence();
+    var services = stack.selected();
+    var hidden = new TreeSet<String>();
+    for (var service : services) {
+      var tasks = stack.tasks(service);
+      if (index.isPresent() && tasks.stream().noneMatch(task -> task.number() == index.get())) {
+        throw ComposeExec.notRunning(stack, arguments.positional(0), index);
+      }
+      if (tasks.isEmpty()) {
+        context.warn("note: %s has no containers, so it has no log".formatted(service.name()));
+      }
+      hidden.addAll(replaced(tasks, arguments.text("--tail").matches("\\d+")));
+    }
+    var logs =
+        new ComposeLogs(
+            stack,
+            services,
+            line ->
+                !hidden.contains(line.taskId())
+                    && index.map(number -> line.task().endsWith("." + number)).orElse(true),
+            () -> arguments.isOn("--follow") && haveEnded(stack, services));
+    return services.isEmpty() ? Exit.OK : MergedLog.print(context, arguments, logs);
+  }
+
+  /// Compose keeps a log over restarts, and drops it with a recreated container.
+  ///
+  /// @param tasks the newest first
+  /// @param isTail whether only the end of each replica's log is wanted
+  /// @return ids
+  private static List<String> replaced(List<Task> tasks, boolean isTail) {
+    var newest = new TreeMap<String, Task>();
+    tasks.stream().filter(TaskStart::hasStarted).forEach(t -> newest.putIfAbsent(t.name(), t));
+    return tasks.stream()
+        .filter(
+            task -> {
+              var last = newest.getOrDefault(task.name(), task);
+              return task.state().isTerminal()
+                  && task.createdAt().isBefore(last.createdAt())
+                  && (isTail || !task.spec().containerSpec().equals(last.spec().containerSpec()));
+            })
+        .map(Task::id)
+        .toList();
+  }
+
+  static boolean haveEnded(ComposeStack stack, List<Service> services) {
+    return services.stream()
+        .allMatch(
+            service ->
+                service.schedule().isEmpty()
+                    && stack.tasks(service).stream()
+                        .noneMatch(task -> task.isLive() || TaskStart.isUp(task)));
+  }
+
+  @Override
+  public boolean isOver() {
+    var now = stack.context().pacer().now();
+    if (now.isBefore(nextCheck)) {
+      return false;
+    }
+    boolean wasEnding = isEnding;
+    isEnding = ended();
+    nextCheck = now.plus(isEnding ? LAST_LINES : CHECK);
+    return wasEnding && isEnding;
+  }
+
+  /// A log outlasts a change of leader.
+  private boolean ended() {
+    try {
+      return new Wait(stack.context().pacer(), Duration.ZERO, CHECK)
+          .found(() -> Optional.of(hasEnded.getAsBoolean()), () -> false);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  @Override
+  public ApiPath query() {
+    var query =
+        ApiPath.of("skep", "logs")
+            .with("of", services.stream().map(Service::id).collect(joining(",")))
+            .with("format", "json")
+            .with("stdout", "1")
+            .with("stderr", "1");
+    MergedLog.time(stack.context(), stack.arguments(), "--until")
+        .ifPresent(until -> query.with("until", until));
+    return query;
+  }
+
+  @Override
+  public void write(LogLine line) {
+    if (!isWanted.test(line)) {
+      return;
+    }
+    var out = stack.context().console().out();
+    if (!open.equals(line.taskId())) {
+      endLine();
+      out.print(prefix(line));
+    }
+    out.writeBytes(line.bytes());
+    open = line.isPartial() ? line.taskId() : "";
+    if (!line.isPartial()) {
+      out.print('\n');
+    }
+    // Lines that are waiting belong to the log.
+    if (isEnding) {
+      nextCheck = stack.context().pacer().now().plus(LAST_LINES);
+    }
+  }
+
+  @Override
+  public void endLine() {
+    if (!open.isEmpty()) {
+      stack.context().console().out().print('\n');
+      open = "";
+    }
+  }
+
+  private String prefix(LogLine line) {
+    var time = stack.arguments().isOn("--timestamps") ? line.time() + " " : "";
+    if (stack.arguments().isOn(NO_PREFIX.name())) {
+      return time;
+    }
+    int dot = line.task().lastIndexOf('.');
+    var slot = line.task().substring(dot + 1);
+    var name =
+        stack.keyOf(line.task().substring(0, Math.max(0, dot)))
+            + "-"
+            + (slot.matches("\\d+") ? slot : line.node());
+    return name + " ".repeat(Math.max(0, width - name.length())) + "  | " + time;
+  }
+}

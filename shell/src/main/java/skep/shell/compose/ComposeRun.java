@@ -1,0 +1,145 @@
+package skep.shell.compose;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.many;
+import static skep.shell.kit.Command.Option.value;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import skep.model.Node;
+import skep.model.ServiceSpec.DependencyCondition;
+import skep.shell.data.DataChoice;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.service.ServiceRun;
+import skep.shell.stack.StackDeploy;
+import skep.text.Value;
+import skep.view.ServiceHealth;
+
+/// `skep compose run`: deploys the dependencies of a service as `up` does, prepares the service
+/// itself without deploying it, and runs it once as a job.
+final class ComposeRun extends ComposeVariant {
+  /// A node may have to pull a large image first.
+  private static final Duration START_LIMIT = Duration.ofMinutes(15);
+
+  private final String key;
+  private Optional<OneOffSpec> oneOff = Optional.empty();
+
+  private ComposeRun(ComposeStack stack, String key) {
+    super(stack);
+    this.key = key;
+  }
+
+  private String name() {
+    return stack.serviceName(key);
+  }
+
+  static Command command() {
+    var flags = new ArrayList<>(ComposeExec.PROCESS);
+    flags.addAll(
+        List.of(
+            flag("--build", "", "Build all images, and not only the missing ones"),
+            many("--cap-add", "Add Linux capabilities"),
+            many("--cap-drop", "Drop Linux capabilities"),
+            DataChoice.KEEP,
+            DataChoice.EMPTY,
+            ServiceRun.ENTRYPOINT,
+            many("--env-from-file", "Set environment variables from a file"),
+            many("--label", "-l", "Set a label of the container"),
+            value("--name", "string", "Name of the job"),
+            flag("--no-deps", "", "Do not start the dependencies"),
+            many("--publish", "-p", "Publish a port while the command runs"),
+            value("--pull", "string", "Ask registries for newer images (always, missing, never)"),
+            flag("--quiet", "-q", "Print no progress"),
+            flag("--quiet-build", "", "Show the builder's output only if it fails"),
+            flag("--quiet-pull", "", "No progress of pulls (the default)"),
+            flag("--remove-orphans", "", "Remove services that are no longer in the files"),
+            flag("--rm", "", "Remove the container afterwards (the default, except with -d)"),
+            many("--send", "Also send the files at this path that git does not track"),
+            flag("--service-ports", "-P", "Publish the service's ports while the command runs"),
+            flag("--use-aliases", "", "Let the service's names lead to the container"),
+            many("--volume", "-v", "Mount a volume or path: SOURCE:TARGET[:ro]"),
+            StackDeploy.REGISTRY_AUTH,
+            flag("--yes", "-y", "Send more than 100MiB of project files without asking")));
+    return Command.of("compose run", "Run a command in a new container of a service in the files")
+        .takes(new Positionals("SERVICE [COMMAND] [ARG...]", 1, Integer.MAX_VALUE, true))
+        .flags(flags)
+        .examples("skep compose run --rm web ./manage.py migrate")
+        .runs(ComposeRun::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var key = arguments.positional(0);
+    boolean isDetached = arguments.isOn("--detach");
+    boolean hasInput = ComposeExec.hasInput(arguments);
+    boolean isTty = ComposeExec.isTty(context, arguments);
+    var run = new ComposeRun(ComposeStack.open(context, arguments, List.of(key)), key);
+    boolean isSimulated = (hasInput || isTty) && !takesInput(context);
+    var exit = run.deploy(List.of(key));
+    if (exit != Exit.OK) {
+      return exit;
+    }
+    if (ComposeArguments.isDry(arguments)) {
+      context.warn("would run the command in a new container of " + run.name());
+      return Exit.OK;
+    }
+    var job = run.oneOff.orElseThrow().job(run.specs().orElseThrow());
+    if (isDetached && arguments.isOn("--rm")) {
+      context.warn("note: with -d the job stays until `skep compose down`, also with --rm");
+    }
+    return isDetached
+        ? ServiceRun.detached(context, job, START_LIMIT)
+        : ServiceRun.attached(
+            context, job, START_LIMIT, hasInput && !isSimulated, isTty && !isSimulated);
+  }
+
+  /// False for the demo, whose containers have no process.
+  ///
+  /// @throws UserError if a node would drop the input
+  private static boolean takesInput(CommandContext context) {
+    var others = ServiceRun.nodesWithoutInput(context);
+    var older =
+        others.stream().filter(node -> !ServiceRun.isSimulated(node)).map(Node::name).toList();
+    if (!older.isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "skep on %s is too old to give the command input or a terminal"
+              .formatted(String.join(", ", older)),
+          "add `-T --interactive=false`, or upgrade with `skep bootstrap apply`; nothing was changed");
+    }
+    return others.isEmpty();
+  }
+
+  @Override
+  void applyFlags(Map<String, Value> services) {
+    oneOff = Optional.of(new OneOffSpec(stack, key));
+    services.computeIfPresent(name(), (_, spec) -> oneOff.orElseThrow().withMounts(spec));
+  }
+
+  @Override
+  public boolean withholds(String service) {
+    return service.equals(name());
+  }
+
+  /// The leader holds back the other dependents, but knows nothing of the job's conditions.
+  @Override
+  public boolean isFarEnough(ServiceHealth health) {
+    var condition =
+        specs()
+            .orElseThrow()
+            .services()
+            .getOrDefault(name(), Value.nothing())
+            .get("SkepDependsOn")
+            .get(health.service().name());
+    return (!condition.isPresent()
+            || condition.text().equals(DependencyCondition.SERVICE_STARTED.wire()))
+        && ComposeLifecycle.hasStarted(stack.context(), health);
+  }
+}

@@ -1,0 +1,222 @@
+package skep.shell.compose;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import skep.client.ApiPath;
+import skep.compose.ComposeConfig;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectOptions;
+import skep.compose.StackSpecs;
+import skep.model.ComposeOrder;
+import skep.model.Service;
+import skep.model.Task;
+import skep.shell.data.ProjectName;
+import skep.shell.data.VolumeCensus;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.project.ProjectFlags;
+import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.StackCommands;
+import skep.shell.stack.StackDeploy;
+import skep.text.GoDuration;
+
+/// A project as its files and the swarm have it at the start of a command. A *key* is the name of a
+/// service in the files. Faults of the files do not keep anybody from reaching what runs.
+///
+/// @param given the options from the flags
+/// @param options read the project under the name of its stack
+/// @param deployed sorted by name
+record ComposeStack(
+    CommandContext context,
+    Arguments arguments,
+    ProjectOptions given,
+    ProjectOptions options,
+    String name,
+    ComposeConfig files,
+    List<Service> deployed) {
+
+  /// @param keys of the services that the command names
+  /// @throws UserError if one of them is neither in the files nor deployed
+  static ComposeStack open(CommandContext context, Arguments arguments, List<String> keys) {
+    var given = ProjectFlags.options(context, arguments, keys);
+    try {
+      var project = new ProjectName(context, given);
+      StackCommands.checked(project.stack());
+      project.followQuietly(VolumeCensus.read(context));
+      var deployed = deployed(context, project.stack());
+      var options = project.options();
+      var files = ComposeConfig.readLeniently(options);
+      var stack =
+          new ComposeStack(context, arguments, given, options, project.stack(), files, deployed);
+      keys.forEach(stack::require);
+      return stack;
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(context, e);
+    }
+  }
+
+  private static List<Service> deployed(CommandContext context, String name) {
+    return context.list(Service.class, StackDeploy.servicesOf(name)).stream()
+        .sorted(Comparator.comparing(Service::name))
+        .toList();
+  }
+
+  /// After a deployment, which may have chosen an earlier stack for a renamed project.
+  ComposeStack refreshed(String stack) {
+    return new ComposeStack(
+        context, arguments, given, options, stack, files, deployed(context, stack));
+  }
+
+  void require(String key) {
+    var known = keys();
+    if (known.contains(key)) {
+      return;
+    }
+    if (known.isEmpty()) {
+      var _ = checkedFiles();
+    }
+    throw new UserError(
+        Exit.FAILED,
+        "no such service: " + key,
+        "%s has: %s".formatted(name, String.join(", ", known)));
+  }
+
+  /// @throws UserError if the files have faults
+  ComposeConfig checkedFiles() {
+    try {
+      return ComposeConfig.read(options);
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(context, e);
+    }
+  }
+
+  SortedSet<String> keys() {
+    var keys = new TreeSet<>(files.complete().get("services").fields().keySet());
+    deployed.forEach(service -> keys.add(keyOf(service.name())));
+    return keys;
+  }
+
+  String keyOf(String service) {
+    return files.complete().get("services").fields().keySet().stream()
+        .filter(key -> serviceName(key).equals(service))
+        .findFirst()
+        .orElse(service.startsWith(name + "_") ? service.substring(name.length() + 1) : service);
+  }
+
+  String serviceName(String key) {
+    return StackSpecs.serviceName(name, key);
+  }
+
+  Optional<Service> service(String key) {
+    return deployed.stream().filter(each -> each.name().equals(serviceName(key))).findFirst();
+  }
+
+  /// The deployed ones of the named services. Without names all, except those of inactive profiles;
+  /// as in Compose, the files do not count if only `-p` selects the project.
+  List<Service> selected() {
+    if (!given.services().isEmpty()) {
+      return given.services().stream().distinct().flatMap(key -> service(key).stream()).toList();
+    }
+    var inactive = new TreeSet<>(files.complete().get("services").fields().keySet());
+    inactive.removeAll(files.chosen().get("services").fields().keySet());
+    boolean isByName = !given.name().isEmpty() && given.source().composeFiles().isEmpty();
+    return deployed.stream()
+        .filter(service -> isByName || !inactive.contains(keyOf(service.name())))
+        .toList();
+  }
+
+  /// Says so if the project, or a named service, is not deployed.
+  Optional<String> absence() {
+    if (deployed.isEmpty()) {
+      return Optional.of("project %s is not deployed; `skep up` deploys it".formatted(name));
+    }
+    return given.services().stream()
+        .filter(key -> service(key).isEmpty())
+        .findFirst()
+        .map("service %1$s is not deployed; `skep up %1$s` deploys it"::formatted);
+  }
+
+  /// For commands that Compose lets succeed without containers.
+  void warnOfAbsence() {
+    absence().ifPresent(context::warn);
+  }
+
+  void requireDeployed() {
+    absence()
+        .ifPresent(
+            text -> {
+              throw new UserError(Exit.FAILED, text, "");
+            });
+  }
+
+  /// A running task cannot get another grace period.
+  void warnOfStopTimeout(Collection<Service> services) {
+    var seconds = arguments.parsed(ComposeArguments.STOP_TIMEOUT.name(), Integer::parseInt);
+    var others = new ArrayList<String>();
+    for (var service : services) {
+      var grace = service.spec().taskTemplate().containerSpec().stopGrace();
+      if (seconds.filter(wanted -> wanted != grace.toSeconds()).isPresent()) {
+        others.add(keyOf(service.name()) + " " + GoDuration.format(grace));
+      }
+    }
+    if (!others.isEmpty()) {
+      context.warn(
+          "warning: --timeout does not apply; tasks get their stop_grace_period: "
+              + String.join(", ", others));
+    }
+  }
+
+  /// The tasks of a service now, the newest first.
+  List<Task> tasks(Service service) {
+    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+        .sorted(Comparator.comparing(Task::createdAt).reversed())
+        .toList();
+  }
+
+  List<Service> dependencies(Service service) {
+    var names = ComposeOrder.of(service.spec()).dependencies().keySet();
+    return deployed.stream().filter(other -> names.contains(other.name())).toList();
+  }
+
+  List<Service> dependents(Service service) {
+    return deployed.stream().filter(other -> dependencies(other).contains(service)).toList();
+  }
+
+  /// The services, and all that `next` leads to from them.
+  static List<Service> closure(List<Service> services, Function<Service, List<Service>> next) {
+    var found = new TreeMap<String, Service>();
+    var open = new ArrayList<>(services);
+    while (!open.isEmpty()) {
+      var service = open.removeLast();
+      if (found.put(service.name(), service) == null) {
+        open.addAll(next.apply(service));
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  /// The services in groups, each after those that it depends on.
+  List<List<Service>> inOrder(List<Service> services) {
+    var groups = new ArrayList<List<Service>>();
+    var open = new ArrayList<>(services);
+    while (!open.isEmpty()) {
+      var free =
+          open.stream()
+              .filter(service -> dependencies(service).stream().noneMatch(open::contains))
+              .toList();
+      // Deployments of different files may have left a cycle.
+      groups.add(free.isEmpty() ? List.copyOf(open) : free);
+      open.removeAll(groups.getLast());
+    }
+    return groups;
+  }
+}

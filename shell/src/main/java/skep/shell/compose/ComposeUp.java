@@ -1,0 +1,171 @@
+package skep.shell.compose;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.many;
+import static skep.shell.kit.Command.Option.value;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.text.Value;
+import skep.view.ServiceHealth;
+
+/// `skep compose up`.
+final class ComposeUp extends ComposeVariant {
+  private static final String REPLICAS = "Mode.Replicated.Replicas";
+
+  /// Flags that exclude each other: the first of each list, and any of the rest.
+  private static final List<List<String>> CONFLICTS =
+      List.of(
+          List.of("--no-recreate", "--force-recreate", "--always-recreate-deps"),
+          List.of("--attach", "--attach-dependencies"),
+          List.of("--abort-on-container-failure", "--abort-on-container-exit"),
+          List.of(
+              "--detach",
+              "--abort-on-container-exit",
+              "--abort-on-container-failure",
+              "--exit-code-from",
+              "--attach",
+              "--attach-dependencies"),
+          List.of(
+              "--wait",
+              "--abort-on-container-exit",
+              "--abort-on-container-failure",
+              "--exit-code-from",
+              "--attach",
+              "--attach-dependencies"));
+
+  private ComposeUp(ComposeStack stack) {
+    super(stack);
+  }
+
+  static Command command() {
+    return Command.of("compose up", "Deploy the project, and follow its logs")
+        .takes(Positionals.any("[SERVICE...]"))
+        .flags(
+            withFlagsOfUp(
+                List.of(
+                    flag("--abort-on-container-exit", "", "Stop all when a container exits"),
+                    flag("--abort-on-container-failure", "", "Stop all when a container fails"),
+                    flag("--always-recreate-deps", "", "With --force-recreate: dependencies too"),
+                    many("--attach", "Follow only the logs of this service"),
+                    flag("--attach-dependencies", "", "Follow the logs of dependencies too"),
+                    flag("--build", "", "Build all images, and not only the missing ones"),
+                    flag("--detach", "-d", "Exit when the containers have started"),
+                    value(
+                        "--exit-code-from",
+                        "string",
+                        "Stop all when a container exits, and exit with this service's code"),
+                    flag("--menu", "", "Only --menu=false: there is no menu"),
+                    many("--no-attach", "Do not follow the logs of this service"),
+                    ComposeLogs.NO_COLOR,
+                    ComposeLogs.NO_PREFIX,
+                    flag(
+                        "--no-recreate", "", "Leave deployed services as they are, but start them"),
+                    flag("--quiet-build", "", "Show the builder's output only if it fails"),
+                    flag("--quiet-pull", "", "No progress of pulls (the default)"),
+                    many("--scale", "Replicas of a service, until the next up: SERVICE=NUMBER"),
+                    ComposeArguments.STOP_TIMEOUT,
+                    flag("--timestamps", "", "Show timestamps"),
+                    flag("--wait", "", "Exit when the services run and are healthy"),
+                    ComposeArguments.WAIT_TIMEOUT),
+                List.of("--no-wait", "--quiet")))
+        .refuses(
+            "--no-start!",
+            "a task's container is made when it starts; `skep compose build` and `pull` prepare images")
+        .refuses(
+            "--renew-anon-volumes! -V!",
+            "up never deletes data; run `skep compose down SERVICE`, then `skep volume rm` for its volume")
+        .refuses("--watch! -w!", "run `skep compose up -d --build` after a change")
+        .examples("skep compose up -d", "skep compose up -d --wait --scale worker=3")
+        .runs(ComposeUp::run);
+  }
+
+  private static boolean isGiven(Arguments arguments, String flag) {
+    return arguments.has(flag) && !arguments.text(flag).equals("false");
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    for (var flags : CONFLICTS) {
+      for (var other : flags.subList(1, flags.size())) {
+        if (isGiven(arguments, flags.getFirst()) && isGiven(arguments, other)) {
+          throw UserError.usage(
+              "%s and %s exclude each other".formatted(flags.getFirst(), other), "use one of them");
+        }
+      }
+    }
+    if (arguments.isOn("--menu")) {
+      throw UserError.usage("skep compose up has no menu", "use `skep dash`");
+    }
+    if (arguments.isOn("--always-recreate-deps")
+        && !arguments.isOn("--force-recreate")
+        && !arguments.positionals().isEmpty()) {
+      throw UserError.usage(
+          "--always-recreate-deps needs --force-recreate", "add it, or name only the dependencies");
+    }
+    return new ComposeUp(ComposeStack.open(context, arguments, arguments.positionals())).run();
+  }
+
+  private Exit run() {
+    var arguments = stack.arguments();
+    boolean isDetached =
+        arguments.isOn("--detach") || arguments.isOn("--wait") || ComposeArguments.isDry(arguments);
+    var attachment = isDetached ? Optional.<AttachedUp>empty() : Optional.of(new AttachedUp(stack));
+    var chosen = List.copyOf(stack.files().chosen().get("services").fields().keySet());
+    var named =
+        arguments.isOn("--no-deps") && !arguments.positionals().isEmpty()
+            ? arguments.positionals()
+            : chosen;
+    var existing = named.stream().flatMap(key -> stack.service(key).stream()).toList();
+    stack.warnOfStopTimeout(existing);
+    var exit =
+        arguments.isOn("--no-recreate") ? new ComposeLifecycle(stack).start(existing) : Exit.OK;
+    if (exit == Exit.OK) {
+      boolean isWider =
+          arguments.isOn("--always-recreate-deps") && !arguments.positionals().isEmpty();
+      exit = deploy(isWider ? named : arguments.positionals());
+    }
+    return exit == Exit.OK && attachment.isPresent()
+        ? attachment.get().follow(specs().orElseThrow())
+        : exit;
+  }
+
+  @Override
+  void applyFlags(Map<String, Value> services) {
+    for (var scale : stack.arguments().texts("--scale")) {
+      var parts = scale.split("=", 2);
+      if (parts.length < 2 || !parts[1].matches("\\d{1,9}")) {
+        throw UserError.usage("invalid --scale \"%s\"".formatted(scale), "write SERVICE=NUMBER");
+      }
+      stack.require(parts[0]);
+      var name = stack.serviceName(parts[0]);
+      var spec = services.get(name);
+      if (spec == null || !spec.at("Mode.Replicated").isPresent() || withholds(name)) {
+        throw new UserError(
+            Exit.FAILED,
+            "cannot scale %s: it is global, a job, or not deployed by this command"
+                .formatted(parts[0]),
+            "for a deployed service, use `skep scale %s=%s`".formatted(name, parts[1]));
+      }
+      services.put(name, spec.with(REPLICAS, Long.parseLong(parts[1])));
+    }
+  }
+
+  @Override
+  public boolean withholds(String service) {
+    return stack.arguments().isOn("--no-recreate")
+        && stack.deployed().stream().anyMatch(each -> each.name().equals(service));
+  }
+
+  @Override
+  public boolean isFarEnough(ServiceHealth health) {
+    return !stack.arguments().isOn("--wait")
+        && ComposeLifecycle.hasStarted(stack.context(), health);
+  }
+}

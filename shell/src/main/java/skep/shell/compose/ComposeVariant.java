@@ -1,0 +1,105 @@
+package skep.shell.compose;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.compose.ComposeApp;
+import skep.compose.ProjectOptions;
+import skep.compose.StackSpecs;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.project.ProjectFlags;
+import skep.shell.project.UpCommand;
+import skep.shell.project.UpVariant;
+import skep.text.Value;
+
+/// A deployment by Compose's habits, for `up` and `run`: it builds only missing images, and does
+/// not ask the application. Used for one run.
+abstract class ComposeVariant implements UpVariant {
+  private static final String ORPHANS = "--remove-orphans";
+
+  /// Follows the deployment, which may choose an earlier stack for a renamed project.
+  ComposeStack stack;
+
+  private Optional<StackSpecs> specs = Optional.empty();
+
+  ComposeVariant(ComposeStack stack) {
+    this.stack = stack;
+  }
+
+  /// The flags of `skep up` that `own` does not replace, and `own`.
+  static List<Option> withFlagsOfUp(List<Option> own, List<String> without) {
+    var all = new ArrayList<>(UpCommand.command().options());
+    all.removeIf(
+        flag ->
+            without.contains(flag.name())
+                || own.stream().anyMatch(other -> other.name().equals(flag.name())));
+    all.addAll(own);
+    return all;
+  }
+
+  /// @param keys of the services to deploy with their dependencies; none: all
+  Exit deploy(List<String> keys) {
+    var given = stack.arguments();
+    if (given.isOn("--build") && given.isOn("--no-build")) {
+      throw UserError.usage("--build and --no-build exclude each other", "use one of them");
+    }
+    var arguments = ComposeArguments.forSkep(given, keys);
+    var wish = stack.files().variables().getOrDefault("COMPOSE_REMOVE_ORPHANS", "");
+    if (!given.has(ORPHANS) && List.of("1", "true", "y").contains(wish.toLowerCase(Locale.ROOT))) {
+      arguments = ComposeArguments.with(arguments, ORPHANS, "true");
+    }
+    if (given.isOn("--quiet-build")) {
+      arguments = ComposeArguments.with(arguments, "--quiet", "true");
+    }
+    return UpCommand.run(ComposeArguments.progress(stack.context(), given), arguments, this);
+  }
+
+  /// Present once [#deploy] has planned the deployment.
+  Optional<StackSpecs> specs() {
+    return specs;
+  }
+
+  @Override
+  public Optional<ProjectOptions> options() {
+    return Optional.of(stack.given());
+  }
+
+  @Override
+  public ComposeApp adjusted(ComposeApp app) {
+    if (!app.name().equals(stack.name())) {
+      stack =
+          ComposeStack.open(
+              stack.context(),
+              ComposeArguments.with(stack.arguments(), ProjectFlags.NAME.name(), app.name()),
+              stack.given().services());
+    }
+    var services = new TreeMap<>(app.specs().services());
+    applyFlags(services);
+    return app.withSpecs(app.specs().withServices(services));
+  }
+
+  /// @param services the specs from the files, by name
+  abstract void applyFlags(Map<String, Value> services);
+
+  @Override
+  public void prepared(StackSpecs prepared) {
+    specs = Optional.of(prepared);
+  }
+
+  @Override
+  public boolean reusesImage(String service) {
+    var policy =
+        stack.files().complete().get("services").get(stack.keyOf(service)).get("pull_policy");
+    return !stack.arguments().isOn("--build") && !policy.text().equals("build");
+  }
+
+  @Override
+  public boolean checksUrls() {
+    return false;
+  }
+}

@@ -1,0 +1,178 @@
+package skep.shell.compose;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.value;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
+import skep.compose.ComposeConfig;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectOptions;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.kit.WorkingDirectory;
+import skep.shell.project.ProjectFlags;
+import skep.shell.stack.ComposeFlags;
+import skep.spec.ProjectBackup;
+import skep.text.JsonText;
+import skep.text.Value;
+import skep.text.YamlText;
+
+/// `skep compose config`: the merged project, or lists from it. Works without a swarm.
+record ConfigPrinter(ComposeConfig config, Arguments arguments) {
+  private static final List<String> KINDS = List.of("networks", "volumes", "secrets", "configs");
+
+  static Command command() {
+    return Command.of("compose config", "Check the project's files, and print them merged")
+        .takes(Positionals.any("[SERVICE...]"))
+        .flags(
+            flag("--environment", "", "Print the variables that the files may use"),
+            value("--format", "string", "Format output: yaml or json"),
+            flag("--images", "", "Print the names of the images"),
+            flag("--networks", "", "Print the names of the networks"),
+            value("--output", "-o", "string", "Write to this file"),
+            flag("--profiles", "", "Print the names of the profiles"),
+            flag("--quiet", "-q", "Only check"),
+            flag("--services", "", "Print the names of the services"),
+            flag("--volumes", "", "Print the names of the volumes"))
+        .refuses("--hash", "the swarm compares whole specs; `skep up --dry-run` shows what differs")
+        .refuses(
+            "--lock-image-digests! --resolve-image-digests!",
+            "`up` pins each image itself; `skep compose ps --no-trunc` shows the digests")
+        .refuses("--models!", "skep runs no models")
+        .refuses(
+            "--no-consistency! --no-env-resolution! --no-interpolate! --no-normalize! --no-path-resolution! --variables!",
+            "skep fills in, checks and merges the files in one step; --environment prints the variables")
+        .examples("skep compose config", "skep compose config --services")
+        .runs(ConfigPrinter::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    ComposeConfig config;
+    try {
+      var options = ProjectFlags.options(context, arguments, arguments.positionals());
+      config = ComposeConfig.read(options.withStored(project -> stored(context, options, project)));
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(context, e);
+    }
+    ComposeFlags.warn(context, config.warnings());
+    var text = new ConfigPrinter(config, arguments).text();
+    var file = arguments.text("--output");
+    if (arguments.isOn("--quiet")) {
+      return Exit.OK;
+    }
+    if (file.isEmpty()) {
+      context.console().data(text);
+    } else if (ComposeArguments.isDry(arguments)) {
+      context.warn("would write " + file);
+    } else {
+      try {
+        Files.writeString(WorkingDirectory.of(context.console().environment()).resolve(file), text);
+      } catch (IOException e) {
+        throw new UserError(
+            Exit.FAILED, "cannot write %s: %s".formatted(file, FileTrouble.reason(e)), "");
+      }
+    }
+    return Exit.OK;
+  }
+
+  private static SortedMap<String, String> stored(
+      CommandContext context, ProjectOptions options, String project) {
+    try {
+      return options.stored().of(project);
+    } catch (ApiException | UnreachableException e) {
+      context.warn("warning: variables that a swarm stores are left out: " + e.getMessage());
+      return new TreeMap<>();
+    }
+  }
+
+  private String text() {
+    boolean isJson = ComposeArguments.choice(arguments, "--format", "yaml", "json").equals("json");
+    var model = model();
+    for (var kind : List.of("services", "volumes", "networks")) {
+      if (arguments.isOn("--" + kind)) {
+        return lines(model.get(kind).fields().keySet());
+      }
+    }
+    if (arguments.isOn("--images")) {
+      return lines(model.get("services").fields().keySet().stream().map(config::image).toList());
+    }
+    if (arguments.isOn("--profiles")) {
+      return lines(
+          config.complete().get("services").fields().values().stream()
+              .flatMap(service -> service.get("profiles").texts().stream())
+              .distinct()
+              .toList());
+    }
+    if (arguments.isOn("--environment")) {
+      return lines(
+          config.variables().entrySet().stream()
+              .map(each -> each.getKey() + "=" + each.getValue())
+              .toList());
+    }
+    return isJson ? JsonText.writeIndented(model) + "\n" : YamlText.write(model);
+  }
+
+  private static String lines(Collection<String> words) {
+    return Listing.lines(words.stream().sorted().toList());
+  }
+
+  /// As Compose has it: with the names that objects get, and without the unused ones.
+  private Value model() {
+    var fields = new LinkedHashMap<String, Value>();
+    fields.put("name", Value.of(config.name()));
+    config.chosen().fields().forEach(fields::putIfAbsent);
+    for (var kind : KINDS) {
+      var keys = used(kind);
+      if (arguments.isOn("--all-resources")) {
+        keys.addAll(config.chosen().get(kind).fields().keySet());
+      }
+      var objects = new LinkedHashMap<String, Value>();
+      for (var key : keys) {
+        objects.put(
+            key, config.chosen().get(kind).get(key).with("name", config.objectName(kind, key)));
+      }
+      fields.compute(kind, (_, _) -> objects.isEmpty() ? null : new Value.Fields(objects));
+    }
+    return new Value.Fields(fields);
+  }
+
+  private SortedSet<String> used(String kind) {
+    var keys = new TreeSet<String>();
+    var declared = config.chosen().get(kind).fields();
+    for (var service : config.chosen().get("services").fields().values()) {
+      keys.addAll(service.get(kind).fields().keySet());
+      for (var uses : List.of(service.get(kind), service.get("build").get(kind))) {
+        uses.items().stream()
+            .map(use -> use.get("source").text())
+            .filter(declared::containsKey)
+            .forEach(keys::add);
+      }
+      if (kind.equals("networks")
+          && !service.get(kind).isTrue()
+          && !service.get("network_mode").isTrue()) {
+        keys.add("default");
+      }
+    }
+    // The settings of backups name secrets and volumes too.
+    if (config.chosen().get(ProjectBackup.KEY).isPresent()) {
+      keys.addAll(declared.keySet());
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,189 @@
+package skep.shell.compose;
+
+import static java.util.stream.Collectors.joining;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import skep.model.ContainerSpec;
+import skep.model.PortConfig;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.ContainerStatus;
+import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
+import skep.shell.format.HumanTime;
+import skep.shell.format.Listing;
+import skep.shell.kit.OutputFlags;
+import skep.shell.service.ServiceCommands;
+import skep.shell.service.TaskStart;
+import skep.text.Value;
+import skep.view.NaturalOrder;
+
+/// One replica in the words that Compose has for a container. Pure.
+///
+/// @param key of the service in the files
+/// @param task empty for a stopped service
+record ContainerRow(String key, Service service, Optional<Task> task) {
+  private static final int COMMAND_LENGTH = 20;
+
+  /// For each replica the task that runs, or else its newest.
+  static List<ContainerRow> of(String key, Service service, List<Task> tasks) {
+    var byName = new TreeMap<String, Task>(NaturalOrder.ORDER);
+    tasks.stream()
+        .filter(task -> task.desiredState() != TaskState.REMOVE || TaskStart.isUp(task))
+        .sorted(
+            Comparator.comparing((Task task) -> TaskStart.isUp(task) && task.isLive())
+                .thenComparing(Task::createdAt))
+        .forEach(task -> byName.put(task.name(), task));
+    var rows = new ArrayList<ContainerRow>();
+    byName.values().forEach(task -> rows.add(new ContainerRow(key, service, Optional.of(task))));
+    if (rows.isEmpty() && ServiceCommands.wasStopped(service)) {
+      rows.add(new ContainerRow(key, service, Optional.empty()));
+    }
+    return rows;
+  }
+
+  String state() {
+    if (task.isEmpty() || task.get().state().isTerminal()) {
+      return "exited";
+    }
+    if (task.get().status().cause().kind() == CauseKind.CONTACT_LOST) {
+      return "unknown";
+    }
+    if (TaskStart.isUp(task.get())) {
+      return "running";
+    }
+    return task.get().attempt() > 0 ? "restarting" : "created";
+  }
+
+  /// Whether `ps` shows it without `--all`.
+  boolean isActive() {
+    return !List.of("exited", "created").contains(state());
+  }
+
+  /// A check that only the image has is not known here once it has passed.
+  private String health() {
+    if (!state().equals("running")) {
+      return "";
+    }
+    if (task.orElseThrow().state() == TaskState.STARTING) {
+      return "starting";
+    }
+    boolean isChecked =
+        container()
+            .healthcheck()
+            .filter(check -> !check.test().equals(List.of("NONE")))
+            .isPresent();
+    return isChecked ? "healthy" : "";
+  }
+
+  private ContainerSpec container() {
+    return task.map(Task::spec).orElse(service.spec().taskTemplate()).containerSpec();
+  }
+
+  private int exitCode() {
+    return task.filter(ended -> ended.state().isTerminal())
+        .flatMap(ended -> ended.status().containerStatus())
+        .map(ContainerStatus::exitCode)
+        .orElse(0);
+  }
+
+  private String name() {
+    return task.map(Task::name).orElse(service.name());
+  }
+
+  private String status(Instant now) {
+    if (task.isEmpty()) {
+      return "Exited (stopped)";
+    }
+    var status = task.get().status();
+    var age = HumanTime.of(Duration.between(status.timestamp(), now));
+    return switch (state()) {
+      case "running" ->
+          "Up "
+              + age
+              + switch (health()) {
+                case "healthy" -> " (healthy)";
+                case "starting" -> " (health: starting)";
+                default -> "";
+              };
+      case "exited" ->
+          status.containerStatus().isPresent()
+              ? "Exited (%d) %s ago".formatted(exitCode(), age)
+              : "Exited: " + task.get().reason();
+      default -> OutputFlags.capital(state()) + (status.err().isEmpty() ? "" : ": " + status.err());
+    };
+  }
+
+  private String command(boolean cuts) {
+    var text =
+        Stream.concat(container().command().stream(), container().args().stream())
+            .collect(joining(" "));
+    return "\"%s\""
+        .formatted(
+            cuts && text.codePointCount(0, text.length()) > COMMAND_LENGTH
+                ? text.substring(0, text.offsetByCodePoints(0, COMMAND_LENGTH - 1)) + "…"
+                : text);
+  }
+
+  private List<PortConfig> ports() {
+    return state().equals("running") ? service.ports() : List.of();
+  }
+
+  private static String host(PortConfig port) {
+    return port.hostIps().isEmpty() ? "0.0.0.0" : port.hostIps().getFirst();
+  }
+
+  private Instant createdAt() {
+    return task.map(Task::createdAt).orElse(service.createdAt());
+  }
+
+  static Listing<ContainerRow> listing(
+      List<ContainerRow> rows, String project, Instant now, boolean cuts) {
+    return Listing.of(rows)
+        .column("Name", ContainerRow::name)
+        .column(
+            "Image",
+            row ->
+                cuts ? OutputFlags.withoutDigest(row.container().image()) : row.container().image())
+        .column("Command", row -> row.command(cuts))
+        .column("Service", ContainerRow::key)
+        .column(
+            "RunningFor",
+            "CREATED",
+            row -> HumanTime.of(Duration.between(row.createdAt(), now)) + " ago")
+        .column("Status", row -> row.status(now))
+        .column(
+            "Ports",
+            row ->
+                row.ports().stream()
+                    .map(
+                        port ->
+                            "%s:%d->%s".formatted(host(port), port.publishedPort(), port.target()))
+                    .collect(joining(", ")))
+        .wide("ID", row -> row.task().map(Task::id).orElse(""))
+        .wide("Names", ContainerRow::name)
+        .wide("Project", _ -> project)
+        .wide("State", ContainerRow::state)
+        .wide("Health", ContainerRow::health)
+        .wide("CreatedAt", row -> row.createdAt().toString())
+        .field("ExitCode", row -> Value.of(row.exitCode()))
+        .field(
+            "Publishers",
+            row ->
+                Value.list(
+                    row.ports(),
+                    port ->
+                        Value.noFields()
+                            .with("URL", host(port))
+                            .with("TargetPort", port.targetPort())
+                            .with("PublishedPort", port.publishedPort())
+                            .with("Protocol", port.protocol())));
+  }
+}

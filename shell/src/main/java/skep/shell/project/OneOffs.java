@@ -1,0 +1,40 @@
+package skep.shell.project;
+
+import java.util.List;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.model.ComposeLabels;
+import skep.model.Service;
+import skep.shell.kit.CommandContext;
+
+/// The jobs of `skep compose run`. They are in no stack, which would give it a revision for each,
+/// so labels tell their project.
+public final class OneOffs {
+  public static final String STACK = ComposeLabels.MARK + ".run.stack";
+
+  /// The name in the swarm of the service that the job is like.
+  public static final String SERVICE = ComposeLabels.MARK + ".run.service";
+
+  private OneOffs() {}
+
+  public static List<Service> of(CommandContext context, String stack) {
+    return context.list(Service.class, ApiPath.of("services").filter("label", STACK + "=" + stack));
+  }
+
+  /// @return whether there was one
+  static boolean remove(CommandContext context, String stack) {
+    var jobs = of(context, stack);
+    for (var job : jobs) {
+      context.line("Removing service " + job.name());
+      try {
+        context.api().delete(ApiPath.of("services", job.id()));
+      } catch (ApiException e) {
+        // Its own command removes it when it ends.
+        if (e.status() != 404) {
+          throw e;
+        }
+      }
+    }
+    return !jobs.isEmpty();
+  }
+}

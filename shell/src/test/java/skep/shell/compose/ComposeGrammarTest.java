@@ -1,0 +1,143 @@
+package skep.shell.compose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.shell.Commands;
+import skep.shell.FakeApi;
+import skep.shell.Run;
+import skep.text.JsonText;
+import skep.text.ShellWords;
+
+/// What `skep compose` does without a swarm: its words, and `config`.
+final class ComposeGrammarTest {
+  /// From the help of Docker Compose 5.5.1.
+  private static final String FLAGS =
+      """
+          up --abort-on-container-exit --abort-on-container-failure --always-recreate-deps --attach --attach-dependencies --attach-dependencies --build -d --detach --exit-code-from --abort-on-container-exit --force-recreate --menu --detach --no-attach --no-build --no-color --no-deps --no-log-prefix --no-recreate --force-recreate --no-start --pull --quiet-build --quiet-pull --remove-orphans -V --renew-anon-volumes --scale -t --timeout --timestamps --wait --wait-timeout -w --watch -y --yes
+          down --remove-orphans --rmi -t --timeout -v --volumes
+          ps -a --all --filter --format --no-trunc --orphans -q --quiet --services --status
+          logs -f --follow --index --no-color --no-log-prefix --since -n --tail -t --timestamps --until
+          exec -d --detach -e --env --index -T --no-tty --privileged -u --user -w --workdir
+          run --build --cap-add --cap-drop -d --detach --entrypoint -e --env --env-from-file -i --interactive -l --label --name --no-deps -T --no-tty -p --publish --pull -q --quiet --quiet-build --quiet-pull --remove-orphans --rm -P --service-ports --use-aliases -u --user -v --volume -w --workdir
+          restart --no-deps -t --timeout
+          stop -t --timeout
+          start --wait --wait-timeout
+          pull --ignore-buildable --ignore-pull-failures --include-deps --policy -q --quiet
+          build --build-arg --builder --check -m --memory --no-cache --print --provenance --pull --push -q --quiet --sbom --ssh --with-dependencies
+          config --environment --format --hash --images --lock-image-digests --models --networks --no-consistency --no-env-resolution --no-interpolate --no-normalize --no-path-resolution -o --output --profiles -q --quiet --resolve-image-digests --services --variables --volumes
+          cp --all -a --archive -L --follow-link --index
+          ls -a --all --filter --format -q --quiet
+          version -f --format --short
+          """;
+
+  private static final String VERBS =
+      "bridge attach build commit config cp create down events exec export images kill logs ls pause port ps publish pull push restart rm run scale start stats stop top unpause up version volumes wait watch";
+
+  @Test
+  void each_flag_of_compose_is_there_or_refused_with_a_reason() {
+    var table = Commands.table();
+    for (var line : FLAGS.lines().map(ShellWords::split).toList()) {
+      var command = table.find(List.of("compose", line.getFirst())).orElseThrow();
+      assertThat(line.subList(1, line.size()))
+          .as(command.fullName())
+          .allMatch(
+              flag ->
+                  command.lacking().reasons().containsKey(flag)
+                      != command.options().stream()
+                          .anyMatch(own -> own.name().equals(flag) || own.letter().equals(flag)));
+    }
+  }
+
+  @Test
+  void each_command_of_compose_is_there_or_names_another_way() {
+    var table = Commands.table();
+    var absent = table.grammar("compose").absent();
+
+    assertThat(VERBS.split(" ", -1))
+        .allMatch(
+            verb -> absent.containsKey(verb) != table.find(List.of("compose", verb)).isPresent());
+    assertThat(Run.of(new FakeApi(), "compose -f a.yaml top").exits(2).err())
+        .hasLineCount(1)
+        .contains("skep compose exec SERVICE ps");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          -f a -fb -f=c logs -f web | logs --file a --file=b --file=c -f web
+          -p shop --dry-run run -p 80 web -p | run --project-name shop --dry-run=true -p 80 web -p
+          --profile up --profile=b up | up --profile up --profile=b
+          --env-file a --help | --help --env-file a
+          up -f a | up -f a
+          """)
+  void global_flags_move_behind_the_verb(String typed, String meant) {
+    assertThat(Commands.table().verbFirst(ShellWords.split("compose " + typed)))
+        .isEqualTo(ShellWords.split("compose " + meant));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          up -dV | up never deletes data
+          up -d --exit-code-from a | exclude each other
+          --progress json up | valid: auto, tty, plain, quiet
+          --nosuch up | unknown flag: --nosuch
+          -f | flag needs an argument: --file
+          stop -t soon | invalid argument "soon"
+          ps --status up | valid: created
+          ps --filter name=a | write status=VALUE
+          logs --index 2 | needs one service
+          """)
+  void a_wrong_line_is_refused_before_the_swarm_is_asked(String line, String message) {
+    assertThat(Run.of(new FakeApi(), "compose " + line).exits(2).err()).contains(message);
+  }
+
+  @Test
+  void config_reads_named_files_by_the_rules_of_compose(@TempDir Path directory)
+      throws IOException {
+    Files.writeString(directory.resolve(".env"), "TAG=7\n");
+    Files.writeString(
+        directory.resolve("a.yaml"),
+        """
+        name: shop
+        services:
+          web: {build: ., volumes: ["data:/data"]}
+          db: {image: "postgres:${TAG}", profiles: [full], networks: [back]}
+        volumes: {data: {}, unused: {}}
+        networks: {back: {}}
+        """);
+    var environment = Map.of("PWD", directory.toString());
+
+    Map.of(
+            "config --services", "web\n",
+            "config --profiles", "full\n",
+            "config --volumes", "data\n",
+            "--all-resources config --volumes", "data\nunused\n",
+            "config --networks db", "back\n",
+            "--profile full config --images", "postgres:7\nshop-web\n",
+            "config -q", "")
+        .forEach(
+            (line, out) ->
+                Run.in(environment, new FakeApi(), "compose -f a.yaml " + line)
+                    .exits(0)
+                    .prints(out));
+    var json =
+        Run.in(environment, new FakeApi(), "compose -f a.yaml -p other config --format json");
+    assertThat(JsonText.read(json.out()).at("volumes.data.name").text()).isEqualTo("other_data");
+    assertThat(Run.in(environment, new FakeApi(), "compose -f a.yaml config nosuch").exits(1).err())
+        .contains("web, db");
+  }
+}
