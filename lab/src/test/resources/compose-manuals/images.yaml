@@ -5,3 +5,7 @@ services:
   moving:
     image: $MOVING
     stop_grace_period: 2s
+  published:
+    image: $IMAGE:2
+    build: .
+    profiles: [published]

@@ -92,6 +92,12 @@ final class ComposeImages {
         progress.line(key + ": skipped");
         continue;
       }
+      if (ProjectImages.isPushed(context, image)) {
+        context.warn(
+            "warning: %s stays the image that was built or pushed; `skep up --no-build --pull always %s` takes the registry's"
+                .formatted(image, key));
+        continue;
+      }
       var response =
           responses.computeIfAbsent(image, _ -> ImageResolver.ofRegistry(context, image, ""));
       if (response.filter(found -> !found.digest().isEmpty()).isEmpty() && !image.contains("@")) {
@@ -119,7 +125,7 @@ final class ComposeImages {
     return hasFailed && !arguments.isOn("--ignore-pull-failures") ? Exit.FAILED : Exit.OK;
   }
 
-  private static boolean runs(Service service, String image) {
+  static boolean runs(Service service, String image) {
     var current = service.spec().taskTemplate().containerSpec().image();
     return current.equals(image) || ImageName.isPinned(current, image);
   }

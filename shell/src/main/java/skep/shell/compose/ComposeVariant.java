@@ -9,12 +9,15 @@ import java.util.TreeMap;
 import skep.compose.ComposeApp;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
+import skep.shell.image.ProjectImages;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.project.ProjectFlags;
 import skep.shell.project.UpCommand;
 import skep.shell.project.UpVariant;
+import skep.shell.service.ImageResolver;
+import skep.text.ImageName;
 import skep.text.Value;
 
 /// A deployment by Compose's habits, for `up` and `run`: it builds only missing images, and does
@@ -80,7 +83,32 @@ abstract class ComposeVariant implements UpVariant {
     }
     var services = new TreeMap<>(app.specs().services());
     applyFlags(services);
-    return app.withSpecs(app.specs().withServices(services));
+    var builds = new TreeMap<>(app.builds());
+    boolean hasBases =
+        builds.values().stream()
+            .flatMap(build -> build.additionalContexts().values().stream())
+            .anyMatch(context -> context.startsWith("service:"));
+    builds.keySet().removeIf(service -> !hasBases && isPulled(service));
+    return app.withSpecs(app.specs().withServices(services)).withBuilds(builds);
+  }
+
+  /// With both `image:` and `build:`, Compose builds only what it cannot pull.
+  private boolean isPulled(String service) {
+    var key = stack.keyOf(service);
+    var own = stack.files().complete().get("services").get(key);
+    var image = ImageName.complete(own.get("image").text());
+    var context = stack.context();
+    if (image.isEmpty()
+        || !reusesImage(service)
+        || List.of(own.get("pull_policy").text(), stack.arguments().text("--pull"))
+            .contains("never")
+        || ProjectImages.isPushed(context, image)) {
+      return false;
+    }
+    return stack.service(key).filter(deployed -> ComposeImages.runs(deployed, image)).isPresent()
+        || ImageResolver.ofRegistry(context, image, "")
+            .filter(found -> !found.digest().isEmpty())
+            .isPresent();
   }
 
   /// @param services the specs from the files, by name

@@ -147,7 +147,11 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
         objects.put(
             key, config.chosen().get(kind).get(key).with("name", config.objectName(kind, key)));
       }
-      fields.compute(kind, (_, _) -> objects.isEmpty() ? null : new Value.Fields(objects));
+      if (objects.isEmpty()) {
+        fields.remove(kind);
+      } else {
+        fields.put(kind, new Value.Fields(objects));
+      }
     }
     return new Value.Fields(fields);
   }

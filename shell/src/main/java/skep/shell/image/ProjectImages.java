@@ -81,10 +81,16 @@ public final class ProjectImages {
     return specs.withServices(services);
   }
 
+  /// Whether the name means an image that was sent to the nodes, and not a registry's.
+  public static boolean isPushed(CommandContext context, String image) {
+    var name = ImageName.complete(image);
+    return SwarmImages.read(context).images().stream().anyMatch(use -> use.image().hasTag(name));
+  }
+
   /// Removes the name of a built image in the swarm and on this machine.
   public static void remove(CommandContext context, String image) {
     var name = ImageName.complete(image);
-    if (SwarmImages.read(context).images().stream().anyMatch(use -> use.image().hasTag(name))) {
+    if (isPushed(context, name)) {
       context.api().delete(SwarmImages.path().with("name", name));
     }
     try (var docker = new DockerCli(context.console())) {

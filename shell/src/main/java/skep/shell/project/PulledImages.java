@@ -25,7 +25,11 @@ public final class PulledImages {
     if (!service.labels().getOrDefault(LABEL, "").equals(isNew ? image : "")) {
       var document = context.get("services", service.id());
       var labels = new TreeMap<>(document.at("Spec.Labels").fields());
-      labels.compute(LABEL, (_, _) -> isNew ? Value.of(image) : null);
+      if (isNew) {
+        labels.put(LABEL, Value.of(image));
+      } else {
+        labels.remove(LABEL);
+      }
       context.post(
           ApiPath.of("services", service.id(), "update")
               .with("version", document.at("Version.Index").text())
