@@ -65,7 +65,7 @@ _skep() {
     command=${words[1]}
     next=2
     case $command in
-    bootstrap | certificate | config | context | env | image | ingress | job | middleware | network | node | registry | route | secret | service | stack | swarm | volume)
+    bootstrap | certificate | compose | config | context | env | image | ingress | job | middleware | network | node | registry | route | secret | service | stack | swarm | volume)
       if ((count > 3)); then
         command+=" ${words[2]}"
         next=3
@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate config context env image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stop top uninstall up version why'
+    choices='bootstrap certificate compose config context env image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -83,6 +83,9 @@ _skep() {
     ;;
   certificate)
     choices='add ca import inspect ls rm'
+    ;;
+  compose)
+    choices='build config cp down exec logs ls ps pull restart run start stop up version'
     ;;
   config)
     choices='create inspect ls rm update'
@@ -198,6 +201,68 @@ _skep() {
     ;;
   'certificate rm')
     flags='--help'
+    ;;
+  'compose build')
+    flags='--all-resources --ansi --build-arg --builder --compatibility --dry-run --env-file --file -f --force-rm --no-cache --parallel --profile --progress --project-directory --project-name -p --pull --quiet -q --ssh --with-dependencies --help'
+    takes=' --ansi --build-arg --builder --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --ssh --memory -m --provenance --sbom '
+    ;;
+  'compose config')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --environment --file -f --format --images --networks --output -o --parallel --profile --profiles --progress --project-directory --project-name -p --quiet -q --services --volumes --help'
+    takes=' --ansi --env-file --file -f --format --output -o --parallel --profile --progress --project-directory --project-name -p --hash '
+    ;;
+  'compose cp')
+    flags='--all --all-resources --ansi --compatibility --dry-run --env-file --file -f --follow-link -L --index --parallel --profile --progress --project-directory --project-name -p --help'
+    takes=' --ansi --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
+    ;;
+  'compose down')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --remove-orphans --rmi --timeout -t --volumes -v --yes --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --rmi --timeout -t '
+    ;;
+  'compose exec')
+    flags='--all-resources --ansi --compatibility --detach -d --dry-run --env -e --env-file --file -f --index --interactive -i --no-TTY --no-tty -T --parallel --profile --progress --project-directory --project-name -p --tty -t --user -u --workdir -w --help'
+    takes=' --ansi --env -e --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p --user -u --workdir -w '
+    stops='1'
+    ;;
+  'compose logs')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --index --no-color --no-log-prefix --parallel --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --help'
+    takes=' --ansi --env-file --file --index --parallel --profile --progress --project-directory --project-name -p --since --tail -n --until '
+    ;;
+  'compose ls')
+    flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p --quiet -q --help'
+    takes=' --ansi --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p '
+    ;;
+  'compose ps')
+    flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --no-trunc --orphans --parallel --profile --progress --project-directory --project-name -p --quiet -q --services --status --help'
+    takes=' --ansi --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p --status '
+    ;;
+  'compose pull')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --ignore-buildable --ignore-pull-failures --include-deps --parallel --policy --profile --progress --project-directory --project-name -p --quiet -q --help'
+    takes=' --ansi --env-file --file -f --parallel --policy --profile --progress --project-directory --project-name -p '
+    ;;
+  'compose restart')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --no-deps --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
+    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
+    ;;
+  'compose run')
+    flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --interactive -i --keep-data --label -l --name --no-TTY --no-deps --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --volume -v --with-registry-auth --workdir -w --yes -y --help'
+    takes=' --ansi --cap-add --cap-drop --entrypoint --env -e --env-file --env-from-file --file -f --label -l --name --parallel --profile --progress --project-directory --project-name --publish -p --pull --send --user -u --volume -v --workdir -w '
+    stops='1'
+    ;;
+  'compose start')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait --wait-timeout --help'
+    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait-timeout '
+    ;;
+  'compose stop')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
+    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
+    ;;
+  'compose up')
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --keep-data --menu --no-attach --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --start-empty --timeout -t --timestamps --wait --wait-timeout --with-registry-auth --yes -y --help'
+    takes=' --ansi --attach --env-file --exit-code-from --file -f --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
+    ;;
+  'compose version')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file --format -f --parallel --profile --progress --project-directory --project-name -p --short --help'
+    takes=' --ansi --env-file --file --format -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'config create')
     flags='--label -l --template-driver --help'
@@ -693,8 +758,8 @@ _skep() {
     takes=' --timeout '
     ;;
   'run')
-    flags='--env -e --interactive -i --tty -t --timeout --with-registry-auth --help'
-    takes=' --env -e --timeout '
+    flags='--entrypoint --env -e --interactive -i --rm --tty -t --timeout --user -u --with-registry-auth --workdir -w --help'
+    takes=' --entrypoint --env -e --timeout --user -u --workdir -w '
     stops='1'
     ;;
   'scale')
