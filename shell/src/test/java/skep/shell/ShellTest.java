@@ -66,6 +66,7 @@ class ShellTest {
             Management Commands:
               bootstrap     Make a swarm of hosts over SSH
               certificate   Manage certificates of HTTPS hosts
+              compose       Run Docker Compose's commands on the swarm
               config        Manage configs: files for services
               context       Manage contexts: swarms by name
               image         Manage images that nodes get without a registry
