@@ -69,6 +69,7 @@ class ShellTest {
               compose       Run Docker Compose's commands on the swarm
               config        Manage configs: files for services
               context       Manage contexts: swarms by name
+              env           Manage the variables of a Compose project
               image         Manage images that nodes get without a registry
               ingress       Show the ports that every node answers
               job           Manage jobs: services that run once or on a schedule

@@ -41,7 +41,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
                 "Remove built images too: local, or all with those under image:"),
             ComposeArguments.STOP_TIMEOUT,
             flag("--volumes", "-v", "Delete the named and anonymous volumes too; asks first"),
-            Confirmation.YES);
+            flag("--yes", "-y", "Do not ask, unless the stack came from another repository"));
     var flags = new ArrayList<>(DownCommand.command().options());
     flags.removeIf(flag -> own.stream().anyMatch(other -> other.name().equals(flag.name())));
     flags.addAll(own);

@@ -18,6 +18,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.origin.OriginGuard;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.StackDeploy;
 import skep.text.Value;
@@ -48,6 +49,7 @@ final class ComposeRun extends ComposeVariant {
             flag("--build", "", "Build all images, and not only the missing ones"),
             many("--cap-add", "Add Linux capabilities"),
             many("--cap-drop", "Drop Linux capabilities"),
+            OriginGuard.CONFIRM,
             DataChoice.KEEP,
             DataChoice.EMPTY,
             ServiceRun.ENTRYPOINT,

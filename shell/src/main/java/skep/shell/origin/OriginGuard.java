@@ -112,10 +112,12 @@ public final class OriginGuard {
   }
 
   /// @param directory of the project; empty if there is only a name
+  /// @param what is removed: the stack, or some of its services
   /// @throws UserError with exit code 9 if the user has to agree, and has not
-  public void beforeDown(Optional<Path> directory) {
+  public void beforeDown(Optional<Path> directory, String what) {
     directory.ifPresent(this::compare);
-    decide("Remove %s from %s? Its data stays.".formatted(stack, swarm.name()));
+    var data = arguments.isOn("--volumes") ? "" : " Its data stays.";
+    decide("Remove %s from %s?%s".formatted(what, swarm.name(), data));
   }
 
   private Checkout compare(Path directory) {

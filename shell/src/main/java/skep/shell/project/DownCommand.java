@@ -4,7 +4,6 @@ import static skep.shell.kit.Command.Option.flag;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeSet;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
@@ -67,11 +66,18 @@ public final class DownCommand {
     var swarm = VolumeCensus.read(context);
     project.follow(swarm);
     var name = project.stack();
-    if (!context.list(Service.class, StackDeploy.servicesOf(name)).isEmpty()) {
+    var leaving =
+        context.list(Service.class, StackDeploy.servicesOf(name)).stream()
+            .map(Service::name)
+            .filter(service -> !staying.contains(service))
+            .toList();
+    if (!leaving.isEmpty()) {
       new OriginGuard(context, arguments, name)
-          .beforeDown(ComposeApp.directory(options).map(Path::of));
+          .beforeDown(
+              ComposeApp.directory(options).map(Path::of),
+              staying.isEmpty() ? name : String.join(", ", leaving));
     }
-    var volumes = volumes(context, name, staying);
+    var volumes = volumes(context, leaving);
     if (arguments.isOn("--dry-run")) {
       var plan = StackRemoval.send(context, name, staying, true);
       StackDeploy.show(context, plan, "WOULD");
@@ -100,11 +106,8 @@ public final class DownCommand {
     }
   }
 
-  /// The volumes that only services of the stack mount.
-  private static List<String> volumes(CommandContext context, String stack, List<String> staying) {
-    var services = new TreeSet<String>();
-    context.list(Service.class, StackDeploy.servicesOf(stack)).forEach(s -> services.add(s.name()));
-    staying.forEach(services::remove);
+  /// The volumes that only these services mount.
+  private static List<String> volumes(CommandContext context, List<String> services) {
     return new VolumeClient(context)
         .all().stream()
             .filter(used -> !used.services().isEmpty() && services.containsAll(used.services()))
