@@ -34,6 +34,10 @@ final class DryRunAndFormatTest {
       certificate inspect, route inspect | web.test
       config inspect, secret inspect | settings
       config update, secret update | settings DIR/stack.yml
+      env import | -p blog DIR/variables
+      env ls | -p blog
+      env rm | -p blog A
+      env set | -p blog A=2
       image push | --input DIR/image.tar app:2
       image rm | app:1
       ingress inspect, ingress test | 18471
@@ -92,6 +96,7 @@ final class DryRunAndFormatTest {
     demo = Demo.start(false, "test", CommandHandler.NONE);
     Files.writeString(directory.resolve("stack.yml"), "services: {db: {image: registry.test/db}}");
     Files.writeString(directory.resolve("traefik.toml"), "[http.middlewares.gzip.compress]");
+    Files.writeString(directory.resolve("variables"), "B=1");
     SampleImages.write(directory.resolve("image.tar"), "layer");
     Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
     """
@@ -103,6 +108,7 @@ final class DryRunAndFormatTest {
     service create -d --name nightly --schedule @yearly registry.test/web:1
     middleware import DIR/traefik.toml
     image push --input DIR/image.tar app:1
+    env set -p blog A=1
     network create spare
     config create settings DIR/key
     secret create settings DIR/key
@@ -165,6 +171,7 @@ final class DryRunAndFormatTest {
         service ls -q
         network ls -q
         image ls -q
+        env ls -p blog --show-values
         registry ls --format {{.Registry}}
         stack revisions --format {{.Revision}} shop
         service inspect -f {{.Spec}} web
