@@ -172,8 +172,9 @@ public final class CopierServer {
       throw new IOException("lost the connection to the target node");
     }
     try (var receiver = connection.stream();
-        var watched = new WatchedVolumes(watchSettings)) {
-      var result = new RoundSender(call, daemon, receiver, freezer, clock, watched).run();
+        var watched = new WatchedVolumes(watchSettings);
+        var clones = new VolumeClones(store, call.volumes())) {
+      var result = new RoundSender(call, daemon, receiver, freezer, clock, watched, clones).run();
       RoundMessages.write(daemon, new SendEvent(SendEvent.Kind.DONE, 0, ModelJson.write(result)));
     } catch (PauseExceededException e) {
       var why = String.valueOf(e.getMessage());

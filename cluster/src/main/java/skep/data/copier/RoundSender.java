@@ -47,6 +47,7 @@ final class RoundSender {
   private final Freezer freezer;
   private final InstantSource clock;
   private final WatchedVolumes watched;
+  private final VolumeClones clones;
   private final Guard connected;
   private final Set<String> sparse = new HashSet<>();
   private long sentBytes;
@@ -66,13 +67,15 @@ final class RoundSender {
       TransferStream receiver,
       Freezer freezer,
       InstantSource clock,
-      WatchedVolumes watched) {
+      WatchedVolumes watched,
+      VolumeClones clones) {
     this.call = call;
     this.daemon = daemon;
     this.receiver = receiver;
     this.freezer = freezer;
     this.clock = clock;
     this.watched = watched;
+    this.clones = clones;
     this.connected = ((Guard) daemon::requireConnected).and(receiver::requireConnected);
   }
 
@@ -100,6 +103,13 @@ final class RoundSender {
     }
     for (int attempt = 1; ; attempt++) {
       var needed = livePasses();
+      var limit = needed.compareTo(call.maxPause()) < 0 ? needed : call.maxPause();
+      if (!watched.hasLargeVolume() && clones.trial(limit, connected)) {
+        var cloned = clonedPass();
+        if (cloned.isPresent()) {
+          return cloned.get();
+        }
+      }
       if (needed.compareTo(call.maxPause()) > 0) {
         throw new PauseExceededException(
             "the copy was given up: it needs a freeze of about %s%s, and the limit is %s; raise"
@@ -175,10 +185,50 @@ final class RoundSender {
       var _ = ask(SendEvent.Kind.PASSED, 0);
       return new LastPass(instant, Duration.ZERO);
     }
+    return frozen(guard -> pass(maps, false, guard));
+  }
+
+  /// Sends clones after the thaw; empty if they could not be made. The stamps are the originals'.
+  private Optional<LastPass> clonedPass() throws IOException {
+    var maps = WritableMaps.scan(clock.instant());
+    var stamps = new HashMap<LocalVolume, FileStamps>();
+    try (clones) {
+      var last =
+          frozen(
+              guard -> {
+                if (clones.take(guard)) {
+                  for (var volume : call.volumes()) {
+                    stamps.put(
+                        volume, FileStamps.of(volume.directory(), Optional.empty(), maps, guard));
+                  }
+                }
+              });
+      if (stamps.isEmpty()) {
+        return Optional.empty();
+      }
+      for (var volume : call.volumes()) {
+        send(
+            volume,
+            clones.of(volume),
+            Optional.empty(),
+            stamps.getOrDefault(volume, FileStamps.NONE),
+            false,
+            connected.and(clones.roomGuard()));
+      }
+      return Optional.of(last);
+    }
+  }
+
+  @FunctionalInterface
+  private interface FrozenWork {
+    void run(Guard guard) throws IOException;
+  }
+
+  private LastPass frozen(FrozenWork work) throws IOException {
     freezer.lock().lock();
     try {
       var cgroups = ModelJson.readList(String.class, ask(SendEvent.Kind.FREEZING, 0));
-      var last = frozenPass(maps, cgroups.stream().map(Path::of).toList());
+      var last = frozenPass(work, cgroups.stream().map(Path::of).toList());
       var _ = ask(SendEvent.Kind.PASSED, last.pause().toMillis());
       return last;
     } finally {
@@ -186,7 +236,7 @@ final class RoundSender {
     }
   }
 
-  private LastPass frozenPass(WritableMaps maps, List<Path> cgroups) throws IOException {
+  private LastPass frozenPass(FrozenWork work, List<Path> cgroups) throws IOException {
     var instant = clock.instant();
     var freeze = new Freeze(freezer.directory(), cgroups, call.maxPause());
     // A receiver that stalls must not delay the report, or the freezes of other rounds.
@@ -194,7 +244,7 @@ final class RoundSender {
     try (freeze) {
       freeze.await();
       frozenAt = Instant.now();
-      pass(maps, false, connected.and(freeze::requireTime));
+      work.run(connected.and(freeze::requireTime));
       freeze.requireUnbroken();
     } catch (IOException e) {
       freeze.requireTime();
@@ -224,28 +274,39 @@ final class RoundSender {
     for (var volume : call.volumes()) {
       var list = watched.next(volume, isLive, guard);
       var stamps = FileStamps.of(volume.directory(), list, maps, guard);
-      boolean isSparse = sparse.contains(volume.name());
-      var names = freezer.directory().resolve("names-" + UUID.randomUUID());
+      send(volume, volume.directory(), list, stamps, isLive, guard);
+    }
+  }
+
+  private void send(
+      LocalVolume volume,
+      Path tree,
+      Optional<ChangeList> list,
+      FileStamps stamps,
+      boolean isLive,
+      Guard guard)
+      throws IOException {
+    boolean isSparse = sparse.contains(volume.name());
+    var names = freezer.directory().resolve("names-" + UUID.randomUUID());
+    if (list.isPresent()) {
+      list.get().writeNames(names);
+    }
+    try (var rsync = Rsync.client(tree, list.map(_ -> names), isSparse, guard)) {
+      var pass =
+          new VolumePass(volume.name(), Rsync.capabilities(rsync), isSparse, list.isPresent());
+      RoundMessages.write(receiver, new RoundStep(Optional.of(pass), Optional.empty()));
+      stamps.write(receiver.out());
       if (list.isPresent()) {
-        list.get().writeNames(names);
+        list.get().write(receiver.out());
       }
-      try (var rsync = Rsync.client(volume.directory(), list.map(_ -> names), isSparse, guard)) {
-        var pass =
-            new VolumePass(volume.name(), Rsync.capabilities(rsync), isSparse, list.isPresent());
-        RoundMessages.write(receiver, new RoundStep(Optional.of(pass), Optional.empty()));
-        stamps.write(receiver.out());
-        if (list.isPresent()) {
-          list.get().write(receiver.out());
-        }
-        var here = Chunks.exchange(rsync, receiver, this::sent);
-        var there = RoundMessages.read(receiver, ProgramExit.class);
-        check(volume, here, there, isLive);
-        if (here.code() == Rsync.PARTIAL || there.code() == Rsync.PARTIAL) {
-          watched.hadErrors(volume, list);
-        }
-      } finally {
-        Files.deleteIfExists(names);
+      var here = Chunks.exchange(rsync, receiver, this::sent);
+      var there = RoundMessages.read(receiver, ProgramExit.class);
+      check(volume, here, there, isLive);
+      if (here.code() == Rsync.PARTIAL || there.code() == Rsync.PARTIAL) {
+        watched.hadErrors(volume, list);
       }
+    } finally {
+      Files.deleteIfExists(names);
     }
   }
 

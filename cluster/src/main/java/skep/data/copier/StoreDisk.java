@@ -26,6 +26,11 @@ class StoreDisk {
     AtomicFile.rename(from, to);
   }
 
+  /// The option with which cp shares a file's blocks, or fails.
+  String reflinkOption() {
+    return "--reflink=always";
+  }
+
   /// Writes out the file system that has `path`.
   void sync(Path path) throws IOException {
     ChildProcess.run(Guard.NONE, "sync", "-f", path.toString());

@@ -48,6 +48,11 @@ final class WatchedVolumes implements AutoCloseable {
     }
   }
 
+  /// Whether passes may copy only listed changes.
+  boolean hasLargeVolume() {
+    return !large.isEmpty();
+  }
+
   /// Whether a large volume still needs a pass over its whole tree.
   boolean needsWholePass() {
     return !changes.keySet().containsAll(large);
