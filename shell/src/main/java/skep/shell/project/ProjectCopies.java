@@ -11,22 +11,29 @@ import skep.model.Service;
 ///
 /// @param usualName the project's name without `-p` and `COMPOSE_PROJECT_NAME`
 /// @param swarm all services
-record ProjectCopies(ComposeApp app, String usualName, List<Service> swarm) {
+/// @param own those of this copy
+/// @param services those of the other copies
+record ProjectCopies(
+    ComposeApp app,
+    String usualName,
+    List<Service> swarm,
+    List<Service> own,
+    List<Service> services) {
 
-  List<Service> own() {
-    return swarm.stream().filter(service -> service.stack().equals(app.name())).toList();
-  }
-
-  /// The services of the other copies.
-  List<Service> services() {
+  static ProjectCopies find(ComposeApp app, String usualName, List<Service> swarm) {
     var copies =
         swarm.stream()
             .map(Service::stack)
             .distinct()
             .filter(stack -> !stack.isEmpty() && !stack.equals(app.name()))
-            .filter(stack -> stack.equals(usualName) || isAlike(stack))
+            .filter(stack -> stack.equals(usualName) || isAlike(app, usualName, stack, swarm))
             .toList();
-    return swarm.stream().filter(service -> copies.contains(service.stack())).toList();
+    return new ProjectCopies(
+        app,
+        usualName,
+        swarm,
+        swarm.stream().filter(service -> service.stack().equals(app.name())).toList(),
+        swarm.stream().filter(service -> copies.contains(service.stack())).toList());
   }
 
   /// Whether this is a copy of that stack, and not the other way round.
@@ -36,7 +43,8 @@ record ProjectCopies(ComposeApp app, String usualName, List<Service> swarm) {
   }
 
   /// Most services have the same names and images. For a single one that could be chance.
-  private boolean isAlike(String stack) {
+  private static boolean isAlike(
+      ComposeApp app, String usualName, String stack, List<Service> swarm) {
     var theirs = new TreeMap<String, String>();
     swarm.stream()
         .filter(service -> service.name().startsWith(stack + "_") && service.stack().equals(stack))

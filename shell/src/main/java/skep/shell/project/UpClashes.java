@@ -40,7 +40,7 @@ final class UpClashes {
       ComposeApp app,
       Predicate<String> isWithheld) {
     var copies =
-        new ProjectCopies(
+        ProjectCopies.find(
             app, data.usualName(), context.list(Service.class, ApiPath.of("services")));
     var report = new ClashReport(() -> ComposeProject.merged(data.options()));
     var specs = app.specs().services();
