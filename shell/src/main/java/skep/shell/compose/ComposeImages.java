@@ -22,7 +22,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
-import skep.shell.project.PulledImages;
+import skep.shell.project.PendingPulls;
 import skep.shell.service.ImageResolver;
 import skep.shell.stack.ComposeFlags;
 import skep.text.ImageName;
@@ -117,7 +117,7 @@ final class ComposeImages {
         progress.line("%s: would use %s".formatted(key, pinned));
       } else {
         boolean isNew =
-            deployed.map(service -> PulledImages.store(context, service, pinned)).orElse(true);
+            deployed.map(service -> PendingPulls.store(context, service, pinned)).orElse(true);
         progress.line(
             "%s: %s %s".formatted(key, isNew ? "the next up deploys" : "already runs", pinned));
       }

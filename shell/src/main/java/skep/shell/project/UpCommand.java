@@ -264,7 +264,7 @@ public final class UpCommand {
       return ImagesFrom.pinned(context, arguments, app, deployed);
     }
     UnaryOperator<StackSpecs> resolved =
-        specs -> PulledImages.applied(pinned(specs, resolve), deployed);
+        specs -> PendingPulls.applied(pinned(specs, resolve), deployed);
     return arguments.isOn("--no-build")
         ? ProjectImages.withoutBuilding(context, app, deployed, isDry, resolved)
         : new ProjectImages(context, app, arguments.isOn("--quiet"))

@@ -12,11 +12,11 @@ import skep.text.Value;
 
 /// What `skep compose pull` has found for the next `up`. It waits in a label of the service, which
 /// replaces no task, and which that `up` drops.
-public final class PulledImages {
+public final class PendingPulls {
   private static final String LABEL = ComposeLabels.MARK + ".pulled";
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
-  private PulledImages() {}
+  private PendingPulls() {}
 
   /// @param image with its digest
   /// @return whether the service runs another image
