@@ -42,12 +42,12 @@ final class Programs {
     return new CopierProgram(tool, arguments, new TreeMap<>(), new TreeMap<>());
   }
 
-  /// The first lines name the cause; restic's retries and stack traces follow it.
+  /// The first lines name the cause; restic's retries, the location and stack traces follow it.
   static String reason(ProgramExit exit) {
     var lines =
         exit.stderr()
             .lines()
-            .takeWhile(line -> !line.startsWith("Is there a repository"))
+            .takeWhile(line -> !line.matches("Is there a repository.*|(s3|sftp):\\S+"))
             .filter(line -> !line.matches(".*(received, cleaning up|context canceled)\\s*"))
             .map(line -> line.strip().replaceFirst("^(Fatal|.* retrying after \\S+): ", ""))
             .filter(

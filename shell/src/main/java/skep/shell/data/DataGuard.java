@@ -201,7 +201,7 @@ public final class DataGuard {
     var mount = start.mount();
     var orphans = orphansOf(start);
     return new DataQuestion(
-        "%s of %s had data in %s, and would start anew in %s"
+        "%s of %s had data in %s, and would start empty in %s"
             .formatted(
                 mount.target(),
                 mount.service(),
