@@ -264,7 +264,7 @@ public record Volume(
 
   /// A copy that is no longer the volume's data.
   ///
-  /// @param divergedAt the time of a promotion that left it with writes that the home may lack
+  /// @param divergedAt when it ceased to be the home, with writes that the new home may lack
   @Json
   public record SetAside(
       @Json.Property("NodeID") String nodeId,

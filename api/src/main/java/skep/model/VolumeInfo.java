@@ -157,7 +157,7 @@ public record VolumeInfo(
   /// @param isPrunable whether `skep volume prune` may delete it
   /// @param tasks names of the tasks that use this copy or wait for it
   /// @param sizeBytes empty if it was not measured; likewise `changedAt`
-  /// @param divergedAt the time of a promotion that left it with writes that the home may lack
+  /// @param divergedAt when it ceased to be the home, with writes that the new home may lack
   @Json
   public record CopyInfo(
       @Json.Property("NodeID") String nodeId,

@@ -6,7 +6,7 @@ import java.util.Optional;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 
-/// Describes the data that a promotion has left on the old home, and how to settle it.
+/// Describes the data on a home that was given up while it was away, and how to settle it.
 public final class DivergedText {
   private DivergedText() {}
 
@@ -41,7 +41,7 @@ public final class DivergedText {
     return nodes.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "volume %s has diverged: the copy on %s may have writes that a promotion left behind"
+            "volume %s has diverged: the copy on %s may have writes that its home lacks"
                 .formatted(volume.name(), String.join(", ", nodes)));
   }
 
@@ -58,7 +58,7 @@ public final class DivergedText {
     var lines = new ArrayList<String>();
     for (var copy : copies(volume)) {
       lines.add("save the diverged data of %s: %s".formatted(copy.node(), backup(volume, copy)));
-      lines.add("go back to it, without the writes since the promotion: " + copy.use());
+      lines.add("go back to it, without the writes since it was given up: " + copy.use());
     }
     if (!lines.isEmpty()) {
       lines.add("delete it: " + prune(volume));

@@ -358,6 +358,18 @@ class VolumeHomesTest {
   }
 
   @Test
+  void a_home_that_is_left_while_it_is_ready_has_not_diverged() {
+    runOnN2(DB);
+    swarm.deploy(spec("db", 0, "data"));
+
+    swarm.home("data", "n3", true);
+
+    var volume = swarm.facts().volume("data").orElseThrow();
+    assertThat(volume.isSetAsideOn("n2")).isTrue();
+    assertThat(volume.divergedOn("n2")).isEmpty();
+  }
+
+  @Test
   void a_home_that_is_gone_for_good_is_replaced_only_on_request() {
     runOnN2(DB);
     swarm.set("n2", NodeState.DOWN);
@@ -370,6 +382,7 @@ class VolumeHomesTest {
     swarm.redeploy("db");
     assertThat(swarm.places("db")).isEqualTo("n3");
     assertThat(swarm.facts().prunable("data")).extracting(SetAside::nodeId).containsExactly("n2");
+    assertThat(swarm.facts().volume("data").orElseThrow().divergedOn("n2")).isPresent();
     swarm.disk("n2").clear();
     swarm.run();
     assertThat(swarm.facts().prunable("data")).isEmpty();

@@ -14,6 +14,7 @@ import skep.data.volumes.HomeSearch;
 import skep.data.volumes.VolumeFacts;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.ComposeLabels;
+import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -307,10 +308,21 @@ final class VolumeRequests {
     var result = volume;
     for (var id : nodeIds) {
       if (volume.homeOn(id).isEmpty() && !facts.isReplicaSet(id, volume.name())) {
-        result = result.plusSetAside(new SetAside(id, facts.nodeName(id), now));
+        result =
+            result.plusSetAside(
+                new SetAside(id, facts.nodeName(id), now, divergedAt(id, replaced)));
       }
     }
     return result;
+  }
+
+  /// A home that is given up while it is away has the newest data, and may still be writing.
+  private Optional<Instant> divergedAt(String nodeId, List<Home> replaced) {
+    boolean isDiverged =
+        replaced.stream().anyMatch(home -> home.nodeId().equals(nodeId))
+            && state.node(nodeId).filter(node -> !VolumeFacts.isReady(node)).isPresent()
+            && state.managersWithout(Feature.DIVERGED_DATA).isEmpty();
+    return isDiverged ? Optional.of(now) : Optional.empty();
   }
 
   /// Forgets a volume. An unknown name is not an error: the caller has just deleted the last copy.

@@ -90,10 +90,7 @@ public final class VolumeCommands {
         Command.of("volume prune", "Delete the copies that were set aside; asks first")
             .takes(Positionals.any("[VOLUME...]"))
             .flags(
-                flag(
-                    "--diverged",
-                    "",
-                    "Also what a promotion left on the old home of the named volumes"),
+                flag("--diverged", "", "Also the diverged data on old homes of the named volumes"),
                 flag("--force", "-f", "The same as --yes"),
                 Confirmation.YES)
             .lacks("--all! --filter")
@@ -292,10 +289,15 @@ public final class VolumeCommands {
     }
     context.api().post(homePath(name), choice);
     context.line("%s has its home on %s".formatted(name, node.name()));
-    var setAside =
-        client.get(name).copies(CopyRole.SET_ASIDE).stream()
-            .filter(each -> each.divergedAt().isEmpty())
-            .toList();
+    var others = client.get(name).copies(CopyRole.SET_ASIDE);
+    others.stream()
+        .filter(each -> each.divergedAt().isPresent())
+        .forEach(
+            each ->
+                context.warn(
+                    "The data on %1$s may have writes that %3$s lacks, and is kept. When %1$s is back, `skep volume backup --copy %1$s %2$s FILE` saves it."
+                        .formatted(each.node(), name, node.name())));
+    var setAside = others.stream().filter(each -> each.divergedAt().isEmpty()).toList();
     if (!setAside.isEmpty()) {
       context.warn(
           "The data on %s is set aside; `skep volume prune %s` deletes it."
