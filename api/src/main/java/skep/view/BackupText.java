@@ -135,8 +135,17 @@ public final class BackupText {
             backup.plan(),
             backup.nextRun(),
             backup.run().map(VolumeBackup.BackupRun::startedAt),
-            backup.failure());
-    return trouble(info, now).map(text -> "the backup of the swarm " + text);
+            backup.failure(),
+            backup.retention(),
+            Optional.empty());
+    return trouble(info, now)
+        .or(
+            () ->
+                hold(info)
+                    .map(
+                        "removes no old snapshots: %s; `skep swarm backup --resume-retention` accepts that"
+                            ::formatted))
+        .map(text -> "the backup of the swarm " + text);
   }
 
   private static boolean hasFailed(BackupInfo backup) {

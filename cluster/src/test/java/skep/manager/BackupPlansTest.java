@@ -548,4 +548,27 @@ class BackupPlansTest {
     succeed(name);
     assertThat(DataWarnings.ofSwarm(world.state(), world.now())).isEmpty();
   }
+
+  @Test
+  void a_state_that_has_shrunk_stops_retention_until_it_is_resumed() {
+    var name = VolumeBackup.OF_SWARM;
+    var options = new TreeMap<>(HOURLY);
+    options.put("keep", "last=2");
+    ask(name, new BackupChange.StorePlan(options));
+    var hold = RetentionGuard.objection(state("good", 900), state("small", 90)).orElseThrow();
+    world.put(stored(name).withRetention(Optional.of(state("small", 90).withHold(hold))));
+
+    assertThat(DataWarnings.ofSwarm(world.state(), world.now()))
+        .singleElement()
+        .asString()
+        .contains(
+            "the state has shrunk from 900B to 90B since snapshot good", "--resume-retention");
+    ask(name, new BackupChange.ResumeRetention());
+    assertThat(DataWarnings.ofSwarm(world.state(), world.now())).isEmpty();
+  }
+
+  private static BackupRetention state(String snapshot, long bytes) {
+    var volumes = new TreeMap<>(Map.of(VolumeBackup.OF_SWARM, new BackedUpVolume("", bytes)));
+    return new BackupRetention(snapshot, bytes, volumes, "", List.of());
+  }
 }

@@ -113,9 +113,7 @@ public final class BackupScheduler {
               RepositorySecrets.access(state, run.plan().repository()),
               state.cluster().map(Cluster::id).orElseThrow(),
               BackupRuns.mayCreateRepository(backup, run),
-              // The state shrinks whenever services are removed.
-              RetentionGuard.previous(backup)
-                  .filter(_ -> !backup.id().equals(VolumeBackup.OF_SWARM)),
+              RetentionGuard.previous(backup),
               new ProjectPlans(new VolumeFacts(state)).secrets(run));
     } catch (BackupObstacle e) {
       record(backup.id(), run, Optional.of(failure(run, String.valueOf(e.getMessage()))));

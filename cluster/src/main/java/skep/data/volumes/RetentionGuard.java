@@ -46,7 +46,8 @@ public final class RetentionGuard {
       if (!before.markerId().isEmpty() && !before.markerId().equals(now.markerId())) {
         return Optional.of("volume %s has got other data".formatted(name));
       }
-      var shrinkage = shrinkage("volume " + name, before.diskBytes(), now.diskBytes());
+      var what = name.equals(VolumeBackup.OF_SWARM) ? "the state" : "volume " + name;
+      var shrinkage = shrinkage(what, before.diskBytes(), now.diskBytes());
       if (shrinkage.isPresent()) {
         return shrinkage;
       }

@@ -235,7 +235,11 @@ public final class BackupRequests {
             .orElseThrow(
                 () ->
                     new BackupObstacle(
-                        "the retention of volume %s is not stopped".formatted(backup.id())));
+                        "the retention of %s is not stopped"
+                            .formatted(
+                                backup.id().equals(VolumeBackup.OF_SWARM)
+                                    ? "the swarm's backups"
+                                    : "volume " + backup.id())));
     return backup.withRetention(Optional.of(held.withHold("")));
   }
 

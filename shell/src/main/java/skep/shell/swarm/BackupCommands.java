@@ -73,6 +73,10 @@ public final class BackupCommands {
                         "--keep",
                         "RULES",
                         "Scheduled backups to keep, such as daily=7 (default: all)"),
+                    Option.flag(
+                        "--resume-retention",
+                        "",
+                        "Accept that the state has shrunk, and let --keep remove snapshots again"),
                     value(
                         "--schedule", "CRON", "Back up at these times, and not now; off ends that"),
                     value("--timezone", "string", "Time zone of the schedule (default UTC)")))
@@ -110,9 +114,14 @@ public final class BackupCommands {
   private static Exit runBackup(CommandContext context, Arguments arguments) {
     if (arguments.positionals().isEmpty()) {
       BackupFlags.refuse(arguments, List.of("key-file", "passphrase-file"), "without a FILE");
+      if (arguments.isOn("--resume-retention")) {
+        BackupFlags.refuse(arguments, PLAN_FLAGS, "with --resume-retention");
+        return new RepositoryPlan(context).resumeRetention();
+      }
       return new RepositoryPlan(context).run(BackupFlags.given(arguments, PLAN_FLAGS));
     }
     BackupFlags.refuse(arguments, PLAN_FLAGS, "with a FILE");
+    BackupFlags.refuse(arguments, List.of("resume-retention"), "with a FILE");
     var target = arguments.positional(0);
     boolean isStream = target.equals("-");
     if (isStream && context.console().isTerminal()) {

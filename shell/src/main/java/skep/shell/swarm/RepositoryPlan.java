@@ -65,6 +65,13 @@ record RepositoryPlan(CommandContext context) {
     return await(ModelJson.read(BackupStarted.class, context.api().post(path("run"), request)));
   }
 
+  Exit resumeRetention() {
+    requireManagers();
+    context.api().delete(path("hold"));
+    context.line("retention of the swarm's backups resumes with the next scheduled one");
+    return Exit.OK;
+  }
+
   private VolumeBackup stored() {
     return NewerManagers.requireRoute(
         "the swarm's version of skep cannot back up to a repository",
