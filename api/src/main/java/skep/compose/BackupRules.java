@@ -2,6 +2,8 @@ package skep.compose;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.compose.ComposeNode.Mapping;
@@ -24,19 +26,60 @@ record BackupRules(ComposeProject project) {
     }
     var place = settings.get().place();
     var labels = labels(file, settings.get());
+    var commands = commands(file, settings.get());
     try {
       ProjectBackup.of(labels).orElseThrow().options().plan();
+      commands.forEach(
+          (name, command) ->
+              ProjectBackup.of(withCommand(labels, name, command)).orElseThrow().options().plan());
     } catch (IllegalArgumentException e) {
       project.faults().fault(place, "", e);
     }
     return ComposeProject.eachService(
         file,
-        (_, service) -> {
+        (name, service) -> {
+          var own =
+              Optional.ofNullable(commands.get(name))
+                  .map(command -> withCommand(labels, name, command))
+                  .orElse(labels);
           var deploy = service.mapping("deploy").orElse(new Mapping(new LinkedHashMap<>(), place));
           var all = new LinkedHashMap<>(deploy.fields("labels"));
-          labels.forEach((label, value) -> all.put(label, ComposeNode.text(value, place)));
+          own.forEach((label, value) -> all.put(label, ComposeNode.text(value, place)));
           return service.with("deploy", deploy.with("labels", new Mapping(all, place)));
         });
+  }
+
+  /// The commands of verifications, by service.
+  private Map<String, String> commands(Mapping file, ComposeNode settings) {
+    var commands = new TreeMap<String, String>();
+    if (settings.mapping(ProjectBackup.VERIFY_COMMAND).isEmpty()) {
+      var command = settings.text(ProjectBackup.VERIFY_COMMAND);
+      file.fields("services").keySet().forEach(name -> commands.put(name, command));
+    }
+    for (var entry : settings.fields(ProjectBackup.VERIFY_COMMAND).entrySet()) {
+      commands.put(entry.getKey(), entry.getValue().toValue().text());
+      if (!project.complete().fields("services").containsKey(entry.getKey())) {
+        project
+            .faults()
+            .fault(
+                entry.getValue().place(),
+                ProjectBackup.KEY + "." + ProjectBackup.VERIFY_COMMAND,
+                "'%s' is not a key under services".formatted(entry.getKey()));
+      }
+    }
+    commands.values().removeIf(String::isEmpty);
+    return commands;
+  }
+
+  /// The command runs in this service's image, also where others mount its volumes.
+  private SortedMap<String, String> withCommand(
+      SortedMap<String, String> labels, String service, String command) {
+    var own = new TreeMap<>(labels);
+    own.put(ProjectBackup.LABEL_PREFIX + ProjectBackup.VERIFY_COMMAND, command);
+    own.put(
+        ProjectBackup.LABEL_PREFIX + "service",
+        StackSpecs.serviceName(project.location().name(), service));
+    return own;
   }
 
   private SortedMap<String, String> labels(Mapping file, ComposeNode settings) {

@@ -365,7 +365,9 @@ final class ComposeKeys {
     return struct(
         Stream.concat(
                 ProjectBackup.NAMES.stream().map(name -> key(name, TEXT)),
-                Stream.of(key(ProjectBackup.EXCLUDE, TEXTS)))
+                Stream.of(
+                    key(ProjectBackup.EXCLUDE, TEXTS),
+                    key(ProjectBackup.VERIFY_COMMAND, map(TEXT).or(TEXT))))
             .toArray(KnownKey[]::new));
   }
 

@@ -107,7 +107,7 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
 
   /// As the user has written it.
   private String shown(String name) {
-    return prefix + (prefix.equals(LABEL_PREFIX) ? name : name.replaceFirst("^verify-", ""));
+    return prefix + (prefix.equals("--") ? name.replaceFirst("^verify-", "") : name);
   }
 
   public String command() {

@@ -20,11 +20,21 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
   public static final String LABEL_PREFIX = ComposeLabels.MARK + ".backup.";
   public static final String EXCLUDE = "exclude";
 
+  /// One command for all services, or one for each of some.
+  public static final String VERIFY_COMMAND = "verify-command";
+
   /// The options that make sense for every volume.
   public static final List<String> NAMES =
       Stream.concat(
               BackupOptions.REPOSITORY_NAMES.stream(),
-              Stream.of("schedule", "timezone", "keep", "max-pause", "timeout"))
+              Stream.of(
+                  "schedule",
+                  "timezone",
+                  "keep",
+                  "max-pause",
+                  "timeout",
+                  "verify-schedule",
+                  "verify-timeout"))
           .toList();
 
   /// @param labels of a service

@@ -529,11 +529,35 @@ class ComposeAppTest {
     Map.of(
             "{}", "x-skep-backup.repo must be",
             "{repo: /b}", "needs x-skep-backup.password-secret",
+            "{repo: /b, password-secret: pw, verify-timeout: x}",
+                "x-skep-backup.verify-timeout must",
+            "{repo: /b, password-secret: pw, verify-command: {wbe: x}}", "'wbe' is not a key",
             "{repo: /b, password-secret: pw, shedule: x}", "did you mean schedule",
             "{repo: /b, password-secret: pw, exclude: nope}", "'nope' is not a key")
         .forEach(
             (wrong, message) ->
                 assertThatThrownBy(() -> up(plain + "x-skep-backup: " + wrong))
                     .hasMessageContaining(message));
+  }
+
+  @Test
+  void a_verify_command_is_for_all_services_or_for_the_named_ones() throws Exception {
+    var text =
+        """
+        services: {web: {image: x}, db: {image: x}}
+        x-skep-backup: {repo: /b, password-secret: pw, schedule: "@daily", verify-schedule: "@weekly",
+          verify-command: %s}
+        """;
+    var named = up(text.formatted("{db: check}")).specs();
+    var label = ProjectBackup.LABEL_PREFIX + "verify-command";
+
+    assertThat(at(named, "db", "Labels").get(label).text()).isEqualTo("check");
+    assertThat(at(named, "db", "Labels").get(ProjectBackup.LABEL_PREFIX + "service").text())
+        .isEqualTo("myshop_db");
+    assertThat(at(named, "web", "Labels").fields())
+        .containsKey(ProjectBackup.LABEL_PREFIX + "verify-schedule")
+        .doesNotContainKey(label);
+    assertThat(at(up(text.formatted("all")).specs(), "web", "Labels").get(label).text())
+        .isEqualTo("all");
   }
 }

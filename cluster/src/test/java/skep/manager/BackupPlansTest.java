@@ -526,6 +526,23 @@ class BackupPlansTest {
   }
 
   @Test
+  void a_project_s_verify_command_runs_in_its_service_although_another_mounts_the_volume() {
+    var checked = inProject(on("n2", spec("web", 1, "files")), "");
+    var labels = new TreeMap<>(checked.labels());
+    Map.of("verify-schedule", "@weekly", "verify-command", "check", "service", "web")
+        .forEach((name, value) -> labels.put(ProjectBackup.LABEL_PREFIX + name, value));
+    swarm.deploy(
+        inProject(on("n2", spec("job", 1, "added", "files")), ""), checked.withLabels(labels));
+
+    assertThat(scheduled()).containsExactly("added @hourly", "files @hourly");
+    assertThat(stored("files").verification().orElseThrow().nextRun()).isPresent();
+    ask("files", new BackupChange.StartVerification(new TreeMap<>()));
+    var job = run("files").verify().orElseThrow();
+    assertThat(job.plan().command()).isEqualTo("check");
+    assertThat(job.taskId()).isEqualTo(swarm.live("web").getFirst().id());
+  }
+
+  @Test
   void a_manager_backs_up_the_swarm_and_a_failure_is_a_problem() {
     var name = VolumeBackup.OF_SWARM;
     schedule(name);

@@ -48,7 +48,8 @@ public record ProjectPlans(VolumeFacts facts) {
     return plans;
   }
 
-  /// Volumes that have the plan come first: retention applies only to a plan's own snapshots.
+  /// Services with a command to verify with come first, or it would never run. Then volumes that
+  /// have the plan: retention applies only to a plan's own snapshots.
   private List<VolumeUser> candidates() {
     return facts.state().services().values().stream()
         .filter(service -> settings(service).isPresent())
@@ -57,10 +58,15 @@ public record ProjectPlans(VolumeFacts facts) {
         .filter(user -> !user.volume().contains("{{") && !isExcluded(user))
         .filter(user -> !has(user, plan -> plan.schedule().isPresent() && !plan.isFromLabels()))
         .sorted(
-            Comparator.comparing((VolumeUser user) -> !has(user, VolumeBackup::isFromLabels))
+            Comparator.comparing((VolumeUser user) -> !hasCommand(user.service()))
+                .thenComparing(user -> !has(user, VolumeBackup::isFromLabels))
                 .thenComparing(VolumeUser::volume)
                 .thenComparing(user -> user.service().name()))
         .toList();
+  }
+
+  private static boolean hasCommand(Service service) {
+    return service.labels().containsKey(ProjectBackup.LABEL_PREFIX + ProjectBackup.VERIFY_COMMAND);
   }
 
   private boolean has(VolumeUser user, Predicate<VolumeBackup> plan) {
