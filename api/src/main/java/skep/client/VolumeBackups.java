@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Fields;
 import skep.model.VolumeBackup.BackupSource;
 
@@ -96,13 +97,21 @@ public final class VolumeBackups {
   /// @param snapshot restic's id; empty for an archive
   /// @param sources by the name of each volume to restore: its name in the backup, or an empty text
   ///   if the whole archive is its content
+  /// @param bound the volumes to create first, with the options that bind them to a host directory
   @Json
   public record RestoreSpec(
       @Json.Property("Snapshot") String snapshot,
-      @Json.Property("Sources") SortedMap<String, String> sources) {
+      @Json.Property("Sources") SortedMap<String, String> sources,
+      @Json.Property("Bound") List<VolumeCreation> bound) {
+    @Json.Creator
     public RestoreSpec {
       snapshot = Fields.text(snapshot);
       sources = Fields.map(sources);
+      bound = Fields.list(bound);
+    }
+
+    public RestoreSpec(String snapshot, SortedMap<String, String> sources) {
+      this(snapshot, sources, List.of());
     }
   }
 

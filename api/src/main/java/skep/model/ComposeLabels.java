@@ -19,6 +19,12 @@ public final class ComposeLabels {
   /// Labels that describe a spec. A change of only these is no update and no revision.
   public static final List<String> NOTES = List.of(SOURCE, HIDES_TEXTS);
 
+  /// Of a volume: the project that mounts it.
+  public static final String VOLUME_PROJECT = MARK + ".project";
+
+  /// Of a volume: the name that means it in its project's files since a rename.
+  public static final String KEPT_AS = MARK + ".kept-as";
+
   private ComposeLabels() {}
 
   /// @param labels of a service

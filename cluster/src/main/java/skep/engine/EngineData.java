@@ -38,4 +38,7 @@ public interface EngineData {
 
   /// Durably removes the marker of a volume.
   void unmark(String volume);
+
+  /// Creates a local volume with these options, unless one has the name.
+  void create(String volume, SortedMap<String, String> options);
 }

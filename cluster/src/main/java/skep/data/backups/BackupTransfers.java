@@ -149,7 +149,10 @@ record BackupTransfers(
     var snapshot = snapshot(restic, spec, false);
     var name = copies.newRestoreName();
     try (var incoming = copier.create(name, 0)) {
+      var directories = new HostDirectories(copier, spec.bound());
+      directories.createEmpty();
       restic.restore(snapshot.id(), incoming);
+      directories.bind();
       commit(incoming, spec, snapshot.volumes(), snapshot.takenAt());
     }
     handOver(name, stream);

@@ -341,6 +341,11 @@ public final class NodeCopier implements VolumeCopier {
   }
 
   @Override
+  public void bind(String volume, SortedMap<String, String> options) throws IOException {
+    tellEngine(() -> data.create(volume, options));
+  }
+
+  @Override
   public HeldCopy hold(String name) throws IOException {
     var stream = call(CopierOperation.HOLD, name);
     try {

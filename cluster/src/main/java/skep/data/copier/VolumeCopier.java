@@ -68,6 +68,11 @@ public interface VolumeCopier extends AutoCloseable {
   ///   ended anyway before it fills the disk
   IncomingCopy create(String name, long expectedBytes) throws IOException;
 
+  /// Creates a volume that binds the host directory in the option `device`, which must exist.
+  default void bind(String volume, SortedMap<String, String> options) throws IOException {
+    throw new IOException("this node's engine has no host directories");
+  }
+
   /// Deletes what programs were filling when the host or the copier crashed.
   default void removeLeftovers() throws IOException {}
 

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
 import skep.model.ProjectSecrets;
 import skep.model.ProjectVariables;
@@ -21,6 +22,7 @@ import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
+import skep.model.Volume;
 import skep.model.Volume.Storage;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
@@ -90,7 +92,7 @@ public record ProjectPlans(VolumeFacts facts) {
 
   /// What goes into the project's own repository with each of its backups: the secrets and configs
   /// that its services use and its files do not define, except the repository's credentials, and
-  /// its stored variables.
+  /// its stored variables and the names under which it has kept renamed volumes.
   public Optional<ProjectSecrets> secrets(BackupRun run) {
     var repository = run.plan().repository();
     return run.source().volumes().stream()
@@ -106,7 +108,8 @@ public record ProjectPlans(VolumeFacts facts) {
                         .filter(spec -> !repository.secretNames().contains(spec.name()))
                         .toList(),
                     external(project, Config.KIND, ContainerSpec::configs),
-                    variables(project, run.source().nodeId())))
+                    variables(project, run.source().nodeId()),
+                    keptAs(project)))
         .filter(found -> !found.isEmpty());
   }
 
@@ -119,6 +122,17 @@ public record ProjectPlans(VolumeFacts facts) {
         .filter(variables -> level >= variables.feature().level())
         .map(ProjectVariables::values)
         .orElseGet(TreeMap::new);
+  }
+
+  private SortedMap<String, String> keptAs(String project) {
+    var names = new TreeMap<String, String>();
+    for (var volume : facts.state().all(Volume.KIND).values()) {
+      var name = volume.labels().get(ComposeLabels.KEPT_AS);
+      if (name != null && project.equals(volume.labels().get(ComposeLabels.VOLUME_PROJECT))) {
+        names.put(volume.name(), name);
+      }
+    }
+    return names;
   }
 
   private static boolean isIn(ProjectBackup settings, BackupRepository repository) {

@@ -11,8 +11,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Supplier;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineData;
@@ -39,6 +42,20 @@ record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth healt
         .filter(each -> each.name().equals(volume))
         .findAny()
         .map(DockerData::place);
+  }
+
+  @Override
+  public void create(String volume, SortedMap<String, String> options) {
+    var labels = Map.of(Labels.CREATED_BY, UUID.randomUUID().toString());
+    var _ =
+        typed(
+            () ->
+                client
+                    .createVolumeCmd()
+                    .withName(volume)
+                    .withLabels(labels)
+                    .withDriverOpts(options)
+                    .exec());
   }
 
   private static VolumePlace place(DockerVolume volume) {

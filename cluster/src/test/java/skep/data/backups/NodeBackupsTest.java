@@ -37,6 +37,7 @@ import skep.client.VolumeBackups.BackupManifest;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.ExportSpec;
 import skep.client.VolumeBackups.RestoreSpec;
+import skep.client.VolumeChanges.VolumeCreation;
 import skep.data.copier.TestCopier;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
@@ -233,8 +234,12 @@ class NodeBackupsTest {
   }
 
   private String restore(BackupSnapshot snapshot) throws IOException {
+    return restore(new RestoreSpec(snapshot.id(), new TreeMap<>(BOTH)));
+  }
+
+  private String restore(RestoreSpec spec) throws IOException {
     try (var stream = read(VolumeBackups.RESTORE, "hush")) {
-      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), new TreeMap<>(BOTH))));
+      stream.writeText(ModelJson.write(spec));
       return stream.readText();
     }
   }
@@ -374,6 +379,26 @@ class NodeBackupsTest {
     sh(data, "rm sparse");
     assertThat(scheduled("shrunk", second).retention().orElseThrow().hold()).contains("has shrunk");
     assertThat(snapshots()).hasSize(3);
+  }
+
+  @Test
+  @Tag("slow")
+  void a_restore_creates_a_host_directory_and_leaves_one_with_files_alone() throws Exception {
+    run(order("first", "swarm", Map.of()));
+    var path = directory.resolve("srv/new dir");
+    var options = new TreeMap<>(Map.of("device", path.toString()));
+    var spec =
+        new RestoreSpec(
+            snapshots().getFirst().id(),
+            new TreeMap<>(Map.of("host", "wal")),
+            List.of(new VolumeCreation("host", "", options, new TreeMap<>(), "")));
+
+    node.install(restore(spec));
+    assertThat(path.resolve("log")).hasContent("first");
+
+    assertThatIOException()
+        .isThrownBy(() -> restore(spec))
+        .withMessageContaining("has files; move them away, or keep them with --restore-skip host");
   }
 
   private BackupResult verify(String id, String swarm) {

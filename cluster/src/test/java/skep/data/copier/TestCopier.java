@@ -211,6 +211,15 @@ public final class TestCopier implements AutoCloseable {
     public void noteFreeze(RunningUser container, Instant start, Duration length) {}
 
     @Override
+    public void create(String volume, SortedMap<String, String> options) {
+      try {
+        volume(volume, Path.of(Objects.requireNonNull(options.get("device"))), new TreeMap<>());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
     public void unmark(String volume) {
       markers.remove(volume);
     }

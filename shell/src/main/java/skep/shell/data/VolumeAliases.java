@@ -11,15 +11,25 @@ import skep.model.VolumeInfo;
 public record VolumeAliases(SortedMap<String, String> sources) {
 
   public static VolumeAliases of(String project, List<VolumeInfo> volumes) {
-    var sources = new TreeMap<String, String>();
+    var keptAs = new TreeMap<String, String>();
     for (var volume : volumes) {
       var history = VolumeHistory.of(volume);
       if (history.project().equals(project) && !history.keptAs().isEmpty()) {
-        // NAME=SOURCE where each slot has a volume.
-        var parts = history.keptAs().split("=", 2);
-        sources.putIfAbsent(parts[0], parts.length > 1 ? parts[1] : volume.name());
+        keptAs.put(volume.name(), history.keptAs());
       }
     }
+    return ofLabels(keptAs);
+  }
+
+  /// @param keptAs see {@link #label}; by volume
+  public static VolumeAliases ofLabels(SortedMap<String, String> keptAs) {
+    var sources = new TreeMap<String, String>();
+    keptAs.forEach(
+        (volume, label) -> {
+          // NAME=SOURCE where each slot has a volume.
+          var parts = label.split("=", 2);
+          sources.putIfAbsent(parts[0], parts.length > 1 ? parts[1] : volume);
+        });
     return new VolumeAliases(sources);
   }
 

@@ -23,10 +23,10 @@ import skep.shell.kit.CommandContext;
 /// @param keptBy a later name of the project
 record VolumeHistory(
     String project, String origin, List<DataMount> mounts, String keptAs, String keptBy) {
-  static final String PROJECT = ComposeLabels.MARK + ".project";
+  static final String PROJECT = ComposeLabels.VOLUME_PROJECT;
   static final String ORIGIN = ComposeLabels.MARK + ".origin";
   static final String MOUNTS = ComposeLabels.MARK + ".mounts";
-  static final String KEPT_AS = ComposeLabels.MARK + ".kept-as";
+  static final String KEPT_AS = ComposeLabels.KEPT_AS;
   static final String KEPT_BY = ComposeLabels.MARK + ".kept-by";
 
   /// The origin of a project that the caller has named.

@@ -447,6 +447,11 @@ public final class ProjectFiles {
     }
   }
 
+  /// The host directories that a node has, and that have no home yet.
+  public List<VolumeCreation> newHomes() {
+    return List.copyOf(homes);
+  }
+
   /// Asks if there is much to send, sends it, and stores the homes of host directories.
   ///
   /// @param isDry whether it only says what it would ask

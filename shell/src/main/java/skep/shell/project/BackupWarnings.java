@@ -22,14 +22,19 @@ final class BackupWarnings {
   /// @param specs with their final mounts
   /// @param isWhole whether they have all services of the files
   static void print(CommandContext context, StackSpecs specs, boolean isWhole) {
-    if (!ProjectData.hasSettings(specs)) {
+    boolean hasSettings = ProjectData.hasSettings(specs);
+    if (!hasSettings && ProjectData.of(specs, List.of()).uses().isEmpty()) {
       return;
     }
     var volumes = new VolumeClient(context);
     var known = volumes.all();
     var data = ProjectData.of(specs, known);
+    var planned = planned(known, data);
+    if (!hasSettings && data.uses().stream().noneMatch(use -> planned.contains(use.volume()))) {
+      return;
+    }
     var lines = new ArrayList<String>();
-    var uncovered = data.uncovered(planned(known, data));
+    var uncovered = data.uncovered(planned);
     if (!uncovered.isEmpty()) {
       lines.add(
           "no backup schedule covers %s; %s"

@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeChanges.VolumeCreation;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
@@ -34,6 +35,7 @@ import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
 import skep.shell.data.DataGuard;
 import skep.shell.data.ProjectName;
+import skep.shell.data.VolumeAliases;
 import skep.shell.data.VolumeCensus;
 import skep.shell.env.SwarmVariables;
 import skep.shell.files.ProjectFiles;
@@ -54,6 +56,7 @@ import skep.shell.volume.RepositoryClient;
 import skep.shell.volume.VolumeClient;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
+import skep.text.ByteSize;
 import skep.text.Value;
 import skep.view.BackupText;
 import skep.view.SafeText;
@@ -153,7 +156,7 @@ final class ProjectRestore {
         new Console(nowhere, nowhere, false, context.console().environment(), Keyboard.NOBODY);
     var options = new FileOptions(arguments.isOn("--dry-run"), true, List.of());
     var files = ProjectFiles.plan(context.with(silent), guard, specs, deployed, options);
-    new ProjectRestore(context, arguments, files.specs()).restore();
+    new ProjectRestore(context, arguments, files.specs()).restore(files.newHomes());
   }
 
   /// An interrupted run may have left a restore that the leader is still installing.
@@ -170,17 +173,21 @@ final class ProjectRestore {
     return running.isEmpty() ? all : client.all();
   }
 
-  private void restore() {
+  /// @param directories of hosts, each with the node that has it
+  private void restore(List<VolumeCreation> directories) {
     var wanted = wantedVolumes();
     var secrets = StoredNames.SECRETS.missing(context, specs);
     var configs = StoredNames.CONFIGS.missing(context, specs);
     boolean lacksFiles = !secrets.isEmpty() || !configs.isEmpty();
     var snapshots = wanted.isEmpty() && !lacksFiles ? List.<FoundSnapshot>of() : snapshots(wanted);
-    var plan = RestorePlan.of(data.uses(), wanted, homes(), snapshots);
+    var stored = storedSecrets(snapshots);
+    var homes = homes();
+    directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
+    var aliases = VolumeAliases.ofLabels(stored.keptAs());
+    var plan = RestorePlan.of(data.uses(), wanted, homes, snapshots, aliases);
     obstacles.putAll(plan.obstacles());
     requireNoObstacle();
     if (lacksFiles) {
-      var stored = storedSecrets(snapshots);
       var files = new LinkedHashMap<StoredNames, List<FileSpec>>();
       files.put(StoredNames.SECRETS, among(stored.secrets(), StoredNames.SECRETS, secrets));
       files.put(StoredNames.CONFIGS, among(stored.configs(), StoredNames.CONFIGS, configs));
@@ -193,17 +200,21 @@ final class ProjectRestore {
 
   private void restore(RestoreStep step) {
     var snapshot = step.source().snapshot();
+    var repository = new RepositoryClient(context, step.source().repository());
     context.line(
-        "%s %s on %s from snapshot %s of %s"
+        "%s %s on %s from snapshot %s (%s) of %s"
             .formatted(
                 isDry ? "would restore" : "restoring",
-                String.join(", ", step.volumes()),
+                String.join(", ", step.names().keySet()),
                 step.node().name(),
                 BackupSnapshot.shortId(snapshot.id()),
+                repository
+                    .sizeBytes(snapshot, step.node())
+                    .map(ByteSize::format)
+                    .orElse("size unknown"),
                 describe(snapshot)));
     if (!isDry) {
-      new RepositoryClient(context, step.source().repository())
-          .restore(snapshot, step.volumes(), step.node());
+      repository.restore(snapshot, step.names(), step.bound(), step.node());
     }
   }
 
@@ -254,7 +265,7 @@ final class ProjectRestore {
     return homes;
   }
 
-  /// Those of the project that the chosen swarm has made, oldest first.
+  /// Those of the chosen swarm among the ones that have backed up the project, oldest first.
   private List<FoundSnapshot> snapshots(Set<String> wanted) {
     var names = new TreeSet<>(data.uses().stream().map(DataUse::volume).toList());
     names.add(ProjectBackup.secretsName(specs.stack()));
@@ -274,13 +285,16 @@ final class ProjectRestore {
             .map(ProjectRestore::repository)
             .distinct()
             .flatMap(repository -> list(repository).stream())
-            .filter(each -> each.snapshot().volumes().stream().anyMatch(isOwn))
             .sorted(Comparator.comparing(each -> each.snapshot().takenAt()))
             .toList();
     var swarm =
         new SwarmChoice(context.console(), this::describe)
             .among(
-                found.stream().map(FoundSnapshot::snapshot).toList(), arguments.text(FROM.name()));
+                found.stream()
+                    .map(FoundSnapshot::snapshot)
+                    .filter(each -> each.volumes().stream().anyMatch(isOwn))
+                    .toList(),
+                arguments.text(FROM.name()));
     return found.stream().filter(it -> swarm.equals(Optional.of(it.snapshot().swarm()))).toList();
   }
 

@@ -11,9 +11,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Constraint;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.shell.data.VolumeAliases;
 import skep.shell.project.ProjectData.DataUse;
 import skep.spec.DataMounts;
 
@@ -28,25 +31,39 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
   record FoundSnapshot(
       BackupSnapshot snapshot, SortedMap<String, String> repository, List<Node> nodes) {}
 
-  record RestoreStep(FoundSnapshot source, List<String> volumes, Node node) {}
+  /// @param names in the snapshot, by volume
+  /// @param bound the volumes that are host directories
+  record RestoreStep(
+      FoundSnapshot source,
+      SortedMap<String, String> names,
+      List<VolumeCreation> bound,
+      Node node) {}
 
   /// @param wanted the volumes without data
   /// @param homes node ids by volume name
   /// @param snapshots of one swarm, oldest first
+  /// @param aliases of that swarm
   static RestorePlan of(
       List<DataUse> uses,
       SortedSet<String> wanted,
       Map<String, String> homes,
-      List<FoundSnapshot> snapshots) {
+      List<FoundSnapshot> snapshots,
+      VolumeAliases aliases) {
     var obstacles = new TreeMap<String, String>();
     var sources = new TreeMap<String, FoundSnapshot>();
+    var names = new TreeMap<String, String>();
     for (var name : wanted) {
       var own = uses.stream().filter(use -> use.volume().equals(name)).toList();
+      var former = aliases.resolve(name);
+      var meant = uses.stream().anyMatch(use -> use.volume().equals(former)) ? name : former;
       var newest =
           snapshots.reversed().stream()
-              .filter(found -> found.snapshot().volumes().contains(name))
+              .filter(
+                  found ->
+                      found.snapshot().volumes().stream().anyMatch(List.of(name, meant)::contains))
               .findFirst();
       if (newest.isPresent()) {
+        names.put(name, newest.get().snapshot().volumes().contains(meant) ? meant : name);
         obstacle(own.getFirst(), newest.get().snapshot())
             .ifPresentOrElse(
                 why -> obstacles.put(name, why), () -> sources.put(name, newest.get()));
@@ -69,11 +86,22 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
       var node = node(tied, homes, bySource.keySet());
       bySource.forEach(
           (source, volumes) -> {
-            if (node.isPresent()) {
-              steps.add(new RestoreStep(source, volumes.stream().sorted().toList(), node.get()));
-            } else {
+            if (node.isEmpty()) {
               volumes.forEach(name -> obstacles.put(name, noNode(tied)));
+              return;
             }
+            var own = new TreeMap<>(names);
+            own.keySet().retainAll(volumes);
+            var bound = bound(tied, volumes);
+            // An older node would restore into a plain volume, which then hides the directory.
+            if (node.get().description().level() < Feature.RESTORED_DIRECTORIES.level()) {
+              bound.forEach(
+                  it ->
+                      obstacles.put(
+                          it.name(),
+                          "it is a host directory; upgrade skep on " + node.get().name()));
+            }
+            steps.add(new RestoreStep(source, own, bound, node.get()));
           });
     }
     return new RestorePlan(steps, obstacles);
@@ -87,14 +115,28 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
     }
     // A restore would create a plain volume, which the Engine then uses in place of this one.
     var spec = DataMounts.spec(use.mount());
-    if (spec.hasDriverConfig()) {
-      var flags = new StringBuilder(spec.driver().isEmpty() ? "" : " -d " + spec.driver());
-      spec.options().keySet().forEach(key -> flags.append(" -o " + key + "=..."));
-      return Optional.of(
-          "it is a host directory or has driver options; run `docker volume create%s %2$s` on its node, then `skep volume restore --node NODE --repo ... %2$s`"
-              .formatted(flags, use.volume()));
+    if (spec.hasDriverConfig() && !isBound(use)) {
+      return Optional.of("it has a driver or driver options, so skep cannot write its files");
     }
     return Optional.empty();
+  }
+
+  private static boolean isBound(DataUse use) {
+    var spec = DataMounts.spec(use.mount());
+    var flags = List.of(spec.options().getOrDefault("o", "").split(","));
+    return List.of("", "local").contains(spec.driver())
+        && (flags.contains("bind") || flags.contains("rbind"));
+  }
+
+  private static List<VolumeCreation> bound(List<DataUse> uses, List<String> volumes) {
+    return uses.stream()
+        .filter(use -> volumes.contains(use.volume()) && isBound(use))
+        .map(
+            use ->
+                new VolumeCreation(
+                    use.volume(), "", DataMounts.spec(use.mount()).options(), new TreeMap<>(), ""))
+        .distinct()
+        .toList();
   }
 
   private static String noNode(List<DataUse> tied) {

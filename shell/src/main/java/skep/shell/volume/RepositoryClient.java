@@ -1,13 +1,14 @@
 package skep.shell.volume;
 
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
+import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.shell.kit.CommandContext;
@@ -32,13 +33,23 @@ public record RepositoryClient(CommandContext context, SortedMap<String, String>
     return client().snapshots(node, options);
   }
 
-  /// Makes part of a snapshot the data of these volumes, and waits for that.
-  public void restore(BackupSnapshot snapshot, Collection<String> volumes, Node node) {
-    var sources = new TreeMap<String, String>();
-    volumes.forEach(name -> sources.put(name, name));
+  /// Empty if the node cannot tell.
+  public Optional<Long> sizeBytes(BackupSnapshot snapshot, Node node) {
+    return client().sizeBytes(snapshot, node, options);
+  }
+
+  /// Makes part of a snapshot the data of volumes, and waits for that.
+  ///
+  /// @param sources their names in the snapshot
+  /// @param bound those that are host directories
+  public void restore(
+      BackupSnapshot snapshot,
+      SortedMap<String, String> sources,
+      List<VolumeCreation> bound,
+      Node node) {
     String copy;
     try (var stream = client().open(VolumeBackups.RESTORE, node, options)) {
-      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources)));
+      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources, bound)));
       copy = stream.readText();
     } catch (IOException e) {
       throw failed(snapshot, e);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -21,8 +22,10 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject;
 import skep.compose.ProjectOptions;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.shell.data.VolumeAliases;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
@@ -37,6 +40,7 @@ class RestorePlanTest {
   private static final List<Node> NODES = List.of(node("n1"), node("n2"));
 
   private final List<FoundSnapshot> snapshots = new ArrayList<>();
+  private final SortedMap<String, String> keptAs = new TreeMap<>();
 
   private static Node node(String name) {
     return ModelJson.read(
@@ -68,12 +72,12 @@ class RestorePlanTest {
     var uses = data(file).uses();
     var wanted = new TreeSet<>(uses.stream().map(ProjectData.DataUse::volume).toList());
     wanted.removeAll(homes.keySet());
-    return RestorePlan.of(uses, wanted, homes, snapshots);
+    return RestorePlan.of(uses, wanted, homes, snapshots, VolumeAliases.ofLabels(keptAs));
   }
 
   private static List<String> steps(RestorePlan plan) {
     return plan.steps().stream()
-        .map(step -> step.source().snapshot().id() + step.volumes() + step.node().name())
+        .map(step -> step.source().snapshot().id() + step.names().keySet() + step.node().name())
         .toList();
   }
 
@@ -126,7 +130,7 @@ class RestorePlanTest {
           dumped: {}
           read: {}
           tmp: {labels: {skep.scratch: "true"}}
-          bound: {driver_opts: {type: none, o: bind, device: /srv/x}}
+          bound: {driver_opts: {type: ext4, device: /dev/sdb}}
         """;
     snapshot("old", false, NODES, "p_dumped", "p_bound");
     snapshot("new", true, NODES, "p_dumped");
@@ -135,6 +139,45 @@ class RestorePlanTest {
 
     assertThat(plan.steps()).isEmpty();
     assertThat(plan.obstacles()).containsOnlyKeys("p_none", "p_dumped", "p_bound");
+  }
+
+  @Test
+  void a_volume_that_was_kept_at_a_rename_comes_from_the_snapshots_of_its_old_name()
+      throws Exception {
+    var file =
+        """
+        services: {db: {image: x, volumes: ["pgdata:/a", "wal:/b"]}}
+        volumes: {pgdata: {}, wal: {}}
+        """;
+    snapshot("stale", false, NODES, "p_pgdata");
+    snapshot("new", false, NODES, "p_data", "p_wal");
+    keptAs.put("p_data", "p_pgdata");
+
+    assertThat(plan(file, Map.of()).steps())
+        .singleElement()
+        .extracting(RestorePlan.RestoreStep::names)
+        .isEqualTo(Map.of("p_pgdata", "p_data", "p_wal", "p_wal"));
+  }
+
+  @Test
+  void a_host_directory_is_created_by_a_node_that_can() throws Exception {
+    var file =
+        """
+        services: {db: {image: x, volumes: ["bound:/a", "plain:/b"]}}
+        volumes: {plain: {}, bound: {driver_opts: {type: none, o: bind, device: /srv/x}}}
+        """;
+    snapshot("s1", false, NODES, "p_bound", "p_plain");
+    assertThat(plan(file, Map.of()).obstacles()).containsOnlyKeys("p_bound");
+
+    var old = NODES.getFirst();
+    var current = old.withDescription(old.description().withLevel(Feature.LEVEL));
+    snapshot("s2", false, List.of(current), "p_bound", "p_plain");
+    var plan = plan(file, Map.of());
+
+    assertThat(plan.obstacles()).isEmpty();
+    assertThat(plan.steps().getFirst().bound())
+        .singleElement()
+        .satisfies(volume -> assertThat(volume.options()).containsEntry("device", "/srv/x"));
   }
 
   @Test
