@@ -629,7 +629,7 @@ _skep() {
     flags='--dry-run --help'
     ;;
   'swarm backup')
-    flags='--keep --key-file --known-hosts-secret --passphrase-file --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --ssh-key-secret --timezone --help'
+    flags='--keep --key-file --known-hosts-secret --passphrase-file --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --ssh-key-secret --timezone --help'
     takes=' --keep --key-file --known-hosts-secret --passphrase-file --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --ssh-key-secret --timezone '
     ;;
   'swarm restore')
