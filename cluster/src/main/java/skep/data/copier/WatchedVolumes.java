@@ -15,7 +15,7 @@ import skep.data.copier.CopierCalls.LocalVolume;
 final class WatchedVolumes implements AutoCloseable {
   private final WatchSettings settings;
   private final Set<String> large = new HashSet<>();
-  private final Map<String, VolumeChanges> changes = new HashMap<>();
+  private final Map<String, ChangeLister> changes = new HashMap<>();
   private long addedWatches;
   private String obstacle = "";
 
@@ -68,7 +68,7 @@ final class WatchedVolumes implements AutoCloseable {
       if (list.isEmpty()) {
         forget(volume.name());
         if (isLive && large.contains(volume.name())) {
-          changes.put(volume.name(), new VolumeChanges(volume.directory(), guard));
+          changes.put(volume.name(), new ChangeLister(volume.directory(), guard));
         }
       }
       return list;
@@ -88,7 +88,7 @@ final class WatchedVolumes implements AutoCloseable {
     }
   }
 
-  /// See {@link VolumeChanges#hadAllUntil}.
+  /// See {@link ChangeLister#hadAllUntil}.
   boolean hadAllUntil(Instant end, Guard guard) throws IOException {
     boolean hadAll = true;
     for (var watched : changes.values()) {
@@ -110,12 +110,12 @@ final class WatchedVolumes implements AutoCloseable {
   }
 
   private void forget(String volume) {
-    Optional.ofNullable(changes.remove(volume)).ifPresent(VolumeChanges::close);
+    Optional.ofNullable(changes.remove(volume)).ifPresent(ChangeLister::close);
   }
 
   @Override
   public void close() {
-    changes.values().forEach(VolumeChanges::close);
+    changes.values().forEach(ChangeLister::close);
     changes.clear();
     if (addedWatches > 0) {
       var _ = Inotify.addToLimit(settings.watchLimit(), -addedWatches);

@@ -89,7 +89,7 @@ class ListedPassTest extends CopierFixture {
   void a_list_has_only_what_has_changed_or_is_open_for_writing() throws IOException {
     var data = source.volume("db");
     sh(data, "mkdir a; cd a; touch quiet written mapped open read");
-    try (var changes = new VolumeChanges(data, Guard.NONE);
+    try (var changes = new ChangeLister(data, Guard.NONE);
         var arena = Arena.ofConfined();
         var _ = FileChannel.open(data.resolve("a/open"), WRITE);
         var _ = FileChannel.open(data.resolve("a/read"), READ)) {

@@ -19,7 +19,7 @@ import skep.data.copier.ChildProcess.Guard;
 /// Lists what has changed in a volume since the last pass, so that the next need not read the whole
 /// tree. A list has the paths with an event, everything in a new or renamed directory, the files
 /// that are open for writing, and all hard links of these.
-final class VolumeChanges implements AutoCloseable {
+final class ChangeLister implements AutoCloseable {
   private final Path root;
   private final TreeWatch watch;
 
@@ -38,7 +38,7 @@ final class VolumeChanges implements AutoCloseable {
   private Set<Long> open = Set.of();
 
   /// A pass over the whole tree must follow.
-  VolumeChanges(Path directory, Guard guard) throws IOException {
+  ChangeLister(Path directory, Guard guard) throws IOException {
     root = directory.toRealPath();
     watch = new TreeWatch(root);
     try {
