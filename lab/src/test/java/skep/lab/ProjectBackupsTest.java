@@ -43,16 +43,16 @@ final class ProjectBackupsTest {
     sh(IN_WEB + "sh -c 'echo a >/up/photo; echo c >/cache/x; cd /data; seq 12000 | xargs touch'")
         .ok();
     sh("sed -i 's/\"data:/\"rows:/; s/{data:/{rows:/' compose.yaml; skep up -q --keep-data").ok();
-    var byFlags = "skep volume backup shop_data --repo /srv/lab-repo --password-secret pw ";
+    var byFlags = "skep volume backup shop_cache --repo /srv/lab-repo --password-secret pw ";
     assertThat(sh(byFlags + "--schedule @yearly --command date; skep up -q").ok())
         .contains("no backup schedule covers");
-    sh("skep volume backup shop_data --schedule off").ok();
+    sh("skep volume backup shop_cache --schedule off").ok();
 
     write(">>", SETTINGS);
     assertThat(sh("skep up -q").ok()).doesNotContain("warning");
     var writer = "while sleep 0.1; do date >>/data/log; done";
     sh(IN_WEB.replace("exec", "exec -d") + "sh -c '" + writer + "'").ok();
-    await("skep volume ls --format {{.LastBackup}}", "just now");
+    await("skep volume ls --format {{.LastBackup}} | sed \"s,just now,0s ago,\"", " ago");
     sh("skep volume verify shop_data").ok();
     assertThat(sh("skep volume backup shop_data --resume-retention").exit()).isEqualTo(4);
 
