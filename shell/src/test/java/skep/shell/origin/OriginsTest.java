@@ -59,7 +59,7 @@ final class OriginsTest {
         project copy/deploy shop
         """);
     in("shop/deploy", UP).exits(0).complains("");
-    var version = "service inspect web -f {{.Version.Index}}";
+    var version = "service inspect web -f {{.SpecVersion.Index}}";
     var before = in("shop/deploy", version).exits(0).out();
 
     assertThat(in("clone/deploy", UP).exits(0).complains("").out()).contains("up to date");

@@ -44,6 +44,8 @@ final class ListScreensTest {
     "history, : h i s t o r y Enter",
     "change, : h i s t o r y Enter j Enter",
     "service-page, 3 / w e b Enter Enter",
+    "stack-revisions, : s t a c k Enter Enter",
+    "revision, : s t a c k Enter Enter Tab j Enter",
   })
   void a_screen_looks_as_it_did(String name, String keys) {
     for (var size : List.of(SMALL, new Size(160, 45))) {
