@@ -5,11 +5,9 @@ import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.shell.context.DaemonApi;
 import skep.shell.kit.Api;
 
-/// A real daemon for commands under test. A stream is read whole, so it has to end, unless it is a
-/// followed log of several services.
+/// A real daemon for commands under test. A stream is read whole, so it has to end.
 record ClientApi(ApiClient client) implements Api {
   @Override
   public String get(ApiPath path) {
@@ -33,9 +31,6 @@ record ClientApi(ApiClient client) implements Api {
 
   @Override
   public Api.LineFeed stream(ApiPath path) {
-    if (path.toString().matches(".*/skep/logs\\?.*follow=1.*")) {
-      return new DaemonApi(client, _ -> {}).stream(path);
-    }
     return new FakeApi()
         .on("GET /lines", get(path).replaceAll("(?m)^\n", "")).stream(ApiPath.of("lines"));
   }

@@ -43,6 +43,7 @@ final class ComposeLogs implements MergedLog.Lines {
   private final BooleanSupplier hasEnded;
   private final int width;
   private Instant nextCheck = Instant.EPOCH;
+  private Instant lastCheck = Instant.EPOCH;
   private boolean isEnding;
 
   /// The task whose line is not ended yet.
@@ -149,6 +150,7 @@ final class ComposeLogs implements MergedLog.Lines {
     }
     boolean wasEnding = isEnding;
     isEnding = ended();
+    lastCheck = now;
     nextCheck = now.plus(isEnding ? LAST_LINES : CHECK);
     return wasEnding && isEnding;
   }
@@ -192,8 +194,8 @@ final class ComposeLogs implements MergedLog.Lines {
     if (!line.isPartial()) {
       out.print('\n');
     }
-    // Lines that are waiting belong to the log.
-    if (isEnding) {
+    // Waiting lines belong to the log. Later ones, of services that still run, must not prolong it.
+    if (isEnding && line.time().isBefore(lastCheck)) {
       nextCheck = stack.context().pacer().now().plus(LAST_LINES);
     }
   }

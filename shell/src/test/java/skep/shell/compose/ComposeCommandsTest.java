@@ -1,10 +1,14 @@
 package skep.shell.compose;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,7 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.api.CommandHandler;
 import skep.client.ApiClient;
 import skep.node.Demo;
+import skep.shell.Commands;
 import skep.shell.Run;
+import skep.shell.context.DaemonApi;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Console;
+import skep.shell.kit.Shell;
+import skep.shell.kit.SystemPacer;
 import skep.text.JsonText;
 
 /// `skep compose` against a swarm in this process, whose containers are simulated.
@@ -135,13 +145,29 @@ final class ComposeCommandsTest {
         """);
 
     for (int run = 0; run < 2; run++) {
-      var up = skep("compose up --exit-code-from check").exits(1);
+      var printed = new ByteArrayOutputStream();
 
-      assertThat(up.err())
-          .contains("tests_check.1 exited with code 1; aborting")
-          .doesNotContain("error");
-      assertThat(up.out()).contains("server-1  | ");
+      assertThat(inRealTime(printed, "compose", "up", "--exit-code-from", "check")).isEqualTo(1);
+
+      assertThat(printed.toString(UTF_8))
+          .contains("server-1  | ", "tests_check.1 exited with code 1; aborting")
+          .doesNotContain("error:");
       skep("compose ps -q").prints("");
     }
+  }
+
+  /// The clock of [Run] stands still while a log is followed.
+  private int inRealTime(ByteArrayOutputStream printed, String... words) {
+    var environment = Map.of("HOME", "/nowhere", "PWD", directory.toString());
+    var out = new PrintStream(printed, true, UTF_8);
+    var context =
+        new CommandContext(
+            new Console(out, out, false, environment, Console.Keyboard.NOBODY),
+            new DaemonApi(ApiClient.unix(demo.socket()), _ -> {}),
+            new SystemPacer.InterruptiblePacer(),
+            () -> {},
+            Run.context(environment).nodeEntry(),
+            () -> "test");
+    return new Shell(Commands.table(), context).run(List.of(words));
   }
 }
