@@ -156,7 +156,7 @@ public record ComposeBuild(
 
   private static boolean isStored(ComposeProject project, @Nullable Set<String> variables) {
     return variables != null
-        && variables.stream().anyMatch(project.location().stored()::containsKey);
+        && variables.stream().anyMatch(name -> project.location().stored().containsKey(name));
   }
 
   private static @Nullable Set<String> variablesOfSecret(ComposeProject project, ComposeNode use) {

@@ -119,7 +119,7 @@ class DispatcherTest {
     put(cluster.withSpec(cluster.spec().withDispatcher(slow)));
     settle();
 
-    assertThat(link.allowedSilence).isGreaterThan(Duration.ofSeconds(300));
+    assertThat(link.allowedSilence).isGreaterThan(Duration.ofMinutes(5));
   }
 
   @Test

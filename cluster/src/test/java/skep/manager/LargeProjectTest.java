@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import skep.SampleGroup;
@@ -34,7 +33,10 @@ class LargeProjectTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
   private final AtomicInteger made = new AtomicInteger();
-  private final Supplier<String> ids = () -> "id%06d".formatted(made.incrementAndGet());
+
+  private String nextId() {
+    return "id%06d".formatted(made.incrementAndGet());
+  }
 
   @Test
   void ten_times_the_services_with_volumes_take_about_ten_times_the_work() {
@@ -69,10 +71,10 @@ class LargeProjectTest {
         IntStream.range(0, services).mapToObj(i -> spec(i, restarts)).toArray(ServiceSpec[]::new);
     var draft = new Draft(before);
     var group = SampleGroup.group("n1", RaftRole.LEADER, 1, Optional.of("n1"), 0, List.of());
-    var _ = new ControlHandler(draft, NOW, ids, group).handle(DataWorld.stack(specs));
+    var _ = new ControlHandler(draft, NOW, this::nextId, group).handle(DataWorld.stack(specs));
     var observations = new Observations(draft, NOW);
     before.nodes().keySet().forEach(node -> observations.volumes(node, volumesOn(before, node)));
-    var _ = Pass.dryRun(draft, Dirty.of(before, draft.state(), draft.batch()), NOW, ids);
+    var _ = Pass.dryRun(draft, Dirty.of(before, draft.state(), draft.batch()), NOW, this::nextId);
     RevisionKeeper.record(before, draft, NOW);
     return applied(before, draft);
   }

@@ -37,8 +37,8 @@ final class ComposeManualsTest {
       """;
 
   /// `publish` moves a tag in the registry, and leaves no trace in the host's Engine.
-  private static final String PRELUDE =
-      """
+  private static String prelude(String image, String yes, String project) {
+    return """
       set -o pipefail
       export IMAGE=%1$s MOVING=%1$s:moving-$(hostname) DOCKER_BUILDKIT=0 YES=%2$s
       publish() {
@@ -46,7 +46,9 @@ final class ComposeManualsTest {
       }
       mkdir -p /srv/%3$s && cd /srv/%3$s || exit
       exec </dev/null
-      """;
+      """
+        .formatted(image, yes, project);
+  }
 
   private record Line(int exit, String output, String text) {}
 
@@ -107,7 +109,7 @@ final class ComposeManualsTest {
   }
 
   private static List<String> faults(Side side, String image, String project, List<Line> lines) {
-    var prelude = PRELUDE.formatted(image, side.yes(), project);
+    var prelude = prelude(image, side.yes(), project);
     side.host().exec("bash", "-c", prelude + NEW_PROJECT).ok();
     var faults = new ArrayList<String>();
     for (var line : lines) {

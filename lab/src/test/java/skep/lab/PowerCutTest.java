@@ -346,7 +346,7 @@ final class PowerCutTest {
 
   /// A command of skep that runs on the host.
   private static List<String> on(Host host, String line) {
-    return Lab.command(List.of(("exec %s skep %s".formatted(host.name(), line)).split(" ")));
+    return Lab.command(List.of("exec %s skep %s".formatted(host.name(), line).split(" ")));
   }
 
   /// Waits until the swarm has a leader and exactly this many nodes, all of them ready.

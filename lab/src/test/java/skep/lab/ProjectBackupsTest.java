@@ -10,15 +10,17 @@ import org.junit.jupiter.api.Test;
 /// and verifications, a stop of retention, and `up --restore` after its data is lost.
 @Tag("slow")
 final class ProjectBackupsTest {
-  private static final String FILE =
-      """
+  private static String composeFile(String image) {
+    return """
       services:
         web:
           image: %s
           stop_grace_period: 1s
           volumes: ["data:/data", "cache:/cache", "/srv/lab-uploads:/up"]
       volumes: {data: {}, cache: {}}
-      """;
+      """
+        .formatted(image);
+  }
 
   private static final String SETTINGS =
       """
@@ -38,7 +40,7 @@ final class ProjectBackupsTest {
 
   @Test
   void a_project_is_backed_up_verified_and_restored() {
-    write(">", FILE.formatted(swarm.skep().image("nginx")));
+    write(">", composeFile(swarm.skep().image("nginx")));
     sh("rm -rf /srv/lab-uploads /srv/lab-repo; skep up -q").ok();
     sh(IN_WEB + "sh -c 'echo a >/up/photo; echo c >/cache/x; cd /data; seq 12000 | xargs touch'")
         .ok();

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 /// Stored variables reach real builds and containers, and come back from a backup.
 @Tag("slow")
 final class ProjectVariablesTest {
-  private static final String PROJECT =
-      """
+  private static String composeFile(String image) {
+    return """
       services:
         web:
           build: {dockerfile_inline: "FROM %1$s\\nARG BUILT\\nRUN echo $$BUILT >/built", args: [BUILT]}
@@ -25,7 +25,9 @@ final class ProjectVariablesTest {
       volumes: {data: {}}
       secrets: {token: {environment: TOKEN}, restic: {environment: RESTIC}}
       x-skep-backup: {repo: /srv/backups, password-secret: restic, schedule: "0 3 * * *", max-pause: 1m}
-      """;
+      """
+        .formatted(image);
+  }
 
   private final Skep skep = Skep.onFreshHosts(1);
 
@@ -34,7 +36,7 @@ final class ProjectVariablesTest {
     skep.form();
     sh(
         "rm -rf /srv/backups /srv/shop; mkdir -p /srv/shop/conf; cd /srv/shop; echo one >conf/file; cat >compose.yaml <<'END'\n%sEND"
-            .formatted(PROJECT.formatted(skep.image("nginx"))));
+            .formatted(composeFile(skep.image("nginx"))));
     sh(
         "printf 'BUILT=b1\\nNEEDED=n\\nTOKEN=hush-1\\nRESTIC=hush-r\\n' | skep env import -p shop -");
     sh("cd /srv/shop; skep up -q; echo two >conf/file");

@@ -31,7 +31,7 @@ class ClonedPassTest extends CopierFixture {
             return failsWhenFrozen && freezes.get() > 0 ? "--reflink=broken" : "--reflink=auto";
           }
 
-          /// Asked before rsync starts to send a clone.
+          // Asked before rsync starts to send a clone.
           @Override
           long freeBytes(Path path) {
             if (freezes.get() == 1

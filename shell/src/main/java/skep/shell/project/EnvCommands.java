@@ -164,7 +164,7 @@ public final class EnvCommands {
       context.warn(
           "warning: settings of Compose are not stored, so other machines need them too: "
               + String.join(", ", settings));
-      settings.forEach(values::remove);
+      values.keySet().removeIf(ProjectVariables::isSetting);
     }
     if (values.isEmpty()) {
       throw new UserError(

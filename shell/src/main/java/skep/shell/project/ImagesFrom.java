@@ -2,6 +2,7 @@ package skep.shell.project;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ApiPath;
@@ -87,7 +88,7 @@ final class ImagesFrom {
   }
 
   /// By the name of the project's service.
-  private static TreeMap<String, TestedImage> tested(
+  private static Map<String, TestedImage> tested(
       CommandContext context, String source, ComposeApp app) {
     var services = context.list(Service.class, StackDeploy.servicesOf(source));
     if (services.isEmpty()) {
