@@ -74,7 +74,9 @@ final class ProjectBackupsTest {
     assertThat(skipped).contains("restoring shop_rows on");
     assertThat(sh(IN_WEB + "cat /up/photo").ok()).isEqualTo("a");
     await("skep volume ls", "RETENTION STOPPED");
-    sh("skep volume backup shop_rows --resume-retention").ok();
+    assertThat(sh("skep volume backup shop_rows --resume-retention").stdout())
+        .contains("no backup plan of its own");
+    sh("skep volume backup host--srv--lab-uploads --resume-retention").ok();
     assertThat(sh("skep volume ls").ok()).doesNotContain("RETENTION STOPPED");
     assertThat(sh("skep swarm backup --resume-retention").stdout()).contains("is not stopped");
   }

@@ -228,6 +228,11 @@ public final class BackupRequests {
   }
 
   private static VolumeBackup resumed(VolumeBackup backup) throws BackupObstacle {
+    if (backup.plan().isEmpty() && !backup.id().equals(VolumeBackup.OF_SWARM)) {
+      throw new BackupObstacle(
+          "volume %s has no backup plan of its own; name the one that `skep volume ls` shows as stopped"
+              .formatted(backup.id()));
+    }
     var held =
         backup
             .retention()
