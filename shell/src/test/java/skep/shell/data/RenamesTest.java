@@ -277,7 +277,8 @@ final class RenamesTest {
     Files.move(root.resolve("crm"), root.resolve("sales"));
 
     up("sales", named("contacts", "two"), "").exits(9);
-    up("sales", named("contacts", "two"), "", "keep", "keep").exits(0);
+    // The second question is about the stack's new origin.
+    up("sales", named("contacts", "two"), "", "keep", "y", "keep").exits(0);
     up("sales", named("contacts", "two"), "").exits(0);
 
     assertThat(sources("crm_contacts")).isEqualTo("crm_one");
