@@ -168,7 +168,7 @@ final class StagingTest {
         name: blog
         services:
           web: {build: {dockerfile_inline: FROM scratch}}
-          db: {image: "%s"}
+          db: {image: "%s", restart: "no"}
         """;
     write(text.formatted("registry.test/db:1"));
     up("--no-wait").exits(0);
