@@ -177,6 +177,26 @@ final class EnvCommandsTest {
   }
 
   @Test
+  void the_older_files_of_one_service_do_not_rewrite_the_config_of_another() throws IOException {
+    var text =
+        """
+        name: parts
+        services:
+          a: {image: registry.test/a, configs: [site]}
+          b: {image: registry.test/b, environment: [X]}
+        configs: {site: {content: "%s"}}
+        """;
+    write("compose.yaml", text.formatted("old ${X:-0}"));
+    here("up --no-wait").exits(0);
+    write("compose.yaml", text.formatted("new"));
+    here("up --no-wait a").exits(0);
+
+    assertThat(here("env set --no-wait X=1").exits(0).out())
+        .contains("parts_b")
+        .doesNotContain("parts_site");
+  }
+
+  @Test
   void a_failed_update_keeps_the_old_task_and_the_next_value_repairs_it() throws IOException {
     write(
         "compose.yaml",

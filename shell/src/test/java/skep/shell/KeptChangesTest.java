@@ -148,4 +148,16 @@ final class KeptChangesTest {
     assertThat(up("").err()).contains("move_web: route move.test (removed)");
     assertThat(spec("move_api")).contains("move.test");
   }
+
+  @Test
+  void down_names_what_the_next_up_will_lack() throws IOException {
+    write("gone", "");
+    up("");
+    skep("service update -d --publish-add gone.test:80/https --env-add K=hunter2 gone_web")
+        .exits(0);
+
+    assertThat(skep("down -p gone").exits(0).err())
+        .contains("set by command in gone_web: route gone.test, variable K")
+        .doesNotContain("hunter2", "gone_api");
+  }
 }

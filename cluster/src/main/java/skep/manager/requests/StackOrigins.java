@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.StackOrigin;
@@ -30,7 +31,10 @@ public final class StackOrigins {
     return state.services().values().stream().anyMatch(service -> service.stack().equals(stack))
         || state.all(Volume.KIND).values().stream()
             .anyMatch(
-                volume -> volume.stack().equals(stack) || volume.name().startsWith(stack + "_"));
+                volume ->
+                    volume.stack().equals(stack)
+                        || stack.equals(volume.labels().get(ComposeLabels.VOLUME_PROJECT))
+                        || volume.name().startsWith(stack + "_"));
   }
 
   /// Writes nothing if neither a service nor the origin has changed.

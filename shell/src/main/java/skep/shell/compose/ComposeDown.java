@@ -3,16 +3,19 @@ package skep.shell.compose;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import skep.compose.ComposeApp;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.VolumeInfo;
 import skep.shell.data.VolumeAliases;
+import skep.shell.data.VolumeCensus;
 import skep.shell.image.ProjectImages;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -20,6 +23,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
+import skep.shell.origin.OriginGuard;
 import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
 import skep.shell.volume.VolumeClient;
@@ -84,6 +88,13 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
       volumes.forEach(
           volume ->
               progress.warn("    %s: %s".formatted(volume.name(), VolumeText.location(volume))));
+      if (leaving.isEmpty()) {
+        // `down` checks the origin only if it removes services, and the data outlasts them.
+        new OriginGuard(progress, arguments, stack.name())
+            .beforeDown(
+                ComposeApp.directory(stack.given()).map(Path::of),
+                "the volumes of " + stack.name());
+      }
       Confirmation.severe(progress, arguments, "project", stack.name());
     }
     if (!isWhole()) {
@@ -153,7 +164,12 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
           || !(declared.contains(volume.name()) || isAnonymous(volume))) {
         continue;
       }
-      if (users.containsAll(volume.services())) {
+      var owner = VolumeCensus.projectOf(volume);
+      if (!owner.isEmpty() && !owner.equals(stack.name())) {
+        stack
+            .context()
+            .warn("volume %s stays: it has the data of %s".formatted(volume.name(), owner));
+      } else if (users.containsAll(volume.services())) {
         chosen.add(volume);
       } else {
         stack.context().warn("volume %s stays: other services mount it".formatted(volume.name()));

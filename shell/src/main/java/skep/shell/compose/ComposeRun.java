@@ -130,6 +130,11 @@ final class ComposeRun extends ComposeVariant {
     return service.equals(name());
   }
 
+  @Override
+  public boolean isOneOff() {
+    return true;
+  }
+
   /// The leader holds back the other dependents, but knows nothing of the job's conditions.
   @Override
   public boolean isFarEnough(ServiceHealth health) {

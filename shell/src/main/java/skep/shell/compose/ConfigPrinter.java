@@ -17,6 +17,7 @@ import skep.client.UnreachableException;
 import skep.compose.ComposeConfig;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
+import skep.shell.data.ProjectName;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -65,7 +66,11 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
   private static Exit run(CommandContext context, Arguments arguments) {
     ComposeConfig config;
     try {
-      var options = ProjectFlags.options(context, arguments, arguments.positionals());
+      var name =
+          new ProjectName(
+              context, ProjectFlags.options(context, arguments, arguments.positionals()));
+      name.followIfReachable();
+      var options = name.options();
       config = ComposeConfig.read(options.withStored(project -> stored(context, options, project)));
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);

@@ -72,7 +72,18 @@ public final class DataGuard {
     boolean withDependencies = !arguments.isOn("--no-deps");
     var name = new ProjectName(context, options);
     // Faults of the files are reported also without a swarm.
-    var app = ComposeApp.read(name.options(), withDependencies);
+    ComposeApp app;
+    try {
+      app = ComposeApp.read(name.options(), withDependencies);
+    } catch (ComposeException e) {
+      // The variables that the files require may be stored under an earlier name.
+      var first = name.stack();
+      name.followIfReachable();
+      if (name.stack().equals(first)) {
+        throw e;
+      }
+      app = ComposeApp.read(name.options(), withDependencies);
+    }
     var swarm = VolumeCensus.read(context);
     name.follow(swarm);
     name.askIfRenamed(choice, swarm, app);

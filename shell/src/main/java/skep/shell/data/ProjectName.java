@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
@@ -179,6 +181,17 @@ public final class ProjectName {
             "choose one with -p, or with name: in the Compose file; nothing was changed");
       }
       earlier.forEach(name -> goOnAs(swarm, name));
+    }
+  }
+
+  /// The same for readers of the files that need no swarm.
+  public void followIfReachable() {
+    try {
+      if (!origin.equals(VolumeHistory.EXPLICIT)) {
+        followQuietly(VolumeCensus.read(context));
+      }
+    } catch (ApiException | UnreachableException _) {
+      // The project has Compose's name.
     }
   }
 

@@ -55,6 +55,11 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
     return volume.services().isEmpty() && VolumeHistory.of(volume).project().isEmpty();
   }
 
+  /// The project whose data a volume has; empty if it is not known.
+  public static String projectOf(VolumeInfo volume) {
+    return VolumeHistory.of(volume).project();
+  }
+
   static String stackOf(Service service) {
     return service.labels().getOrDefault(ClusterObject.STACK_LABEL, "");
   }

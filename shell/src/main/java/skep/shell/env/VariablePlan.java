@@ -134,6 +134,8 @@ public final class VariablePlan {
     var before = part.app().specs();
     var newSecrets = changed(before.secrets(), after.specs().secrets());
     var newConfigs = changed(before.configs(), after.specs().configs());
+    newSecrets.keySet().removeAll(onlyOfOthers(part, "Secret"));
+    newConfigs.keySet().removeAll(onlyOfOthers(part, "Config"));
     secrets.putAll(newSecrets);
     configs.putAll(newConfigs);
     for (var name : part.services()) {
@@ -149,6 +151,23 @@ public final class VariablePlan {
     }
     sources.add(new ServicesSource(List.copyOf(part.services()), SourceCodec.encode(inputs)));
     names.forEach(name -> noteOtherValue(name, part, after));
+  }
+
+  /// The secrets or configs in a part's files whose users have been deployed from other files
+  /// since.
+  ///
+  /// @param kind `Secret` or `Config`
+  private static Set<String> onlyOfOthers(DeployedPart part, String kind) {
+    var own = new TreeSet<String>();
+    var others = new TreeSet<String>();
+    for (var service : part.app().specs().services().entrySet()) {
+      for (var use : service.getValue().at(CONTAINER + kind + "s").items()) {
+        (part.services().contains(service.getKey()) ? own : others)
+            .add(use.get(kind + "Name").text());
+      }
+    }
+    others.removeAll(own);
+    return others;
   }
 
   private void noteOtherValue(String name, DeployedPart part, ComposeApp after) {

@@ -71,7 +71,7 @@ public final class ShortNames {
       var full =
           kind == NameKind.SERVICE ? StackSpecs.serviceName(stack, word) : stack + "_" + word;
       if (kind.isInProjects() && kind.exists(context, full)) {
-        if (NameSlots.deletes(arguments.command())) {
+        if (NameSlots.deletes(arguments.command()) || isOverwritten(word)) {
           throw new UserError(
               Exit.NOT_FOUND,
               "no %s is named %s, and commands that delete need the full name"
@@ -83,6 +83,13 @@ public final class ShortNames {
     }
     unknown.add(kinds.getFirst());
     return Optional.empty();
+  }
+
+  /// A restore creates a volume of a new name, and with `--yes` nobody sees that it replaces one.
+  private boolean isOverwritten(String word) {
+    return arguments.command().path().equals(List.of("volume", "restore"))
+        && arguments.isOn("--yes")
+        && word.equals(arguments.positional(0));
   }
 
   private String hint() {

@@ -61,12 +61,15 @@ public final class OriginGuard {
     return origins.stream().flatMap(List::stream).filter(it -> it.id().equals(stack)).findFirst();
   }
 
+  /// @param isOneOff whether it only prepares a job, whose files and profiles are not the stack's
   /// @return what the deployment is to store; empty if the swarm cannot
   /// @throws UserError with exit code 9 if the user has to agree, and has not
-  public Optional<StackOrigin> beforeUp(ComposeApp app) {
+  public Optional<StackOrigin> beforeUp(ComposeApp app, boolean isOneOff) {
     var directory = Path.of(app.directory());
     var here = compare(directory);
-    decide(doubts.isEmpty() ? "" : "Deploy %s from here to %s?".formatted(stack, swarm.name()));
+    decide(
+        doubts.isEmpty() ? "" : "Deploy %s from here to %s?".formatted(stack, swarm.name()),
+        CONFIRM.name());
     if (origins.isEmpty()) {
       context.warn(
           "note: until its managers are upgraded, this swarm does not keep the origin and commit of a stack");
@@ -88,7 +91,10 @@ public final class OriginGuard {
             Version.NONE,
             Instant.EPOCH,
             location.orElse(here.location()),
-            selection,
+            stored()
+                .map(StackOrigin::selection)
+                .filter(_ -> isOneOff && !isConfirmed)
+                .orElse(selection),
             Optional.of(here.source(environment))));
   }
 
@@ -117,7 +123,17 @@ public final class OriginGuard {
   public void beforeDown(Optional<Path> directory, String what) {
     directory.ifPresent(this::compare);
     var data = arguments.isOn("--volumes") ? "" : " Its data stays.";
-    decide("Remove %s from %s?%s".formatted(what, swarm.name(), data));
+    decide("Remove %s from %s?%s".formatted(what, swarm.name(), data), CONFIRM.name());
+  }
+
+  /// For `skep env`, where `-p` names a stack without regard to any directory.
+  ///
+  /// @throws UserError with exit code 9 if the user has to agree, and has not
+  public void beforeVariables(Path directory) {
+    compare(directory);
+    decide(
+        doubts.isEmpty() ? "" : "Change the variables of %s in %s?".formatted(stack, swarm.name()),
+        "-p");
   }
 
   private Checkout compare(Path directory) {
@@ -143,7 +159,8 @@ public final class OriginGuard {
   }
 
   /// @param question for a terminal; empty: none
-  private void decide(String question) {
+  /// @param flag that goes on, if it has the stack's name
+  private void decide(String question, String flag) {
     if (arguments.has(CONFIRM.name())) {
       Confirmation.severe(context, arguments, "stack", stack);
       isConfirmed = true;
@@ -158,7 +175,8 @@ public final class OriginGuard {
             && (isOther || !arguments.isOn("--yes"))
             && keyboard.isAttended();
     var hint =
-        "if it is another project, name it with -p or name:; to go on, add --confirm " + stack;
+        "if it is another project, name it with -p or name:; to go on, add %s %s"
+            .formatted(flag, stack);
     if (isOther && !isDry && !asks) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, String.join("; ", doubts) + "; nothing was changed", hint);

@@ -66,11 +66,12 @@ public final class DownCommand {
     var swarm = VolumeCensus.read(context);
     project.follow(swarm);
     var name = project.stack();
-    var leaving =
+    var services =
         context.list(Service.class, StackDeploy.servicesOf(name)).stream()
-            .map(Service::name)
-            .filter(service -> !staying.contains(service))
+            .filter(service -> !staying.contains(service.name()))
             .toList();
+    var leaving = services.stream().map(Service::name).toList();
+    KeptChanges.warnOfLoss(context, services);
     if (!leaving.isEmpty()) {
       new OriginGuard(context, arguments, name)
           .beforeDown(

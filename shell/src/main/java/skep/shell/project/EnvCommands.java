@@ -2,6 +2,7 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,6 +25,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
+import skep.shell.origin.OriginGuard;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 
@@ -73,7 +75,20 @@ public final class EnvCommands {
             .runs(EnvCommands::runSet));
   }
 
-  private static String stack(CommandContext context, Arguments arguments) {
+  /// The stack to change, unless another project of its name has deployed it.
+  private static String ownStack(CommandContext context, Arguments arguments) {
+    var project = project(context, arguments);
+    if (!arguments.has(ProjectFlags.NAME.name())) {
+      ComposeApp.directory(project.options())
+          .ifPresent(
+              directory ->
+                  new OriginGuard(context, arguments, project.stack())
+                      .beforeVariables(Path.of(directory)));
+    }
+    return project.stack();
+  }
+
+  private static ProjectName project(CommandContext context, Arguments arguments) {
     ProjectName project;
     try {
       project = new ProjectName(context, ProjectFlags.options(context, arguments, List.of()));
@@ -89,7 +104,7 @@ public final class EnvCommands {
     if (!arguments.has(ProjectFlags.NAME.name())) {
       project.follow(VolumeCensus.read(context));
     }
-    return project.stack();
+    return project;
   }
 
   private static Exit runSet(CommandContext context, Arguments arguments) {
@@ -100,7 +115,7 @@ public final class EnvCommands {
           "quote a value with spaces; `skep env set NAME` reads one value from stdin");
     }
     words.forEach(word -> checkName(word.split("=", 2)[0]));
-    var stack = stack(context, arguments);
+    var stack = ownStack(context, arguments);
     var values = new TreeMap<String, String>();
     for (var word : words) {
       var parts = word.split("=", 2);
@@ -140,12 +155,12 @@ public final class EnvCommands {
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
     arguments.positionals().forEach(EnvCommands::checkName);
-    return new EnvUpdate(context, arguments, stack(context, arguments))
+    return new EnvUpdate(context, arguments, ownStack(context, arguments))
         .run(new TreeMap<>(), List.copyOf(new TreeSet<>(arguments.positionals())));
   }
 
   private static Exit runImport(CommandContext context, Arguments arguments) {
-    var stack = stack(context, arguments);
+    var stack = ownStack(context, arguments);
     var warnings = new ArrayList<Fault>();
     SortedMap<String, String> values;
     try {
@@ -174,7 +189,7 @@ public final class EnvCommands {
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
-    var project = DeployedProject.read(context, stack(context, arguments));
+    var project = DeployedProject.read(context, project(context, arguments).stack());
     var values = project.variables().values();
     var listing =
         Listing.of(values.keySet())

@@ -2,9 +2,11 @@ package skep.shell.project;
 
 import static java.util.stream.Collectors.joining;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import skep.client.ApiPath;
 import skep.compose.StackSpecs;
 import skep.model.Network;
@@ -15,6 +17,7 @@ import skep.shell.stack.StackDeploy;
 import skep.spec.CommandChanges;
 import skep.spec.CommandChanges.Overruled;
 import skep.spec.ServiceSetting;
+import skep.spec.ServiceSetting.SettingKind;
 
 /// The changes by command that one `up` keeps, drops or overrules.
 ///
@@ -32,23 +35,48 @@ record KeptChanges(StackSpecs files, SortedMap<String, CommandChanges> merges, b
             .toList();
     var merges = new TreeMap<String, CommandChanges>();
     if (!changed.isEmpty()) {
-      var networks = new TreeMap<String, String>();
-      context
-          .list(Network.class, ApiPath.of("skep", "networks"))
-          .forEach(network -> networks.put(network.id(), network.name()));
+      var networks = networkNames(context);
       var taken = new TreeSet<String>();
       files.services().values().forEach(file -> taken.addAll(CommandChanges.addresses(file)));
       for (var service : changed) {
         var file = files.services().get(service.name());
         if (file != null) {
-          merges.put(
-              service.name(),
-              CommandChanges.merge(
-                  file, service.spec(), taken, id -> networks.getOrDefault(id, id)));
+          merges.put(service.name(), CommandChanges.merge(file, service.spec(), taken, networks));
         }
       }
     }
     return new KeptChanges(files, merges, resets);
+  }
+
+  private static UnaryOperator<String> networkNames(CommandContext context) {
+    var names = new TreeMap<String, String>();
+    context
+        .list(Network.class, ApiPath.of("skep", "networks"))
+        .forEach(network -> names.put(network.id(), network.name()));
+    return id -> names.getOrDefault(id, id);
+  }
+
+  /// Names what `up` would keep in these services, and cannot bring back after their removal.
+  static void warnOfLoss(CommandContext context, List<Service> leaving) {
+    for (var service : leaving) {
+      var names = service.spec().setByCommand();
+      if (names.isEmpty()) {
+        continue;
+      }
+      var lost =
+          ServiceSetting.of(service.spec(), networkNames(context)).values().stream()
+              .filter(setting -> names.contains(setting.name()))
+              .filter(
+                  setting ->
+                      setting.kind() != SettingKind.IMAGE && setting.kind() != SettingKind.FIELD)
+              .map(KeptChanges::shown)
+              .collect(joining(", "));
+      if (!lost.isEmpty()) {
+        context.warn(
+            "warning: the next `skep up` does not bring back what was set by command in %s: %s"
+                .formatted(service.name(), lost));
+      }
+    }
   }
 
   /// What is to be deployed.

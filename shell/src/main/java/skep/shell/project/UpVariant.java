@@ -31,6 +31,11 @@ public interface UpVariant {
     return false;
   }
 
+  /// Whether the deployment only prepares a job.
+  default boolean isOneOff() {
+    return false;
+  }
+
   /// Receives the final specs, with the withheld services.
   default void prepared(StackSpecs specs) {}
 

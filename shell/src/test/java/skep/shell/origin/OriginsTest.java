@@ -118,6 +118,58 @@ final class OriginsTest {
   }
 
   @Test
+  void another_repository_changes_no_variable_and_deletes_no_data() {
+    sh(
+        """
+        for repository in ours theirs; do
+          mkdir -p $repository/app; git init -q $repository
+          echo 'services: {db: {image: db, volumes: ["data:/data"]}}' >$repository/app/compose.yaml
+          echo 'volumes: {data: {name: app-data}}' >>$repository/app/compose.yaml
+          commit $repository Ann
+        done
+        """);
+    in("ours/app", "up --pull never").exits(0);
+    in("ours/app", "env set A=1").exits(0);
+
+    assertThat(in("theirs/app", "env set B=2").exits(9).err()).contains("add -p app");
+    in("theirs/app", "env rm A").exits(9);
+    in("theirs/app", "env set -p app C=3").exits(0);
+    in("ours/app", "env ls -q").prints("A\nC\n");
+
+    in("ours/app", "down").exits(0);
+    in("theirs/app", "compose down -v --yes").exits(9);
+    assertThat(in("ours/app", "compose -p app-staging down -v --yes").exits(0).err())
+        .contains("app-data stays: it has the data of app");
+    in("ours/app", "volume inspect app-data").exits(0);
+    in("ours/app", "compose down -v --yes").exits(0);
+    in("ours/app", "volume inspect app-data").exits(3);
+  }
+
+  @Test
+  void a_project_that_keeps_an_earlier_name_has_its_variables() {
+    sh("project v1 'web:${TAG:?}'; ln -s v1 newest");
+    in("v1", "env set TAG=7").exits(0);
+    in("v1", UP).exits(0);
+
+    assertThat(in("newest", UP).exits(0).out()).contains("v1 is up to date");
+    sh("project v2 'web:${TAG:?}'; ln -s v2 other");
+    in("other", "env set TAG=8").exits(0);
+    in("newest", "compose config --images").prints("web:7\n");
+    in("other", "compose config --images").prints("web:8\n");
+  }
+
+  @Test
+  void a_one_off_run_does_not_change_the_files_of_the_origin() {
+    sh("project news news; echo 'services: {web: {hostname: prod}}' >news/prod.yaml");
+    var up = UP + " -f compose.yaml -f prod.yaml";
+    in("news", up).exits(0);
+
+    in("news", "compose run -d --pull never web").exits(0);
+
+    in("news", up).exits(0).complains("");
+  }
+
+  @Test
   void another_swarm_than_last_time_asks_and_warns() throws IOException {
     sh("project mail mail");
     in("mail", UP).exits(0);
