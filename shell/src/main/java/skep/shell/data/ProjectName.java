@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
@@ -74,34 +73,18 @@ public final class ProjectName {
             .orElse(physical);
   }
 
-  /// As in Compose, `$PWD` counts if it is the working directory. Paths in the files stay real.
+  /// As in Compose, `$PWD` counts if it is the working directory.
   private static Optional<String> nameBehindLink(ProjectOptions options, Path real) {
-    var source = options.source();
-    var shown = source.environment().getOrDefault("PWD", "");
+    var linked = LinkedDirectory.options(options);
     try {
-      if (!shown.startsWith("/")
-          || shown.equals(source.directory())
-          || !Files.isSameFile(Path.of(shown), Path.of(source.directory()))) {
-        return Optional.empty();
-      }
-      var linked =
-          new ProjectOptions(
-              new Source(
-                  source.composeFiles(),
-                  Path.of(shown).normalize().toString(),
-                  source.environment(),
-                  source.profiles(),
-                  source.files()),
-              "",
-              options.directory(),
-              options.envFiles(),
-              options.services());
-      var found = ComposeApp.namingDirectory(linked);
-      return found.isPresent() && Files.isSameFile(Path.of(found.get()), real)
-          ? Optional.of(ComposeApp.name(linked))
+      return linked
+              .flatMap(ComposeApp::namingDirectory)
+              .filter(found -> LinkedDirectory.isSame(found, real.toString()))
+              .isPresent()
+          ? Optional.of(ComposeApp.name(linked.orElseThrow()))
           : Optional.empty();
-    } catch (IOException | InvalidPathException | ComposeException _) {
-      return Optional.empty(); // The link leads into the project, or $PWD is outdated.
+    } catch (ComposeException _) {
+      return Optional.empty(); // The link's name is no project name.
     }
   }
 
@@ -148,7 +131,9 @@ public final class ProjectName {
 
   /// The options that read the project as its stack.
   public ProjectOptions options() {
-    return stack.equals(physical) ? options : options.withName(stack);
+    return LinkedDirectory.ifNeeded(options)
+        .map(linked -> linked.withName(stack))
+        .orElse(stack.equals(physical) ? options : options.withName(stack));
   }
 
   /// Follows an earlier decision, or the stack that the real directory has.

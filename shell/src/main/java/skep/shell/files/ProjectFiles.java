@@ -246,7 +246,11 @@ public final class ProjectFiles {
         || isDataOnNode(path)) {
       return Optional.empty();
     }
-    var source = local.resolve(directory.relativize(path));
+    var relative = directory.relativize(path);
+    // If the directory is a link, `..` may mean the parent of that.
+    boolean isBesideLink =
+        Files.exists(path) && !Files.exists(local.project().resolve(relative).normalize());
+    var source = local.resolve(isBesideLink ? local.project().relativize(path) : relative);
     return local.find(source).filter(file -> file.kind() == EntryKind.UNTRACKED).isPresent()
         ? Optional.empty()
         : Optional.of(source);

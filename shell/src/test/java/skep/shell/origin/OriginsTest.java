@@ -159,6 +159,25 @@ final class OriginsTest {
   }
 
   @Test
+  void behind_a_link_a_path_starts_at_the_link() {
+    sh(
+        """
+        mkdir -p site/releases/1 site/shared; ln -s releases/1 site/today
+        echo FROM=shared >site/shared/.env; echo text >site/shared/page
+        echo 'services: {web: {image: web, env_file: ../shared/.env, environment: [X],' \\
+          'volumes: ["../shared/page:/page:ro"]}}' >site/releases/1/compose.yaml
+        """);
+
+    var plan = in("site/today", UP + " --dry-run").exits(0);
+    assertThat(plan.out() + plan.err()).contains("shared/page").doesNotContain("does not exist");
+    in("site/today", UP).exits(0);
+    in("site/today", "env set --no-wait X=1").exits(0).complains("");
+
+    assertThat(in("site/today", "service inspect today_web").out()).contains("FROM=shared", "X=1");
+    assertThat(in("site/today", UP).exits(0).out()).contains("today is up to date");
+  }
+
+  @Test
   void a_one_off_run_does_not_change_the_files_of_the_origin() {
     sh("project news news; echo 'services: {web: {hostname: prod}}' >news/prod.yaml");
     var up = UP + " -f compose.yaml -f prod.yaml";
