@@ -9,8 +9,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.RevisionInfo;
 import skep.compose.ComposeApp;
 import skep.model.ClusterObject.Version;
+import skep.model.RevisionSource;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.FileSelection;
 import skep.model.StackOrigin.OriginLocation;
@@ -61,10 +65,27 @@ public final class OriginGuard {
     return origins.stream().flatMap(List::stream).filter(it -> it.id().equals(stack)).findFirst();
   }
 
+  /// By its revisions, because the stack may have been rolled back.
+  private RevisionSource lastCommitOf(String other) {
+    try {
+      return context
+          .list(RevisionInfo.class, ApiPath.of("skep", "stacks", other, "revisions"))
+          .reversed()
+          .stream()
+          .map(revision -> revision.source().withRollback(false))
+          .filter(source -> !source.commit().isEmpty())
+          .findFirst()
+          .orElse(RevisionSource.NONE);
+    } catch (ApiException _) {
+      return RevisionSource.NONE; // It is not deployed, which the search for its images reports.
+    }
+  }
+
   /// @param isOneOff whether it only prepares a job, whose files and profiles are not the stack's
+  /// @param imagesFrom the stack whose images, and so whose commit, it releases; empty: none
   /// @return what the deployment is to store; empty if the swarm cannot
   /// @throws UserError with exit code 9 if the user has to agree, and has not
-  public Optional<StackOrigin> beforeUp(ComposeApp app, boolean isOneOff) {
+  public Optional<StackOrigin> beforeUp(ComposeApp app, boolean isOneOff, String imagesFrom) {
     var directory = Path.of(app.directory());
     var here = compare(directory);
     decide(
@@ -85,6 +106,7 @@ public final class OriginGuard {
                     "note: %s was last deployed with %s, and now with %s"
                         .formatted(stack, listed(old), listed(selection.files()))));
     var location = stored().map(StackOrigin::location).filter(old -> staysAt(old, here));
+    var source = imagesFrom.isEmpty() ? here.source(environment) : lastCommitOf(imagesFrom);
     return Optional.of(
         new StackOrigin(
             stack,
@@ -95,7 +117,7 @@ public final class OriginGuard {
                 .map(StackOrigin::selection)
                 .filter(_ -> isOneOff && !isConfirmed)
                 .orElse(selection),
-            Optional.of(here.source(environment))));
+            Optional.of(source)));
   }
 
   /// A clone does not replace a repository's name by a worse one. Nor does a copy outside git,
@@ -122,7 +144,19 @@ public final class OriginGuard {
   /// @throws UserError with exit code 9 if the user has to agree, and has not
   public void beforeDown(Optional<Path> directory, String what) {
     directory.ifPresent(this::compare);
-    var data = arguments.isOn("--volumes") ? "" : " Its data stays.";
+    boolean deletes = arguments.isOn("--volumes");
+    // There --confirm is the usual consent to the deletion, so it says nothing about the origin.
+    if (deletes
+        && match == OriginMatch.OTHER
+        && arguments.has(CONFIRM.name())
+        && !arguments.isOn("--yes")
+        && !arguments.isOn("--dry-run")) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION,
+          String.join("; ", doubts) + "; nothing was changed",
+          "if it is another project, name it with -p or name:; to delete its data, add --yes too");
+    }
+    var data = deletes ? "" : " Its data stays.";
     decide("Remove %s from %s?%s".formatted(what, swarm.name(), data), CONFIRM.name());
   }
 

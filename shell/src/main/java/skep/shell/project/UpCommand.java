@@ -146,7 +146,7 @@ public final class UpCommand {
     ComposeFlags.warn(context, app.specs().warnings());
     variables.explain(data.app());
     var guard = new OriginGuard(context, arguments, app.name());
-    var origin = guard.beforeUp(app, variant.isOneOff());
+    var origin = guard.beforeUp(app, variant.isOneOff(), arguments.text(ImagesFrom.FLAG.name()));
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     boolean canSpare = checkManagers();
     var spared = checkOrphans(deployed, canSpare);

@@ -87,6 +87,20 @@ final class OriginsTest {
   }
 
   @Test
+  void a_release_has_the_commit_of_its_images() {
+    sh("project forum forum:1; git init -q forum; commit forum Ann");
+    in("forum", "up --pull never -p forum-staging").exits(0);
+    sh("commit forum Bob");
+
+    in("forum", UP + " --images-from forum-staging").exits(0);
+
+    var format = " --format '{{.Commit}} {{.Author}}'";
+    var tested = in("forum", "stack revisions forum-staging" + format).exits(0).out();
+    assertThat(tested).endsWith(" Ann\n");
+    in("forum", "stack revisions forum" + format).prints(tested);
+  }
+
+  @Test
   void revisions_tell_commit_author_and_rollback() {
     sh("project wiki wiki:1; git init -q wiki; git -C wiki config user.name Eve; commit wiki Ann");
     in("wiki", UP).exits(0);
@@ -136,8 +150,10 @@ final class OriginsTest {
     in("theirs/app", "env set -p app C=3").exits(0);
     in("ours/app", "env ls -q").prints("A\nC\n");
 
+    in("theirs/app", "compose down -v --confirm app").exits(9);
     in("ours/app", "down").exits(0);
     in("theirs/app", "compose down -v --yes").exits(9);
+    in("theirs/app", "compose down -v --confirm app").exits(9);
     assertThat(in("ours/app", "compose -p app-staging down -v --yes").exits(0).err())
         .contains("app-data stays: it has the data of app");
     in("ours/app", "volume inspect app-data").exits(0);
