@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 /// Some hundred requests of Docker's API, sent to a Docker Engine in swarm mode and to skep. Every
 /// difference between the responses has to be listed in `lab/api-differences`.
 @Tag("lab")
+@Tag("slow")
 final class ApiComparisonTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -26,6 +26,7 @@ import skep.lab.GeneratedStack.Step;
 /// compares what a probe sees inside every task: names, who responds there, image, environment and
 /// mounts. `lab/task-differences` lists the intended differences. `-Dskep.seeds=3,4` replays seeds.
 @Tag("lab")
+@Tag("slow")
 final class TaskComparisonTest {
   private static final Duration CONVERGED = Duration.ofSeconds(90);
   private static final List<String> INTENDED = intended();
@@ -114,7 +115,6 @@ final class TaskComparisonTest {
         : Stream.of(chosen.split(",")).mapToLong(Long::parseLong);
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @MethodSource("moreSeeds")
   void with_more_seeds_and_steps_too(long seed) {
