@@ -49,8 +49,8 @@ final class DocsTest {
             1, "docker tag %1$s nginx && docker tag %1$s postgres".formatted(skep.image("nginx")))
         .ok();
     var typed = new ArrayList<String>();
-    try (var pages = Files.newDirectoryStream(Path.of("../docs"), "*.md")) {
-      for (var page : pages) {
+    try {
+      for (var page : pages()) {
         skep.shell(1, "cd /tmp; " + GIVEN.getOrDefault(page.getFileName().toString(), "")).ok();
         for (var command : commands(page)) {
           var result = skep.shell(1, "cd /tmp; " + command.replace("IMAGE", "nginx"));
@@ -65,6 +65,15 @@ final class DocsTest {
           "docker rm -f old-database; skep swarm leave --force; docker rmi nginx postgres app:1");
     }
     assertThat(typed).hasSizeGreaterThan(15);
+  }
+
+  private static List<Path> pages() throws IOException {
+    try (var files = Files.walk(Path.of("../docs"))) {
+      return files
+          .filter(file -> file.toString().endsWith(".md") && !file.getParent().endsWith("design"))
+          .sorted()
+          .toList();
+    }
   }
 
   /// The lines of code blocks that call skep.

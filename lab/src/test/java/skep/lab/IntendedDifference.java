@@ -6,7 +6,7 @@ import skep.lab.GeneratedProject.Step;
 import skep.lab.ProjectRunner.Fact;
 import skep.lab.ProjectRunner.Tool;
 
-/// What the probe sees of one row of the table of differences in `docs/from-compose.md`.
+/// What the probe sees of one row of the table of differences in `docs/start/from-compose.md`.
 ///
 /// @param row the beginning of its first cell
 /// @param underCompose a regular expression for the facts that only Compose has

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class IntendedDifferenceTest {
   @Test
   void the_comparison_excuses_only_what_the_manual_lists() throws IOException {
-    var page = Files.readString(Path.of("../docs/from-compose.md"));
+    var page = Files.readString(Path.of("../docs/start/from-compose.md"));
     var table = page.substring(page.indexOf("## Differences"));
 
     assertThat(IntendedDifference.ALL)

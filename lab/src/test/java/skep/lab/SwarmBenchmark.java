@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 /// Docker's swarm mode and skep, one after the other in every round, on the same three hosts and
 /// Docker Engines, asked by the same client; and the Engines alone, told to run as many containers
-/// by themselves, which is the least that either can take. Run by `lab/bench`; docs/benchmarks.md
-/// says what the rows mean.
+/// by themselves, which is the least that either can take. Run by `lab/bench`;
+/// docs/design/benchmarks.md says what the rows mean.
 public final class SwarmBenchmark {
   private static final Duration START_LIMIT = Duration.ofSeconds(90);
   private static final Duration FAILOVER_LIMIT = Duration.ofMinutes(2);

@@ -180,7 +180,7 @@ final class UpdatesTest {
         .startsWith("Complete");
   }
 
-  /// The setting that docs/ports.md recommends.
+  /// The setting that docs/network/ports.md recommends.
   @Test
   @Tag("slow")
   void a_range_of_ports_needs_no_process_without_the_userland_proxy() {

@@ -41,7 +41,8 @@ class DocumentLinksTest {
   void the_readme_links_every_page_of_the_manual() throws IOException {
     var links =
         DocumentedCommandsTest.pages().stream()
-            .filter(page -> ROOT.resolve("docs").equals(page.getParent()))
+            .filter(page -> page.startsWith(ROOT.resolve("docs")))
+            .filter(page -> !page.getParent().endsWith("design"))
             .map(page -> "(" + ROOT.relativize(page) + ")")
             .toList();
     var readme = prose(ROOT.resolve("README.md"));

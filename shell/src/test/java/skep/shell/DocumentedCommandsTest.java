@@ -63,7 +63,7 @@ class DocumentedCommandsTest {
   @Test
   void an_everyday_task_takes_no_more_steps_than_with_docker() throws IOException {
     var tasks =
-        Files.readAllLines(ROOT.resolve("docs/everyday.md")).stream()
+        Files.readAllLines(ROOT.resolve("docs/design/everyday.md")).stream()
             .filter(line -> line.startsWith("| ") && line.contains("`"))
             .map(line -> line.split(" \\| "))
             .toList();

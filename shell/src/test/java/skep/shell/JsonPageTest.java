@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 import skep.text.JsonText;
 import skep.text.Value;
 
-/// `docs/json.md` says what `--format json` prints, from the transcripts, which are held to what
-/// the commands print. With `-Dskep.rewrite=true` the test writes the page instead.
+/// `docs/reference/json.md` says what `--format json` prints, from the transcripts, which are held
+/// to what the commands print. With `-Dskep.rewrite=true` the test writes the page instead.
 final class JsonPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "json.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "json.md");
   private static final Path TRANSCRIPTS = Path.of("src", "test", "resources", "transcripts");
   private static final Pattern PRINTED =
       Pattern.compile("(?m)^\\$ (skep .* --format json)\n((?:[\\[{].*\n)+)(?:! .*\n)*exit 0$");

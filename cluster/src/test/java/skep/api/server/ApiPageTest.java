@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import skep.api.Route;
 
-/// `docs/api.md` has one row for each route that is not Docker's, with the access that it needs.
+/// `docs/reference/api.md` has one row for each route that is not Docker's, with the access that it
+/// needs.
 class ApiPageTest {
   private static final Pattern ROW = Pattern.compile("(?m)^\\| `([A-Z]+ /[^`]+)` \\| (\\w+) \\|");
   private static final Pattern OURS = Pattern.compile("skep|certificates|metrics");
@@ -18,7 +19,7 @@ class ApiPageTest {
   @Test
   void the_page_lists_each_route_once_with_its_access() throws IOException {
     var rows =
-        ROW.matcher(Files.readString(Path.of("../docs/api.md")))
+        ROW.matcher(Files.readString(Path.of("../docs/reference/api.md")))
             .results()
             .map(row -> row.group(1) + " " + row.group(2));
     var routes =

@@ -14,11 +14,11 @@ import skep.ingress.table.IngressFacts;
 import skep.store.ClusterState;
 import skep.watch.SwarmReports;
 
-/// `docs/metrics.md` has one row for each metric, with its type.
+/// `docs/monitoring/metrics.md` has one row for each metric, with its type.
 class MetricsPageTest {
   @Test
   void the_page_lists_each_metric_once_with_its_type() throws IOException {
-    var page = Files.readString(Path.of("../docs/metrics.md"));
+    var page = Files.readString(Path.of("../docs/monitoring/metrics.md"));
     var metrics =
         new Metrics(
             ClusterState.EMPTY,

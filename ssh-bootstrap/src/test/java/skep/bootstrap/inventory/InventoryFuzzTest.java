@@ -97,7 +97,7 @@ class InventoryFuzzTest {
 
   private static List<String> documented() throws IOException, InventoryException {
     return List.of(
-        Files.readString(Path.of("..", "docs", "hosts.yaml")),
+        Files.readString(Path.of("..", "docs", "hosts", "hosts.yaml")),
         InventoryText.of(HostWords.inventory("skep", List.of("root@m1", "m2:2222", "10.0.0.3"))));
   }
 
