@@ -67,10 +67,12 @@ final class DocsTest {
     assertThat(typed).hasSizeGreaterThan(15);
   }
 
+  /// `GuideTest` and `RunbooksTest` run the guide and the runbooks.
   private static List<Path> pages() throws IOException {
     try (var files = Files.walk(Path.of("../docs"))) {
       return files
           .filter(file -> file.toString().endsWith(".md") && !file.getParent().endsWith("design"))
+          .filter(file -> !file.endsWith("guide.md") && !file.endsWith("runbooks.md"))
           .sorted()
           .toList();
     }

@@ -105,7 +105,8 @@ final class RoughHostsTest {
 
   /// The example goes up, is changed and rolled back, and keeps its rows.
   private void deployApplication() throws IOException {
-    var up = String.join("; ", Readme.block("## An application", "sh"));
+    var start = Readme.block("## Start", "sh");
+    var up = String.join("; ", start.subList(1, start.size()));
 
     var url = type(up).ok().lines().toList().getLast();
     assertThat(url).isEqualTo("http://" + lab.host(1).publicAddress() + ":8081");

@@ -11,9 +11,19 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Relative links in the documents lead to a file, and to a heading if they name one.
+/// Relative links in the documents lead to a file, and to a heading if they name one. The manual
+/// has an index, and does not send users to the source.
 class DocumentLinksTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path DOCS = ROOT.resolve("docs");
+  private static final Path INDEX = DOCS.resolve("README.md");
+
+  /// A design page, a source file, a test, or a class with its package or one of its methods.
+  private static final Pattern FOR_DEVELOPERS =
+      Pattern.compile(
+          "design/[\\w-]+\\.md|\\w+\\.java\\b|\\b[A-Z]\\w+(Test|Benchmark)\\b"
+              + "|\\bskep(\\.[a-z]+)+\\.[A-Z][a-z]\\w*|\\b[A-Z]\\w+\\.\\w+\\(\\)");
+
   private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
@@ -38,16 +48,40 @@ class DocumentLinksTest {
   }
 
   @Test
-  void the_readme_links_every_page_of_the_manual() throws IOException {
+  void the_index_links_every_page_of_the_manual() throws IOException {
     var links =
-        DocumentedCommandsTest.pages().stream()
-            .filter(page -> page.startsWith(ROOT.resolve("docs")))
-            .filter(page -> !page.getParent().endsWith("design"))
-            .map(page -> "(" + ROOT.relativize(page) + ")")
+        manual().stream()
+            .filter(page -> !page.equals(INDEX))
+            .map(page -> "(" + DOCS.relativize(page) + ")")
             .toList();
-    var readme = prose(ROOT.resolve("README.md"));
+    var index = prose(INDEX);
 
-    assertThat(links).isNotEmpty().filteredOn(link -> !readme.contains(link)).isEmpty();
+    assertThat(links).isNotEmpty().filteredOn(link -> !index.contains(link)).isEmpty();
+  }
+
+  @Test
+  void the_manual_names_no_class_test_or_design_page() throws IOException {
+    var found = new ArrayList<String>();
+    for (var page : manual()) {
+      FOR_DEVELOPERS
+          .matcher(Files.readString(page))
+          .results()
+          .forEach(match -> found.add(ROOT.relativize(page) + ": " + match.group()));
+    }
+
+    assertThat(found).isEmpty();
+  }
+
+  @Test
+  void the_guide_stays_short() throws IOException {
+    assertThat(Files.readString(DOCS.resolve("guide.md")).split("\\s+")).hasSizeLessThan(3000);
+  }
+
+  /// The pages for users.
+  private static List<Path> manual() throws IOException {
+    return DocumentedCommandsTest.pages().stream()
+        .filter(page -> page.startsWith(DOCS) && !page.startsWith(DOCS.resolve("design")))
+        .toList();
   }
 
   /// The anchors that GitHub gives to headings.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +41,8 @@ final class JsonPageTest {
         # JSON output
 
         With `--format json`, lists print one object per line, and other commands print one document. Fields are never removed;
-        unknown values are absent or empty. `inspect` prints Docker's objects without unset fields, so its tables show an example.
-        `[]` stands for each element of a list, and `*` for your own keys. This page is generated from the commands' transcripts.
+        unknown values are absent or empty. `inspect` prints Docker's objects without unset fields, so its lists show an example.
+        `[]` stands for each element of a list, and `*` for your own keys. This page is generated from the commands' output.
         """);
     try (var files = Files.list(TRANSCRIPTS)) {
       for (var file : files.sorted().toList()) {
@@ -57,8 +58,11 @@ final class JsonPageTest {
   private static void append(StringBuilder page, String command, List<String> lines) {
     var fields = new LinkedHashMap<String, String>();
     lines.forEach(line -> collect("", JsonText.read(line), fields));
-    page.append("\n## `%s`\n\n| field | type |\n|---|---|\n".formatted(command));
-    fields.forEach((path, type) -> page.append("| `%s` | %s |\n".formatted(path, type)));
+    var byType = new LinkedHashMap<String, List<String>>();
+    fields.forEach((path, type) -> byType.computeIfAbsent(type, _ -> new ArrayList<>()).add(path));
+    page.append("\n## `%s`\n\n".formatted(command));
+    byType.forEach(
+        (type, paths) -> page.append("- %s: `%s`\n".formatted(type, String.join("`, `", paths))));
   }
 
   private static void collect(String path, Value value, Map<String, String> fields) {
