@@ -49,7 +49,7 @@ public final class Commands {
     others.add(ChangesCommand.command());
     others.add(ContextCommands.dial());
     others.add(DashCommand.command("dash", DashCommand.SUMMARY));
-    others.add(DashCommand.command("top", "The same as skep dash"));
+    others.add(DashCommand.command("top", "Show the dashboard; another name for dash"));
     others.add(EventsCommand.command());
     others.add(PortForward.command());
     others.add(RehearseCommand.command());

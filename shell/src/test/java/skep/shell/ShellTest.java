@@ -63,13 +63,31 @@ class ShellTest {
 
             Runs Docker hosts as one swarm
 
+            Daily Commands:
+              up        Build and deploy the Compose project in this directory
+              down      Remove the Compose project in this directory, and keep its data
+              env       Manage the variables of a Compose project
+              dash      Show the whole swarm live, and run it, in a full-screen terminal
+              ps        List the running tasks of all services, or the tasks of some
+              logs      Fetch the logs of services and tasks, or of all
+              why       Explain why tasks of a service are not running
+              doctor    Check this node and its swarm, and suggest fixes
+              changes   Show who changed what, and what failed, oldest first
+              exec      Run a command in a task of a service
+              run       Run a command in a new container like those of a service
+              cp        Copy files or directories between this machine and a task
+              forward   Reach a port of a service from this machine, until Ctrl-C
+              scale     Scale one or multiple replicated services
+              restart   Replace the tasks of one or more services by new ones
+              stop      Stop the tasks of one or more replicated services
+              start     Start stopped services with their earlier number of tasks
+
             Management Commands:
               bootstrap     Make a swarm of hosts over SSH
               certificate   Manage certificates of HTTPS hosts
               compose       Run Docker Compose's commands on the swarm
               config        Manage configs: files for services
               context       Manage contexts: swarms by name
-              env           Manage the variables of a Compose project
               image         Manage images that nodes get without a registry
               ingress       Show the ports that every node answers
               job           Manage jobs: services that run once or on a schedule
@@ -84,34 +102,20 @@ class ShellTest {
               swarm         Manage Swarm
               volume        Manage volumes: the data of services, on all nodes
 
-            Commands:
-              changes      Show who changed what, and what failed, oldest first
+            Other Commands:
               completion   Print a completion script for a shell
-              cp           Copy files or directories between this machine and a task
-              daemon       Run this machine's node until told to stop
-              dash         Show the whole swarm live, and run it, in a full-screen terminal
               demo         Try a swarm on this machine, with simulated containers
-              dial-stdio   Connect standard input and output to this machine's daemon
-              doctor       Check this node and its swarm, and suggest fixes
-              down         Remove the Compose project in this directory, and keep its data
               events       Show what changed in the swarm, oldest first
-              exec         The same as skep service exec
-              forward      Reach a port of a service from this machine, until Ctrl-C
               info         Display system-wide information
               install      Install this program, its completions and manual pages
-              logs         The same as skep service logs
-              ps           List the running tasks of all services, or the tasks of some
               rehearse     Show what the failure of hosts would cost; changes nothing
-              restart      The same as skep service restart
-              run          Run a command in a new container like those of a service
-              scale        The same as skep service scale
-              start        The same as skep service start
-              stop         The same as skep service stop
-              top          The same as skep dash
+              top          Show the dashboard; another name for dash
               uninstall    Remove this program and its caches from this machine
-              up           Build and deploy the Compose project in this directory
               version      Show the skep version information
-              why          The same as skep service why
+
+            Internal Commands:
+              daemon       Run this machine's node until told to stop
+              dial-stdio   Connect standard input and output to this machine's daemon
 
             Global Options:
                   --context string   Swarm to ask (see skep context ls)

@@ -157,7 +157,7 @@ public record Command(
   public Command as(String shortPath) {
     return new Command(
         List.of(shortPath.split(" ")),
-        "The same as " + fullName(),
+        summary,
         positionals,
         options,
         lacking,

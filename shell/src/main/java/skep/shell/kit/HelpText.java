@@ -1,12 +1,24 @@
 package skep.shell.kit;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import skep.shell.kit.Command.Option;
 
 /// Help in Docker's layout, within 80 columns.
 public final class HelpText {
   private static final int COLUMNS = 80;
+
+  /// What the program's help lists first, in this order.
+  private static final List<String> DAILY =
+      List.of(
+          "up", "down", "env", "dash", "ps", "logs", "stats", "why", "doctor", "changes", "exec",
+          "run", "cp", "forward", "scale", "restart", "stop", "start");
+
+  /// Commands that other programs run.
+  private static final List<String> INTERNAL = List.of("daemon", "dial-stdio", "relay");
 
   private HelpText() {}
 
@@ -65,22 +77,36 @@ public final class HelpText {
   public static String of(CommandTable table, List<Option> globals) {
     var out = new StringBuilder();
     out.append("Usage:  skep [OPTIONS] COMMAND\n\n");
-    out.append("Runs Docker hosts as one swarm\n\nManagement Commands:\n");
-    rows(
-        out,
-        table.nouns().entrySet().stream()
-            .map(noun -> new Row("  " + noun.getKey(), noun.getValue()))
-            .toList());
-    out.append("\nCommands:\n");
-    rows(
-        out,
-        table.single().stream()
-            .map(command -> new Row("  " + command.path().getFirst(), command.summary()))
-            .toList());
+    out.append("Runs Docker hosts as one swarm\n");
+    var unlisted = new LinkedHashMap<>(table.nouns());
+    table.single().forEach(command -> unlisted.put(command.path().getFirst(), command.summary()));
+    var daily = take(unlisted, DAILY);
+    var internal = take(unlisted, INTERNAL);
+    section(out, "Daily Commands", daily);
+    section(out, "Management Commands", take(unlisted, table.nouns().keySet()));
+    section(out, "Other Commands", take(unlisted, List.copyOf(unlisted.keySet())));
+    section(out, "Internal Commands", internal);
     out.append("\nGlobal Options:\n");
     rows(out, globals.stream().map(HelpText::row).toList());
     out.append("\nRun 'skep COMMAND --help' for more information on a command.\n");
     return out.toString();
+  }
+
+  /// Moves these words from `summaries` to rows.
+  private static List<Row> take(Map<String, String> summaries, Collection<String> words) {
+    var rows = new ArrayList<Row>();
+    for (var word : words) {
+      var summary = summaries.remove(word);
+      if (summary != null) {
+        rows.add(new Row("  " + word, summary));
+      }
+    }
+    return rows;
+  }
+
+  private static void section(StringBuilder out, String title, List<Row> rows) {
+    out.append('\n').append(title).append(":\n");
+    rows(out, rows);
   }
 
   private record Row(String left, String right) {}

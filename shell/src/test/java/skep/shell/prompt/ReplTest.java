@@ -129,7 +129,8 @@ class ReplTest {
   @Test
   void help_lists_the_words_of_the_line_too() throws IOException {
     assertThat(typed("help", "help watch").screen())
-        .contains("Management Commands:", "  alias ", "  watch ", "/bin/sh")
+        .containsSubsequence("Daily Commands:", "  up ", "Internal Commands:", "  alias ")
+        .contains("Management Commands:", "  watch ", "/bin/sh")
         .contains("Usage:  watch [-n SECONDS] COMMAND");
   }
 
