@@ -1,0 +1,86 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// All code blocks of docs/guide.md, in their order, on hosts like rented servers. pebble stands in
+/// for Let's Encrypt. The fourth host builds the images and has the S3 server.
+@Tag("slow")
+@SuppressWarnings("NullAway.Init") // set before the test needs them
+final class GuideTest {
+  private static final String PAGE = "guide.md";
+
+  private final List<String> followed = new ArrayList<>();
+  @TempDir Path home;
+  private Lab lab;
+  private Newcomer reader;
+
+  @Test
+  void the_guide_works_as_written() throws Exception {
+    lab = Lab.recreate(4, "--rough");
+    try (var s3 = S3Server.start(lab.host(4));
+        var receiver = HttpsReceiver.start(lab)) {
+      prepare(s3, receiver);
+
+      assertThat(follow("Hosts")).contains("quorum 3/3");
+      reader.types("skep swarm update --acme-url https://acme.test:14000/dir").ok();
+      assertThat(follow("The first deployment")).contains(lab.host(1).publicAddress() + ":8080");
+      reader.writesAnOrder();
+      assertThat(follow("HTTPS")).contains("https://app.example.com", "index page");
+      assertThat(follow("Variables")).contains("DB_PASSWORD", "LOG_LEVEL");
+      reader.types("rm .env").ok();
+      s3.awaitReady();
+      assertThat(follow("Backups")).contains("FALLBACK").doesNotContain("LOST", "warning");
+      assertThat(follow("Notices")).contains("0 problems");
+      Await.within(Newcomer.SOON, "a notice arrives", () -> !receiver.bodies().isEmpty());
+      reader.writeVersion("two");
+      follow("Staging");
+      assertEachHostServes("two");
+      assertThat(follow("What happened last night")).contains("shop_web");
+      reader.findsTheOrder();
+    } finally {
+      Skep.scrap(lab);
+    }
+
+    assertThat(ManualBlock.headings(PAGE))
+        .filteredOn(heading -> !ManualBlock.under(PAGE, heading).isEmpty())
+        .containsExactlyElementsOf(followed);
+  }
+
+  private void prepare(S3Server s3, HttpsReceiver receiver) {
+    lab.host(4).exec("ufw", "allow", "8333/tcp").ok();
+    reader = new Newcomer(home, lab, lab.host(4));
+    reader.replaces("s3.example.com", s3.url());
+    reader.replaces("hooks.example.com", receiver.authority());
+    reader.replaces("curl", curl(lab.host(2)));
+    var staging = "echo %s staging.example.com >>/etc/hosts".formatted(lab.host(1).publicAddress());
+    for (int number = 1; number <= 3; number++) {
+      reader.replaces("192.0.2.1" + number, lab.host(number).publicAddress());
+      lab.host(number).exec("sh", "-c", staging).ok();
+    }
+  }
+
+  private void assertEachHostServes(String version) {
+    for (var host : lab.hosts().subList(0, 3)) {
+      var request = curl(host) + " https://app.example.com/version";
+      assertThat(Result.of(Newcomer.SOON, List.of("sh", "-c", request)).ok()).isEqualTo(version);
+    }
+  }
+
+  /// With the lab's CA, and one host's address for the site's name.
+  private String curl(Host host) {
+    return "curl -fsS -m 20 --noproxy '*' --cacert %s --resolve app.example.com:443:%s"
+        .formatted(lab.tlsDirectory().resolve("issuer.pem"), host.publicAddress());
+  }
+
+  private String follow(String heading) {
+    followed.add(heading);
+    return reader.follows(ManualBlock.under(PAGE, heading));
+  }
+}

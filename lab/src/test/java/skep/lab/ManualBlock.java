@@ -1,0 +1,58 @@
+package skep.lab;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// A fenced code block of the manual.
+///
+/// @param text its lines, each with its line break
+record ManualBlock(String language, String text) {
+  private static final Pattern FENCED = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
+  private static final Pattern HEADING = Pattern.compile("(?m)^## (.*)$");
+
+  /// The blocks under a heading of a page in docs/.
+  static List<ManualBlock> under(String page, String heading) {
+    var text = read(page);
+    var title = "\n## " + heading + "\n";
+    assertThat(text).contains(title);
+    var section = HEADING.split(text.substring(text.indexOf(title) + title.length()), 2)[0];
+    return FENCED
+        .matcher(section)
+        .results()
+        .map(block -> new ManualBlock(block.group(1), block.group(2)))
+        .toList();
+  }
+
+  static List<String> headings(String page) {
+    return HEADING.matcher(read(page)).results().map(heading -> heading.group(1)).toList();
+  }
+
+  /// `file` after the change that this `diff` block shows.
+  String appliedTo(String file) {
+    var before = linesWithout('+');
+    assertThat(file).containsOnlyOnce(before);
+    return file.replace(before, linesWithout('-'));
+  }
+
+  private String linesWithout(char mark) {
+    return text.lines()
+        .filter(line -> line.charAt(0) != mark)
+        .map(line -> line.substring(1) + "\n")
+        .collect(joining());
+  }
+
+  private static String read(String page) {
+    try {
+      return Files.readString(Path.of("../docs", page));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// All code blocks of docs/runbooks.md, on the guide's project. Its site has a private name, so the
+/// swarm's own CA signs the certificate. The last host builds the images and has the S3 server.
+@Tag("slow")
+@SuppressWarnings("NullAway.Init") // set before each test needs them
+final class RunbooksTest {
+  private static final String THREE_HOSTS =
+      "root@192.0.2.%1$d1 root@192.0.2.%1$d2 root@192.0.2.%1$d3";
+
+  @TempDir Path home;
+  private Lab lab;
+  private Newcomer reader;
+
+  @AfterEach
+  void return_hosts() {
+    if (lab != null) {
+      Skep.scrap(lab);
+    }
+  }
+
+  /// Both swarms have one host.
+  @Test
+  void a_bad_deploy_and_then_everything_lost() {
+    rent(3);
+    reader.replaces(THREE_HOSTS.formatted(1), "root@" + lab.host(1).address());
+    reader.replaces(THREE_HOSTS.formatted(2), "root@" + lab.host(2).address());
+    deployAndBackUp();
+    reader.writeVersion("two");
+    reader.types("skep up -q && skep exec db psql -h 127.0.0.1 -c 'drop table orders'").ok();
+    awaitSite(lab.host(1), "two");
+
+    reader.follows(runbook("A bad deploy"));
+
+    awaitSite(lab.host(1), "one");
+    reader.findsTheOrder();
+
+    lab.host(1).kill();
+    reader.types("rm .env").ok();
+    reader.follows(runbook("Everything lost"));
+
+    awaitSite(lab.host(2), "two");
+    reader.findsTheOrder();
+  }
+
+  @Test
+  void a_dead_host_with_data() {
+    rent(5);
+    deployAndBackUp();
+    reader.awaits("skep volume ls --format {{.Standby}}", " old");
+    var dead = databaseHost();
+    reader.replaces("n2", hostname(dead));
+    reader.replaces("192.0.2.14", lab.host(4).address());
+    var steps = runbook("A dead host with data");
+    assertThat(steps).hasSize(4);
+
+    dead.kill();
+    reader.awaits("skep node ls", "Down");
+    reader.follows(steps.subList(0, 2)); // `a_lost_quorum` takes the way without a standby copy
+    reader.findsTheOrder();
+
+    assertThat(reader.follows(steps.getLast())).contains("0 problems");
+    assertThat(reader.types("skep swarm status").ok()).contains("3/3");
+    awaitSite(lab.host(4), "one");
+  }
+
+  /// The database's host is one of the two that die.
+  @Test
+  void a_lost_quorum() {
+    rent(6);
+    deployAndBackUp();
+    var others = new ArrayList<>(lab.hosts().subList(0, 3));
+    var database = databaseHost();
+    others.remove(database);
+    reader.replaces("n1", hostname(others.getLast()));
+    reader.replaces("n2", hostname(database));
+    reader.replaces("n3", hostname(others.getFirst()));
+    reader.replaces("192.0.2.14", lab.host(4).address());
+    reader.replaces("192.0.2.15", lab.host(5).address());
+    var steps = runbook("A lost quorum");
+    assertThat(steps).hasSize(4);
+
+    database.kill();
+    others.getFirst().kill();
+    reader.awaits(steps.getFirst().text(), "NO QUORUM");
+    reader.follows(steps.subList(1, 3));
+    reader.follows(runbook("A dead host with data").get(2));
+    reader.follows(steps.getLast());
+
+    reader.findsTheOrder();
+    assertThat(reader.types("skep swarm status").ok()).contains("3/3");
+    awaitSite(lab.host(5), "one");
+  }
+
+  private void rent(int hosts) {
+    lab = Lab.recreate(hosts);
+    reader = new Newcomer(home, lab, lab.host(hosts));
+    reader.replaces("app.example.com", "shop.lan");
+    for (int number = 1; number <= 3; number++) {
+      reader.replaces("192.0.2.1" + number, lab.host(number).address());
+    }
+  }
+
+  /// The guide's steps that the runbooks rely on. The S3 server ends with its host.
+  private void deployAndBackUp() {
+    var s3 = S3Server.start(lab.hosts().getLast());
+    reader.replaces("s3.example.com", s3.url());
+    reader.follows(guide("Hosts"));
+    reader.follows(guide("The first deployment").getFirst());
+    reader.follows(guide("HTTPS").getFirst());
+    reader.types("skep env import .env && skep up -q").ok();
+    reader.writesAnOrder();
+    reader.follows(guide("Backups").subList(0, 2));
+    s3.awaitReady();
+    reader.types("skep up -q && skep volume backup data").ok();
+  }
+
+  private Host databaseHost() {
+    var node = reader.types("skep volume ls --format {{.Home}}").ok();
+    return lab.host(Integer.parseInt(node.replace("docker-node", "")));
+  }
+
+  private static String hostname(Host host) {
+    return host.exec("hostname").ok();
+  }
+
+  private void awaitSite(Host host, String version) {
+    var request = "sleep 1; curl -ks -m 5 --noproxy '*' --resolve shop.lan:443:" + host.address();
+    reader.awaits(request + " https://shop.lan/version", version + "\n");
+  }
+
+  private static List<ManualBlock> guide(String heading) {
+    return ManualBlock.under("guide.md", heading);
+  }
+
+  private static List<ManualBlock> runbook(String heading) {
+    return ManualBlock.under("runbooks.md", heading);
+  }
+}
