@@ -52,6 +52,7 @@ public final class ModelJson {
           ScheduleStatus.RunState.class,
           TaskState.class,
           RestartCondition.class,
+          SeriesKind.class,
           CopyJob.CopyAction.class,
           VolumeMove.MoveCause.class,
           VolumeMove.MovePhase.class,

@@ -1,0 +1,52 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.util.Arrays;
+import java.util.List;
+import skep.model.Fields;
+import skep.view.Problem;
+import skep.view.Problem.Subject;
+import skep.view.Tone;
+
+/// A recorded [Problem]. It has no fix, which would be out of date.
+///
+/// @param kind as [Subject#word]; the list is open
+/// @param services names of the services that it affected
+@Json
+public record PastProblem(
+    @Json.Property("Kind") String kind,
+    @Json.Property("Name") String name,
+    @Json.Property("Error") boolean isError,
+    @Json.Property("Cause") String cause,
+    @Json.Property("Services") List<String> services) {
+
+  public PastProblem {
+    kind = Fields.text(kind);
+    name = Fields.text(name);
+    cause = Fields.text(cause);
+    services = Fields.list(services);
+  }
+
+  public static PastProblem of(Problem problem) {
+    return new PastProblem(
+        problem.subject().word(),
+        problem.name(),
+        problem.isError(),
+        problem.cause(),
+        problem.services());
+  }
+
+  /// For what shows current problems. The id is the name; an unknown kind counts as a service.
+  public Problem toProblem() {
+    var subject = Arrays.stream(Subject.values()).filter(one -> one.word().equals(kind)).findAny();
+    return new Problem(
+        subject.orElse(Subject.SERVICE),
+        name,
+        name,
+        isError ? Tone.BAD : Tone.WARNING,
+        cause,
+        name + ": " + cause,
+        "",
+        services);
+  }
+}
