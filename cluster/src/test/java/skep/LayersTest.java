@@ -97,6 +97,7 @@ class LayersTest {
     "skep.overlay"
   };
   private static final String[] DECISION_PACKAGES = {
+    "skep.access",
     "skep.cron",
     "skep.devices",
     "skep.firewall.rules..",

@@ -197,6 +197,7 @@ final class KnownKinds {
           VolumeBackup.KIND,
           PushedImage.KIND,
           RegistryLogin.KIND,
+          User.KIND,
           ProjectVariables.KIND,
           ProjectSource.KIND,
           ServiceRevision.KIND,

@@ -94,19 +94,31 @@ public record HistoryEntry(
   /// @param user account of the client's process; empty: unknown
   /// @param login who became root, with `sudo` for example; empty: nobody, or unknown
   /// @param node name of that node
+  /// @param key fingerprint of the key of a {@link User}, whose name is then `user`; empty: none
   @Json
   public record Author(
       @Json.Property("User") String user,
       @Json.Property("Login") String login,
-      @Json.Property("Node") String node) {
+      @Json.Property("Node") String node,
+      @Json.Property("Key") String key) {
+    @Json.Creator
     public Author {
+      key = Fields.text(key);
       user = Fields.text(user);
       login = Fields.text(login);
       node = Fields.text(node);
     }
 
-    /// `ann@node1`, or `ann@node1 as root`.
+    /// An operator on a node's own socket.
+    public Author(String user, String login, String node) {
+      this(user, login, node, "");
+    }
+
+    /// `ann@node1`, `ann@node1 as root`, or `ci (key SHA256:ab12cd34)`.
     public String text() {
+      if (!key.isEmpty()) {
+        return "%s (key %s)".formatted(user, key.substring(0, Math.min(key.length(), 15)));
+      }
       return login.isEmpty()
           ? (user.isEmpty() ? "unknown" : user) + "@" + node
           : login + "@" + node + " as " + user;

@@ -53,6 +53,7 @@ public final class ModelJson {
           TaskState.class,
           RestartCondition.class,
           SeriesKind.class,
+          User.UserRole.class,
           CopyJob.CopyAction.class,
           VolumeMove.MoveCause.class,
           VolumeMove.MovePhase.class,

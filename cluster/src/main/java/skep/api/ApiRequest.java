@@ -21,6 +21,10 @@ public record ApiRequest(
     String body,
     Origin origin) {
 
+  /// Carries the fingerprint of a user's key from the manager whose socket received the request.
+  /// The header only ever lowers the rights of a request.
+  public static final String KEY = "Skep-Key";
+
   public ApiRequest {
     query = Collections.unmodifiableSortedMap(new TreeMap<>(query));
     var sorted = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
@@ -30,6 +34,11 @@ public record ApiRequest(
 
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
+  }
+
+  /// The key with which a user logged in; empty for operators and daemons.
+  public Optional<String> key() {
+    return header(KEY);
   }
 
   public Optional<String> query(String name) {

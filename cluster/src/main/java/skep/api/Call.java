@@ -3,6 +3,7 @@ package skep.api;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import skep.access.Caller;
 import skep.api.json.DockerJson;
 import skep.client.ApiClient;
 import skep.manager.requests.ControlException;
@@ -15,7 +16,13 @@ import skep.model.Node;
 /// A request with the variable part of its route.
 ///
 /// @param id variable part of the path; empty without one
-public record Call(ApiRequest request, String id) {
+/// @param caller as found in the state of the manager that answers
+public record Call(ApiRequest request, String id, Caller caller) {
+
+  /// A call of an operator.
+  public Call(ApiRequest request, String id) {
+    this(request, id, Caller.OPERATOR);
+  }
 
   /// As in Docker, `0`, `no`, `false` and `none` are false, and anything else is true.
   public boolean flag(String name) {
@@ -40,7 +47,10 @@ public record Call(ApiRequest request, String id) {
         request.origin() instanceof ApiRequest.Origin.Forwarded from
             ? manager.state().node(from.nodeId()).map(Node::name).orElse(from.nodeId())
             : manager.state().manager(manager.group().self()).map(Node::name).orElse("");
-    return AuthorHeader.read(request, node);
+    return caller
+        .user()
+        .map(user -> new Author(user.name(), "", node, request.key().orElseThrow()))
+        .orElseGet(() -> AuthorHeader.read(request, node));
   }
 
   /// Whether the client is one of Docker's.
@@ -106,6 +116,7 @@ public record Call(ApiRequest request, String id) {
     }
     return given.isPresent()
         ? this
-        : new Call(request.withHeader(ApiClient.REQUEST_ID, UUID.randomUUID().toString()), id);
+        : new Call(
+            request.withHeader(ApiClient.REQUEST_ID, UUID.randomUUID().toString()), id, caller);
   }
 }

@@ -34,7 +34,7 @@ public record ClusterWrites(ManagerAccess manager) {
     var response =
         call.flag("dryRun")
             ? manager
-                .preview(request)
+                .preview(call, request)
                 .thenApply(preview -> ApiResponse.json(200, DryRunView.of(preview, warnings)))
             : manager.submit(call, request).thenApply(done);
     return limited(response);

@@ -54,7 +54,12 @@ public interface ManagerAccess {
   }
 
   /// Like {@link skep.manager.LeaderLoop#preview}; for the leader only.
-  CompletableFuture<Preview> preview(ControlRequest request);
+  CompletableFuture<Preview> preview(ControlRequest request, Optional<Author> author);
+
+  /// Previews the request of a user.
+  default CompletableFuture<Preview> preview(Call call, ControlRequest request) {
+    return preview(request, Optional.of(call.author(this)));
+  }
 
   /// Like {@link skep.manager.Store#readBarrier}.
   CompletableFuture<ClusterState> readBarrier();

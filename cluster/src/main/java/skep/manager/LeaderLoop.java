@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import skep.access.Caller;
 import skep.base.Failures;
 import skep.history.ChangeRecorder;
 import skep.history.FailureRecorder;
@@ -124,6 +125,12 @@ public final class LeaderLoop implements Store.Listener {
   ///
   /// @param worker computes it from a copy of the loop's inputs, so that the loop goes on
   public CompletableFuture<Preview> preview(ControlRequest request, Executor worker) {
+    return preview(request, Optional.empty(), worker);
+  }
+
+  /// @param author with a key, the request has the rights of that key's user
+  public CompletableFuture<Preview> preview(
+      ControlRequest request, Optional<Author> author, Executor worker) {
     var reply = new CompletableFuture<Preview>();
     loop.execute(
         () -> {
@@ -141,7 +148,7 @@ public final class LeaderLoop implements Store.Listener {
                   return; // The caller has given up.
                 }
                 try {
-                  reply.complete(previewed(request, before, group, lists, now));
+                  reply.complete(previewed(request, author, before, group, lists, now));
                 } catch (RuntimeException | StackOverflowError refusal) {
                   // Only the draft was changed.
                   reply.completeExceptionally(refusal);
@@ -153,10 +160,12 @@ public final class LeaderLoop implements Store.Listener {
 
   private Preview previewed(
       ControlRequest request,
+      Optional<Author> author,
       ClusterState before,
       GroupView group,
       SortedMap<String, SortedMap<String, VolumeCopy>> lists,
       Instant now) {
+    requireAdmin(caller(before, author, now));
     var draft = new Draft(before);
     var result = new ControlHandler(draft, now, ids, group).handle(request);
     addVolumeLists(draft, lists, now);
@@ -512,6 +521,7 @@ public final class LeaderLoop implements Store.Listener {
     var before = draft.state();
     int mark = draft.mark();
     try {
+      requireAdmin(caller(before, asked.author(), now));
       var result = new ControlHandler(draft, now, ids, store.group()).handle(asked.request());
       asked
           .author()
@@ -521,6 +531,18 @@ public final class LeaderLoop implements Store.Listener {
       return () -> reply.complete(result);
     } catch (ControlException refusal) {
       return () -> reply.completeExceptionally(refusal);
+    }
+  }
+
+  /// A key may have been removed while its request was waiting.
+  private static Caller caller(ClusterState state, Optional<Author> author, Instant now) {
+    return Caller.of(state, author, now).orElseThrow(ControlException::unknownKey);
+  }
+
+  private static void requireAdmin(Caller caller) {
+    if (!caller.isAdmin()) {
+      throw new ControlException(
+          ControlException.Kind.FORBIDDEN, "only administrators may change the swarm");
     }
   }
 

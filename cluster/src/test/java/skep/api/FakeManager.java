@@ -126,7 +126,7 @@ public final class FakeManager implements ManagerAccess {
   }
 
   @Override
-  public CompletableFuture<Preview> preview(ControlRequest request) {
+  public CompletableFuture<Preview> preview(ControlRequest request, Optional<Author> author) {
     return refusal
         .map(CompletableFuture::<Preview>failedFuture)
         .orElseGet(() -> CompletableFuture.completedFuture(preview));

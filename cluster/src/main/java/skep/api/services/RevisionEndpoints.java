@@ -49,7 +49,7 @@ public final class RevisionEndpoints {
             WorkerAccess.FULL,
             new Answerer.Leader(
                 (manager, call) ->
-                    ClusterWrites.limited(manager.preview(request(call, isStack)))
+                    ClusterWrites.limited(manager.preview(call, request(call, isStack)))
                         .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
         Route.write(
             "POST",

@@ -70,7 +70,7 @@ public final class StackEndpoints {
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")
-            ? writes.manager().preview(request).thenApply(AffectedVolumes::ofStack)
+            ? writes.manager().preview(call, request).thenApply(AffectedVolumes::ofStack)
             : writes
                 .manager()
                 .submit(call, request)

@@ -81,7 +81,7 @@ public final class MoveEndpoints {
                       call.request().query("node").orElse(""),
                       call.request().query("from").orElse(""),
                       Stream.of(call.request().query("avoid").orElse("").split(",")).toList());
-              return ClusterWrites.limited(manager.preview(request.apply(call.id(), order)))
+              return ClusterWrites.limited(manager.preview(call, request.apply(call.id(), order)))
                   .thenApply(preview -> ApiResponse.json(200, planned(preview)));
             }));
   }
@@ -97,7 +97,7 @@ public final class MoveEndpoints {
   private static CompletableFuture<ApiResponse> submit(
       ClusterWrites writes, Call call, ControlRequest request) {
     if (call.flag("dryRun")) {
-      return ClusterWrites.limited(writes.manager().preview(request))
+      return ClusterWrites.limited(writes.manager().preview(call, request))
           .thenApply(preview -> ApiResponse.json(200, dryRun(preview)));
     }
     return writes.submit(

@@ -63,7 +63,7 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
     var copies =
         volume.copies().stream().filter(copy -> state.node(copy.nodeId()).isPresent()).toList();
     return manager
-        .preview(request)
+        .preview(call, request)
         .thenCompose(_ -> delete(state, copies, () -> manager.submit(call, request)));
   }
 

@@ -69,6 +69,14 @@ public final class ControlException extends RuntimeException {
     return rpc(Kind.NO_LEADER, NO_LEADER_TEXT);
   }
 
+  /// The refusal of every request with a key that no user has.
+  public static ControlException unknownKey() {
+    return new ControlException(
+        Kind.UNAUTHENTICATED,
+        "this SSH key was removed from the swarm, or has expired",
+        "an administrator sees the keys with `skep user ls`, and renews one with `skep user add`");
+  }
+
   /// The refusal without a quorum: Docker's text, which scripts search for, and then the reason.
   public static ControlException noQuorum(String reason, String hint) {
     return new ControlException(

@@ -311,8 +311,8 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Preview> preview(ControlRequest request) {
-    return answered(leader.preview(request, previews));
+  public CompletableFuture<Preview> preview(ControlRequest request, Optional<Author> author) {
+    return answered(leader.preview(request, author, previews));
   }
 
   /// Adds a timeout, so that no caller waits forever for a stalled loop.
