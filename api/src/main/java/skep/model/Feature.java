@@ -68,9 +68,10 @@ public record Feature(String name, int level) {
   public static final Feature RUN_INPUT = new Feature("input for `run`", 37);
   public static final Feature RESTORED_DIRECTORIES = new Feature("restoring a host directory", 38);
   public static final Feature USERS = new Feature("a user", 39);
+  public static final Feature OOM_KILLS = new Feature("a task's kills for lack of memory", 40);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 39;
+  public static final int LEVEL = 40;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

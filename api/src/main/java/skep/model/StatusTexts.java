@@ -28,6 +28,9 @@ public final class StatusTexts {
   /// Ends the error of a task that is not healthy yet, once Docker calls it unhealthy.
   public static final String NO_RETRIES_LEFT = " (unhealthy)";
 
+  /// Follows the exit code in the error of a task that was killed for lack of memory.
+  public static final String OUT_OF_MEMORY = "out of memory";
+
   private static final String STOPS_FIRST = " stops before its successor starts: ";
 
   private static final Pattern VOLUMES =
@@ -36,7 +39,8 @@ public final class StatusTexts {
   private static final Pattern START_TIMEOUT =
       Pattern.compile("^not (?:healthy|ready) within ([^\\s:]+)");
   private static final Pattern EXIT =
-      Pattern.compile("^task: non-zero exit \\((-?\\d+)\\)(?:$|(: dockerexec: unhealthy))");
+      Pattern.compile(
+          "^task: non-zero exit \\((-?\\d+)\\)(?:$|(: dockerexec: unhealthy)|(: out of memory \\())");
 
   private StatusTexts() {}
 
@@ -117,6 +121,8 @@ public final class StatusTexts {
           : ofEngine(err);
     } else if (exit.group(2) != null) {
       return CauseKind.UNHEALTHY;
+    } else if (exit.group(3) != null) {
+      return CauseKind.OUT_OF_MEMORY;
     }
     return exit.group(1).equals("255") ? CauseKind.MAYBE_POWER_CUT : CauseKind.EXITED;
   }

@@ -264,6 +264,11 @@ public record Task(
     return status.probe();
   }
 
+  /// Its processes that were killed for lack of memory, whether or not that ended it.
+  public Optional<OomKills> oomKills() {
+    return status.oomKills();
+  }
+
   /// The slot for people, from 1; 0 for a task that belongs to its node.
   public int number() {
     return jobIteration.map(JobIteration::slot).orElse(slot);
@@ -368,6 +373,10 @@ public record Task(
       return containerStatus.flatMap(ContainerStatus::probe);
     }
 
+    public Optional<OomKills> oomKills() {
+      return containerStatus.flatMap(ContainerStatus::oomKills);
+    }
+
     /// The status with this probe in its container's status.
     public TaskStatus withProbe(TaskProbe probe) {
       var known = containerStatus.orElse(new ContainerStatus("", 0, 0));
@@ -404,19 +413,33 @@ public record Task(
   ///   log's level
   /// @param probe see [Task#probe] (skep's field). Earlier versions drop it, and stop an old task
   ///   without it, so it does not raise the log's level
+  /// @param oomKills see [Task#oomKills] (skep's field). It only informs, so it does not raise the
+  ///   log's level
   @Json
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
       @Json.Property("PID") int pid,
       @Json.Property("ExitCode") int exitCode,
       @Json.Property("SkepImage") Optional<TaskImage> image,
-      @Json.Property("SkepProbe") Optional<TaskProbe> probe) {
+      @Json.Property("SkepProbe") Optional<TaskProbe> probe,
+      @Json.Property("SkepOomKills") Optional<OomKills> oomKills) {
 
     @Json.Creator
     public ContainerStatus {
       containerId = Fields.text(containerId);
       image = Fields.option(image);
       probe = Fields.option(probe);
+      oomKills = Fields.option(oomKills);
+    }
+
+    /// Without kills.
+    public ContainerStatus(
+        String containerId,
+        int pid,
+        int exitCode,
+        Optional<TaskImage> image,
+        Optional<TaskProbe> probe) {
+      this(containerId, pid, exitCode, image, probe, Optional.empty());
     }
 
     /// Without a probe.
@@ -425,7 +448,11 @@ public record Task(
     }
 
     public ContainerStatus withProbe(Optional<TaskProbe> probe) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe);
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills);
+    }
+
+    public ContainerStatus withOomKills(Optional<OomKills> kills) {
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, kills);
     }
 
     /// Without its image.

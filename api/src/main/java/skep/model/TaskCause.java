@@ -59,13 +59,15 @@ public record TaskCause(
     ENDED_WITH_NODE,
     /// The host path of a bind mount does not exist.
     BIND_SOURCE_MISSING,
-    /// Exited with 0 because it was stopped from outside.
+    /// Was stopped from outside, or ended with its host or its Engine.
     INTERRUPTED,
     /// Exited with 255, which Docker reports for all running containers after a power cut. A
     /// program may exit with that code too.
     MAYBE_POWER_CUT,
     /// Exited with another code than 0 or 255.
     EXITED,
+    /// Exited because the kernel killed one of its processes for lack of memory.
+    OUT_OF_MEMORY,
     /// Was stopped because its health check failed.
     UNHEALTHY,
     /// Has never been healthy, and is within its start timeout.

@@ -32,6 +32,9 @@ public final class CauseText {
       return error + (isKept ? "; left running because it has data" : "");
     }
     int failures = task.task().attempt() + (task.isFailed() ? 1 : 0);
+    if (task.cause() == CauseKind.OUT_OF_MEMORY) {
+      return OomText.cause(task.task()) + (failures > 1 ? ", %d times".formatted(failures) : "");
+    }
     var exit = EXIT.matcher(error);
     if (failures > 1 && exit.find()) {
       var times = failures == 2 ? "twice" : failures + " times";

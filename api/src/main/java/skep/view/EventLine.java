@@ -9,6 +9,7 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.OomKills;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -251,6 +252,12 @@ public record EventLine(
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   private static Optional<Summary> task(ObjectChange change, Task task, Optional<Task> before) {
+    boolean hasNewKill =
+        before.filter(old -> old.state() == task.state()).isPresent()
+            && OomKills.count(task.oomKills()) > OomKills.count(before.flatMap(Task::oomKills));
+    if (hasNewKill && !change.isRemoval()) {
+      return Optional.of(new Summary(OomText.withError(task), Tone.WARNING));
+    }
     boolean isNews =
         before.isEmpty()
             || before.get().state() != task.state()
@@ -262,8 +269,10 @@ public record EventLine(
     return switch (task.state()) {
       case RUNNING ->
           Optional.of(
-              new Summary(
-                  task.desiredState() == TaskState.RUNNING ? "running" : "stopping", Tone.GOOD));
+              error.isEmpty()
+                  ? new Summary(
+                      task.desiredState() == TaskState.RUNNING ? "running" : "stopping", Tone.GOOD)
+                  : new Summary(because("LOST", error), Tone.BAD));
       case NEW, PENDING ->
           error.isEmpty()
               ? Optional.empty()

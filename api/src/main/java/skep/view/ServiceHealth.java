@@ -16,6 +16,7 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
 
 /// Health of a service, the same in every interface and in the API's counts.
@@ -46,6 +47,9 @@ public record ServiceHealth(
 
   /// A task that failed after a longer run is not part of a crash loop.
   private static final Duration LONG_RUN = Duration.ofMinutes(10);
+
+  /// A failed task is replaced within this time, even if the clocks differ.
+  private static final Duration SUCCESSION = Duration.ofMinutes(1);
 
   private static final Duration SHORTEST_PROOF = Duration.ofSeconds(15);
 
@@ -327,9 +331,28 @@ public record ServiceHealth(
     return slot.stream()
         .limit(2)
         .filter(TaskHealth::isFailed)
+        .filter(row -> row.isCurrent() || isCrashBefore(row, current.task()))
         .filter(row -> row.task().specVersion().equals(current.task().specVersion()))
         .findFirst()
-        .or(() -> Optional.of(current).filter(row -> row.task().attempt() > 0));
+        .or(
+            () ->
+                Optional.of(current)
+                    .filter(row -> row.task().attempt() > 0 && !row.isLost())
+                    .filter(_ -> slot.size() < 2 || !hasEndedWithHost(slot.get(1))));
+  }
+
+  /// Whether `next` replaces a task that failed by itself. The task between an old failure and
+  /// `next` may be gone with its node.
+  private static boolean isCrashBefore(TaskHealth failed, Task next) {
+    var recently = next.createdAt().minus(SUCCESSION);
+    return !hasEndedWithHost(failed)
+        && (next.attempt() > 0
+            || failed.task().createdAt().isAfter(recently)
+            || failed.task().status().timestamp().isAfter(recently));
+  }
+
+  private static boolean hasEndedWithHost(TaskHealth row) {
+    return row.cause() == CauseKind.INTERRUPTED || row.task().state() == TaskState.ORPHANED;
   }
 
   /// The last failure in a slot whose tasks fail soon after their start, or several times in a row.
@@ -349,6 +372,7 @@ public record ServiceHealth(
                 row ->
                     row.isFailed()
                         && !row.isInterrupted()
+                        && !hasEndedWithHost(row)
                         && row.task().specVersion().equals(current.specVersion())
                         && runTime(row.task(), row.task().status().timestamp()).compareTo(LONG_RUN)
                             < 0)

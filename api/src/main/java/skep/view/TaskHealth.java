@@ -21,7 +21,7 @@ import skep.model.TaskCause.CauseKind;
 ///   tell
 public record TaskHealth(Task task, String name, String node, boolean isCurrent, boolean isLost) {
 
-  /// The error of a task that exited with 0 because it was stopped.
+  /// The error of a task that was stopped from outside, or ended with its host or its Engine.
   public static final String INTERRUPTED =
       "container was stopped from outside, for example by a restart of Docker or the host";
 

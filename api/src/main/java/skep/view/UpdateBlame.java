@@ -27,6 +27,10 @@ public final class UpdateBlame {
     if (health.state() == ServiceState.PENDING && !changesPlacement(service)) {
       return false;
     }
+    if (health.trouble().filter(row -> OomText.isFatal(row.task())).isPresent()
+        && !changesImage(service)) {
+      return false; // The limit is the likelier cause.
+    }
     var since = health.trouble().map(row -> row.task().createdAt()).orElse(service.updatedAt());
     return isRecent(service, since);
   }
@@ -50,6 +54,14 @@ public final class UpdateBlame {
                             .completedAt()
                             .filter(end -> !update.isPaused() && end.plus(PROBATION).isBefore(time))
                             .isPresent());
+  }
+
+  private static boolean changesImage(Service service) {
+    var image = service.spec().taskTemplate().containerSpec().image();
+    return service
+        .previousSpec()
+        .filter(before -> !before.taskTemplate().containerSpec().image().equals(image))
+        .isPresent();
   }
 
   private static boolean changesPlacement(Service service) {

@@ -26,12 +26,14 @@ import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NaturalOrder;
 import skep.view.NodeHealth;
+import skep.view.OomText;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.StandbyText;
+import skep.view.TaskHealth;
 import skep.view.Tone;
 import skep.view.UpdateBlame;
 import skep.view.VolumeText;
@@ -183,9 +185,11 @@ public final class ProblemList {
   }
 
   private void service(ServiceHealth health) {
-    if (!isUnwell(health)
-        || !awaitedNodes(health, nodes, reports.data()).isEmpty()
-        || waitsForUnwellService(health)) {
+    if (!isUnwell(health)) {
+      OomText.recent(health, now).ifPresent(row -> oomKill(health, row));
+      return;
+    }
+    if (!awaitedNodes(health, nodes, reports.data()).isEmpty() || waitsForUnwellService(health)) {
       return;
     }
     var name = health.name();
@@ -210,8 +214,32 @@ public final class ProblemList {
             "%s %s: %s (%s)".formatted(name, verb, cause, count),
             UpdateBlame.explains(health)
                 ? Problem.rollbackOf(name)
-                : (isFailing ? "skep service logs " : "skep service why ") + name,
+                : health
+                    .trouble()
+                    .map(TaskHealth::task)
+                    .filter(OomText::isFatal)
+                    .map(OomText::fix)
+                    .orElse((isFailing ? "skep service logs " : "skep service why ") + name),
             affected));
+  }
+
+  /// The service runs, but it has lost a task or a process to the kernel.
+  private void oomKill(ServiceHealth health, TaskHealth row) {
+    var task = row.task();
+    var cause =
+        OomText.isFatal(task)
+            ? "a task was killed: " + OomText.cause(task)
+            : OomText.survived(task);
+    problems.add(
+        new Problem(
+            Subject.SERVICE,
+            health.service().id(),
+            health.name(),
+            Tone.WARNING,
+            cause,
+            "%s: %s, in %s on %s".formatted(health.name(), cause, row.name(), row.node()),
+            OomText.fix(task),
+            List.of(health.name())));
   }
 
   /// A service whose tasks all run after one failure works, and so may one that waits for another

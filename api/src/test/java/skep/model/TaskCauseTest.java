@@ -37,6 +37,8 @@ class TaskCauseTest {
           ENDED_WITH_NODE     |     | SHUTDOWN  | ended while its node was down |
           BIND_SOURCE_MISSING |     | REJECTED  | m | invalid mount config for type "bind": bind source path does not exist: /a
           INTERRUPTED         |     | FAILED    | m | container was stopped from outside, for example by a restart of Docker or the host
+          OUT_OF_MEMORY       |     | FAILED    | m | task: non-zero exit (137): out of memory (limit 16MiB)
+          EXITED              |     | FAILED    | m | task: non-zero exit (137)
           MAYBE_POWER_CUT     |     | FAILED    | m | task: non-zero exit (255)
           EXITED              |     | FAILED    | m | task: non-zero exit (25)
           UNHEALTHY           |     | FAILED    | m | task: non-zero exit (255): dockerexec: unhealthy container: refused

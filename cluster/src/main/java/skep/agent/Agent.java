@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -153,6 +154,12 @@ public final class Agent {
   /// Lists the engine's volumes now; completes when any change was sent to the leader.
   public CompletableFuture<?> reportVolumes() {
     return CompletableFuture.completedFuture(volumes).thenComposeAsync(VolumeTracker::scan, loop);
+  }
+
+  /// How many processes of each task were killed for lack of memory since the task began, by task
+  /// id. Tasks without kills are absent.
+  public CompletableFuture<SortedMap<String, Integer>> oomKills() {
+    return CompletableFuture.supplyAsync(runner::oomKills, loop);
   }
 
   /// What the node itself adds to the engine's description has changed.

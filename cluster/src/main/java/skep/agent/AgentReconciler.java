@@ -15,6 +15,7 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 import skep.store.TaskReason;
+import skep.view.OomText;
 import skep.view.TaskHealth;
 
 /// Chooses the next step for one task. Pure and level-triggered: the step depends on the current
@@ -177,6 +178,10 @@ public final class AgentReconciler {
       return end(TaskState.FAILED, isStarting ? "starting" : "started", GONE, seen, now);
     }
     var container = seen.container().get();
+    var withKills = OomRules.report(seen, now).filter(_ -> container.phase() == Phase.RUNNING);
+    if (withKills.isPresent()) {
+      return TaskStep.report(withKills.get());
+    }
     if (FirstHealth.isAwaited(task, seen.status())) {
       var step = beforeFirstHealth(task, seen, container, now);
       if (step.isPresent()) {
@@ -195,7 +200,7 @@ public final class AgentReconciler {
             case NONE, HEALTHY ->
                 isStarting ? to(TaskState.RUNNING, "started", seen, now) : TaskStep.WAIT;
           };
-      case EXITED -> exited(seen, container, now);
+      case EXITED -> exited(task, seen, container, now);
     };
   }
 
@@ -212,7 +217,7 @@ public final class AgentReconciler {
     }
     if (container.phase() == Phase.EXITED) {
       // It was not stopped for its health, so its exit code counts.
-      return Optional.of(exited(seen.withIsUnhealthy(false), container, now));
+      return Optional.of(exited(task, seen.withIsUnhealthy(false), container, now));
     }
     if (!container.awaitsHealth()) {
       return Optional.empty();
@@ -257,13 +262,17 @@ public final class AgentReconciler {
     return "dockerexec: unhealthy container" + (check.isEmpty() ? "" : ": " + check);
   }
 
-  private static TaskStep exited(Observation seen, TaskContainer container, Instant now) {
-    if (container.exitCode() == 0 && !seen.isUnhealthy() && container.error().isEmpty()) {
-      return container.isInterrupted()
-          ? end(TaskState.FAILED, "started", INTERRUPTED, seen, now)
-          : to(TaskState.COMPLETE, "finished", seen, now);
+  private static TaskStep exited(
+      Task task, Observation seen, TaskContainer container, Instant now) {
+    boolean hasOtherCause = seen.isUnhealthy() || !container.error().isEmpty();
+    boolean isOom = !hasOtherCause && OomRules.isFatal(seen, container);
+    if (!hasOtherCause && !isOom && container.isInterrupted()) {
+      return end(TaskState.FAILED, "started", INTERRUPTED, seen, now);
+    } else if (!hasOtherCause && container.exitCode() == 0) {
+      return to(TaskState.COMPLETE, "finished", seen, now);
     }
-    var cause = seen.isUnhealthy() ? unhealthy(container) : container.error();
+    var cause =
+        isOom ? OomText.cause(task) : seen.isUnhealthy() ? unhealthy(container) : container.error();
     var error =
         "task: non-zero exit (%d)%s"
             .formatted(container.exitCode(), cause.isEmpty() ? "" : ": " + cause);
@@ -271,7 +280,7 @@ public final class AgentReconciler {
     return end(
         TaskState.FAILED,
         isStarting ? "starting" : "started",
-        TaskReason.of(exitKind(seen, container), error),
+        TaskReason.of(isOom ? CauseKind.OUT_OF_MEMORY : exitKind(seen, container), error),
         seen,
         now);
   }
@@ -312,7 +321,12 @@ public final class AgentReconciler {
             .map(
                 found ->
                     new ContainerStatus(
-                        found.containerId(), found.pid(), found.exitCode(), found.image()));
+                        found.containerId(),
+                        found.pid(),
+                        found.exitCode(),
+                        found.image(),
+                        Optional.empty(),
+                        OomRules.kills(seen)));
     Optional<PortStatus> ports =
         seen.container().filter(found -> !found.ports().isEmpty()).map(AgentReconciler::portStatus);
     return TaskStep.report(reason.in(new TaskStatus(now, state, message, "", container, ports)));

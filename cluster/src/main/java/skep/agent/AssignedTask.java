@@ -16,6 +16,7 @@ import skep.engine.TaskMounts;
 import skep.loop.EventLoop;
 import skep.model.ContainerSpec;
 import skep.model.NodeDescription;
+import skep.model.OomKills;
 import skep.model.PortConfig;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
@@ -161,6 +162,9 @@ final class AssignedTask {
             && assigned.status().cause().kind() == CauseKind.CONTACT_LOST;
     if (isNoted || assigned.state().compareTo(seen.status().state()) > 0) {
       seen = seen.withStatus(assigned.status());
+    }
+    if (OomKills.count(assigned.oomKills()) > OomKills.count(seen.oomKills())) {
+      seen = seen.withOomKills(assigned.oomKills());
     }
     var files = assigned.spec().containerSpec().files();
     if (!files.isEmpty() && !data.isEmpty() && seen.container().isEmpty()) {

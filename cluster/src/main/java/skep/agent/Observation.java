@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.engine.TaskContainer;
+import skep.model.OomKills;
 import skep.model.Task.TaskStatus;
 import skep.store.TaskReason;
 
@@ -24,6 +25,7 @@ import skep.store.TaskReason;
 /// @param listening the ports of its container at the last probe
 /// @param volumeProblem why the last check of its volumes and files failed, if it did
 /// @param reportedAt when this agent last reported a status of the task
+/// @param oomKills counted from the engine's events, reported or not
 @RecordBuilder
 public record Observation(
     TaskStatus status,
@@ -38,7 +40,8 @@ public record Observation(
     Optional<String> busyPort,
     List<String> listening,
     TaskReason volumeProblem,
-    Instant reportedAt)
+    Instant reportedAt,
+    Optional<OomKills> oomKills)
     implements ObservationBuilder.With {
 
   /// The engine refused a call.
@@ -61,7 +64,13 @@ public record Observation(
         Optional.empty(),
         List.of(),
         TaskReason.NONE,
-        Instant.EPOCH);
+        Instant.EPOCH,
+        Optional.empty());
+  }
+
+  /// With one more kill for lack of memory.
+  Observation withOomKill(Instant now) {
+    return withOomKills(Optional.of(new OomKills(OomKills.count(oomKills) + 1, now)));
   }
 
   /// With the container as the engine describes it now.

@@ -120,6 +120,11 @@ final class TaskRunner {
                   }
 
                   @Override
+                  public void oomKilled(String taskId) {
+                    loop.execute(() -> countOomKill(taskId));
+                  }
+
+                  @Override
                   public void reachable(boolean reachable) {
                     loop.execute(() -> engineReachable(reachable));
                   }
@@ -273,6 +278,24 @@ final class TaskRunner {
     }
   }
 
+  private void countOomKill(String taskId) {
+    var task = tasks.get(taskId);
+    if (task != null && !isStopped) {
+      task.see(task.seen().withOomKill(loop.now()));
+      changedInEngine(taskId);
+      var _ = loop.schedule(OomRules.SETTLE, () -> advance(task));
+      var _ = loop.schedule(OomRules.REPORT_PERIOD, () -> advance(task));
+    }
+  }
+
+  SortedMap<String, Integer> oomKills() {
+    var counts = new TreeMap<String, Integer>();
+    tasks.forEach(
+        (id, task) ->
+            OomRules.kills(task.seen()).ifPresent(kills -> counts.put(id, kills.count())));
+    return counts;
+  }
+
   /// Whether the engine is starting a container now.
   boolean isStarting() {
     return starts > 0;
@@ -321,7 +344,7 @@ final class TaskRunner {
 
   /// Takes all steps that are possible now.
   private void advance(AssignedTask task) {
-    if (isStopped || !tasks.containsKey(task.id())) {
+    if (isStopped || !task.equals(tasks.get(task.id()))) {
       return;
     }
     task.see(task.seen().withIsEngineReachable(isEngineReachable && isListed));

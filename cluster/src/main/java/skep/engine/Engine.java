@@ -190,6 +190,11 @@ public interface Engine {
   interface EngineListener {
     void changed(String taskId);
 
+    /// The kernel has killed a process of the task's container for lack of memory.
+    default void oomKilled(String taskId) {
+      changed(taskId);
+    }
+
     /// @param reachable whether the engine answers; when it comes back, anything may have changed
     void reachable(boolean reachable);
   }

@@ -21,7 +21,8 @@ import skep.model.TaskImage;
 /// @param failedCheck exit code and output of the last health check in one line, if that failed
 /// @param image that it was created from, if its task names a tag without a digest
 /// @param isInterrupted whether it was stopped from outside, for example by a restart of the engine
-///   or the host; known only for exit code 0
+///   or the host; known only for the exit codes that such a stop causes
+/// @param isOomKilled whether the kernel has ever killed one of its processes for lack of memory
 @RecordBuilder
 public record TaskContainer(
     String containerId,
@@ -37,7 +38,8 @@ public record TaskContainer(
     List<String> written,
     String failedCheck,
     Optional<TaskImage> image,
-    boolean isInterrupted)
+    boolean isInterrupted,
+    boolean isOomKilled)
     implements TaskContainerBuilder.With {
 
   /// Label: id of the swarm that owns the container.
@@ -74,6 +76,7 @@ public record TaskContainer(
         List.of(),
         "",
         Optional.empty(),
+        false,
         false);
   }
 

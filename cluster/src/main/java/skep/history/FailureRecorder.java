@@ -7,23 +7,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.OomKills;
 import skep.model.ScheduleStatus;
 import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
 import skep.view.NodeHealth;
+import skep.view.OomText;
 
 /// Records the failures in one pass of the leader. Those of one service share an entry while they
 /// continue, so a pass writes at most one entry for all tasks of a service.
@@ -41,6 +46,9 @@ public final class FailureRecorder {
 
   /// By service id.
   private final SortedMap<String, List<Task>> failed = new TreeMap<>();
+
+  /// Tasks that ended with their host or its Engine, by service id.
+  private final SortedMap<String, List<Task>> interrupted = new TreeMap<>();
 
   private FailureRecorder(ClusterState before, Draft draft, Instant now) {
     this.before = before;
@@ -61,7 +69,7 @@ public final class FailureRecorder {
   private void record() {
     for (var action : draft.batch().actions()) {
       switch (action) {
-        case StoreAction.Put(Task task) when isFailed(task) -> task(task);
+        case StoreAction.Put(Task task) -> task(task);
         case StoreAction.Put(Node node) -> before.node(node.id()).ifPresent(old -> node(old, node));
         case StoreAction.Put(Service service) ->
             before.service(service.id()).ifPresent(old -> service(old, service));
@@ -69,12 +77,8 @@ public final class FailureRecorder {
         default -> {}
       }
     }
-    failed.forEach(
-        (id, tasks) ->
-            after
-                .service(id)
-                .filter(service -> service.schedule().isEmpty())
-                .ifPresent(service -> count(service, "task failed", tasks, tasks.size())));
+    failed.forEach((id, tasks) -> count(id, "task failed", tasks));
+    interrupted.forEach((id, tasks) -> count(id, "task interrupted", tasks));
   }
 
   private static boolean isFailed(Task task) {
@@ -82,8 +86,17 @@ public final class FailureRecorder {
   }
 
   private void task(Task task) {
-    if (before.task(task.id()).filter(FailureRecorder::isFailed).isEmpty()) {
-      failed.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>()).add(task);
+    var old = before.task(task.id());
+    int kills = OomKills.count(task.oomKills()) - OomKills.count(old.flatMap(Task::oomKills));
+    if (kills > 0 && !OomText.isFatal(task)) {
+      after
+          .service(task.serviceId())
+          .ifPresent(
+              service -> count(service, "process killed", List.of(task), kills, OomText::cause));
+    }
+    if (isFailed(task) && old.filter(FailureRecorder::isFailed).isEmpty()) {
+      var group = task.status().cause().kind() == CauseKind.INTERRUPTED ? interrupted : failed;
+      group.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>()).add(task);
     }
   }
 
@@ -121,7 +134,7 @@ public final class FailureRecorder {
           tasks(service)
               .filter(task -> task.specVersion().equals(run.get().run()))
               .filter(task -> task.state() != TaskState.COMPLETE);
-      count(service, "run failed", tasks.toList(), 1);
+      count(service, "run failed", tasks.toList(), 1, this::cause);
     }
   }
 
@@ -152,8 +165,16 @@ public final class FailureRecorder {
     HistorySeries.EVENTS.append(draft, entry);
   }
 
+  private void count(String serviceId, String action, List<Task> tasks) {
+    after
+        .service(serviceId)
+        .filter(service -> service.schedule().isEmpty())
+        .ifPresent(service -> count(service, action, tasks, tasks.size(), this::cause));
+  }
+
   /// Adds failures to the service's open entry, or to a new one.
-  private void count(Service service, String action, List<Task> tasks, int count) {
+  private void count(
+      Service service, String action, List<Task> tasks, int count, Function<Task, String> cause) {
     var open = open(service, action);
     var entry =
         open.orElseGet(
@@ -161,7 +182,7 @@ public final class FailureRecorder {
     var causes =
         tasks.isEmpty()
             ? Stream.of("no node could run it")
-            : tasks.stream().limit(NODES_MAX).map(this::cause);
+            : tasks.stream().limit(NODES_MAX).map(cause);
     var nodes = tasks.stream().flatMap(task -> task.nodeId().flatMap(after::node).stream());
     var counted =
         entry
@@ -184,20 +205,24 @@ public final class FailureRecorder {
     return Stream.concat(known.stream(), more).distinct().limit(max).toList();
   }
 
-  /// The entry of the service's last failure, if it is recent and the service is unchanged since.
+  /// The entry of the service's last such failure, if it is recent and the service is unchanged
+  /// since.
   private Optional<HistoryEntry> open(Service service, String action) {
-    return newest(HistorySeries.TASKS, service, Instant.MIN)
-        .filter(last -> last.action().equals(action))
+    return newest(HistorySeries.TASKS, service, Instant.MIN, action::equals)
         .filter(last -> Duration.between(last.lastTime(), now).abs().compareTo(EPISODE_GAP) <= 0)
-        .filter(last -> newest(HistorySeries.CHANGES, service, last.lastTime()).isEmpty());
+        .filter(
+            last -> newest(HistorySeries.CHANGES, service, last.lastTime(), _ -> true).isEmpty());
   }
 
-  private Optional<HistoryEntry> newest(HistorySeries series, Service service, Instant later) {
+  private Optional<HistoryEntry> newest(
+      HistorySeries series, Service service, Instant later, Predicate<String> isAction) {
     for (var entry : series.entries(draft.state()).descendingMap().values()) {
       if (!entry.time().isAfter(later)) {
         break;
       }
-      if (entry.name().equals(service.name()) && entry.objectKind().equals(Service.KIND.word())) {
+      if (entry.name().equals(service.name())
+          && entry.objectKind().equals(Service.KIND.word())
+          && isAction.test(entry.action())) {
         return Optional.of(entry);
       }
     }

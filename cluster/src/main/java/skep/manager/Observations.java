@@ -103,10 +103,8 @@ final class Observations {
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
   private TaskStatus bounded(TaskStatus reported) {
-    boolean isTime =
-        reported.timestamp().isAfter(Instant.EPOCH) && reported.timestamp().isBefore(LATEST);
     return new TaskStatus(
-        isTime ? reported.timestamp() : now,
+        isTime(reported.timestamp()) ? reported.timestamp() : now,
         reported.state(),
         Limits.shortened(reported.message(), Limits.TASK_TEXT_MAX),
         Limits.shortened(reported.err(), Limits.TASK_TEXT_MAX),
@@ -117,14 +115,24 @@ final class Observations {
             .filter(cause -> ModelJson.bytes(cause).length <= Limits.TASK_TEXT_MAX));
   }
 
-  /// Without the image and the probe until all managers know these fields.
+  private static boolean isTime(Instant time) {
+    return time.isAfter(Instant.EPOCH) && time.isBefore(LATEST);
+  }
+
+  /// Without the image, the probe and the kills until all managers know these fields.
   private ContainerStatus known(ContainerStatus given) {
     var reported =
-        given.withProbe(
-            given
-                .probe()
-                .filter(probe -> ModelJson.bytes(probe).length <= Limits.TASK_TEXT_MAX)
-                .filter(_ -> draft.state().managersWithout(Feature.TASK_PROBES).isEmpty()));
+        given
+            .withOomKills(
+                given
+                    .oomKills()
+                    .filter(kills -> isTime(kills.last()))
+                    .filter(_ -> draft.state().managersWithout(Feature.OOM_KILLS).isEmpty()))
+            .withProbe(
+                given
+                    .probe()
+                    .filter(probe -> ModelJson.bytes(probe).length <= Limits.TASK_TEXT_MAX)
+                    .filter(_ -> draft.state().managersWithout(Feature.TASK_PROBES).isEmpty()));
     return reported.image().isEmpty()
             || draft.state().managersWithout(Feature.TASK_IMAGES).isEmpty()
         ? reported

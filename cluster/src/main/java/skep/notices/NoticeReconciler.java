@@ -141,7 +141,7 @@ public final class NoticeReconciler {
               services.stream()
                   .filter(health -> health.service().id().equals(problem.id()))
                   .filter(health -> health.state() != ServiceState.PAUSED)
-                  .map(health -> health.state() == ServiceState.FAILING ? FAILING : "pending")
+                  .map(NoticeReconciler::event)
                   .findFirst();
           case CERTIFICATE ->
               state
@@ -166,6 +166,15 @@ public final class NoticeReconciler {
         problem.subject() == Problem.Subject.DISK || problem.subject() == Problem.Subject.IMAGE;
     var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
+  }
+
+  /// A service that neither fails nor waits has a problem only after a kill for lack of memory.
+  private static String event(ServiceHealth health) {
+    return switch (health.state()) {
+      case FAILING -> FAILING;
+      case PENDING -> "pending";
+      default -> "out-of-memory";
+    };
   }
 
   /// A problem that the receiver knows of is no longer in the list. Nothing is sent about a node,

@@ -9,6 +9,7 @@ import skep.model.ComposeOrder.OrderRole;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 
 /// The restart policy: whether a task that ended by itself is replaced, and after which delay.
 ///
@@ -42,7 +43,7 @@ final class Restarts {
           case ON_FAILURE -> ended.state() != TaskState.COMPLETE;
           case ANY -> true;
         };
-    if (!allowed || policy.maxAttempts() <= 0) {
+    if (!allowed || policy.maxAttempts() <= 0 || isInterrupted(ended)) {
       return allowed;
     }
     var window = policy.window().orElse(Duration.ZERO);
@@ -52,6 +53,7 @@ final class Restarts {
       if (!task.id().equals(ended.id())
           && isSameSpec(task, ended)
           && endedByItself(task)
+          && !isInterrupted(task)
           && isInWindow) {
         earlier++;
       }
@@ -87,7 +89,15 @@ final class Restarts {
 
   /// Number of consecutive failures in the slot, including `ended`.
   static int failures(Task ended, Instant now) {
-    return ended.state() == TaskState.COMPLETE ? 0 : failuresBefore(ended, now) + 1;
+    return ended.state() == TaskState.COMPLETE
+        ? 0
+        : failuresBefore(ended, now) + (isInterrupted(ended) ? 0 : 1);
+  }
+
+  /// Whether the task was stopped from outside or ended with its host, which is not its failure.
+  static boolean isInterrupted(Task task) {
+    return task.state() == TaskState.FAILED
+        && task.status().cause().kind() == CauseKind.INTERRUPTED;
   }
 
   /// Number of consecutive failures that a task passes on to its replacement when it moves because
@@ -99,7 +109,11 @@ final class Restarts {
   /// A start time in the future was written with a wrong clock; then the replacement gets a short
   /// delay.
   private static boolean hasLivedLong(Task task, Instant now) {
-    boolean started = task.state() == TaskState.RUNNING || task.state() == TaskState.FAILED;
+    boolean started =
+        task.state() == TaskState.RUNNING
+            || task.state() == TaskState.FAILED
+            || (task.state() == TaskState.ORPHANED
+                && task.status().containerStatus().filter(its -> its.pid() > 0).isPresent());
     var base = task.spec().restartPolicy().delayOrDefault().multipliedBy(LONG_UPTIME_DELAYS);
     var enough = base.compareTo(LONG_UPTIME) > 0 ? base : LONG_UPTIME;
     var start = task.startAfter().orElse(task.createdAt());

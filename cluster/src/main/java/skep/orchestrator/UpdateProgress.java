@@ -166,7 +166,7 @@ final class UpdateProgress {
   /// A failed task of the new template; empty if the slot has none.
   static Optional<Task> failure(ClusterState state, Service service, Slot slot) {
     for (var task : slot.tasks()) {
-      if (task.specVersion().equals(service.specVersion()) && hasFailed(task)) {
+      if (task.specVersion().equals(service.specVersion()) && hasFailed(task) && !isRetried(task)) {
         return Optional.of(task);
       }
     }
@@ -174,6 +174,12 @@ final class UpdateProgress {
         .filter(Handover::hasServerExited)
         .map(Handover::successor)
         .filter(task -> task.specVersion().equals(service.specVersion()));
+  }
+
+  /// A task that ended with its host says nothing about the update. Its successor will.
+  private static boolean isRetried(Task task) {
+    return Restarts.isInterrupted(task)
+        && task.spec().restartPolicy().condition() == RestartCondition.ANY;
   }
 
   static boolean hasFailed(Task task) {

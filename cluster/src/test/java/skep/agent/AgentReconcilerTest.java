@@ -10,14 +10,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.agent.AgentReconciler.TaskStep;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
+import skep.model.OomKills;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.CauseKind;
 import skep.reconcile.CauseChecks;
 
 /// Draws the whole decision as tables: a row per observed state, a column per container.
@@ -285,21 +290,7 @@ class AgentReconcilerTest {
   }
 
   private static TaskContainer checked(Phase phase, Health health, String check) {
-    return new TaskContainer(
-        "c-t1",
-        "t1",
-        phase,
-        health,
-        0,
-        0,
-        "",
-        Tasks.NOW,
-        List.of(),
-        "",
-        List.of(),
-        check,
-        Optional.empty(),
-        false);
+    return container(phase, health, 0).withFailedCheck(check);
   }
 
   @Test
@@ -371,5 +362,43 @@ class AgentReconcilerTest {
     assertThat(
             draw(AgentReconciler.next(TASK.withDesiredState(TaskState.SHUTDOWN), seen, Tasks.NOW)))
         .isEqualTo("SHUTDOWN");
+  }
+
+  /// @param killedAgo seconds before the exit; empty: the agent saw no kill
+  @ParameterizedTest
+  @CsvSource({
+    "137, false,    , false, EXITED",
+    "137, true ,    , false, OUT_OF_MEMORY",
+    "137, false, 0  , false, OUT_OF_MEMORY",
+    "1  , true , 3  , false, OUT_OF_MEMORY",
+    "1  , true ,    , false, EXITED",
+    "137, true , 600, false, EXITED",
+    "0  , true , 0  , false, NONE",
+    "255, false,    , true , INTERRUPTED",
+    "143, true , 600, true , INTERRUPTED",
+    "255, false,    , false, MAYBE_POWER_CUT"
+  })
+  void the_cause_of_an_exit_follows_from_evidence(
+      int code,
+      boolean isFlagged,
+      @Nullable Integer killedAgo,
+      boolean isInterrupted,
+      CauseKind cause) {
+    var container =
+        container(Phase.EXITED, Health.NONE, code)
+            .withChangedAt(Tasks.NOW)
+            .withIsOomKilled(isFlagged)
+            .withIsInterrupted(isInterrupted);
+    var seen =
+        Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
+            .withContainer(container)
+            .withOomKills(
+                Optional.ofNullable(killedAgo)
+                    .map(ago -> new OomKills(1, Tasks.NOW.minusSeconds(ago))));
+
+    var status = AgentReconciler.next(TASK, seen, Tasks.NOW).report().orElseThrow();
+
+    assertThat(status.cause().kind()).isEqualTo(cause);
+    CauseChecks.checkProduced(status);
   }
 }

@@ -15,12 +15,16 @@ import skep.agent.AgentSession.SessionState;
 import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
 import skep.model.Epoch;
+import skep.model.ModelJson;
+import skep.model.OomKills;
 import skep.model.StoredFile.FileTarget;
 import skep.model.StoredFile.SecretReference;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec;
 import skep.overlay.Overlay;
+import skep.reconcile.CauseChecks;
 import skep.session.AgentMessage;
 import skep.sim.SimLoop;
 import skep.sim.SimScheduler;
@@ -435,5 +439,54 @@ class AgentTest implements AgentListener {
     await(() -> isAt("t1", TaskState.RUNNING));
 
     assertThat(engine.fileData).hasToString("{t1={v2=FileSpec[name=pw, data=***]}}");
+  }
+
+  @Test
+  void a_kill_for_memory_is_named_with_the_limit_and_never_as_survived() {
+    await(() -> managers.session.isPresent());
+    var task = Tasks.assigned("t1", "nginx:1");
+    var limit =
+        ModelJson.read(
+            TaskSpec.class,
+            "{\"ContainerSpec\":{\"Image\":\"nginx:1\"},\"Resources\":{\"Limits\":{\"MemoryBytes\":16777216}}}");
+    managers.assign(task.withSpec(limit));
+    await(() -> isAt("t1", TaskState.RUNNING));
+
+    engine.oom("t1");
+    world.runFor(Duration.ofSeconds(1));
+    assertThat(status("t1").oomKills()).isEmpty();
+    engine.exit("t1", 137);
+    await(() -> isAt("t1", TaskState.FAILED));
+
+    assertThat(status("t1").err())
+        .isEqualTo("task: non-zero exit (137): out of memory (limit 16MiB)");
+    assertThat(OomKills.count(status("t1").oomKills())).isOne();
+    CauseChecks.checkProduced(status("t1"));
+  }
+
+  @Test
+  void kills_of_children_are_counted_in_few_reports_and_across_a_restart() {
+    runTask("t1");
+    var started = status("t1").timestamp();
+    managers.received.clear();
+
+    for (int i = 0; i < 200; i++) {
+      engine.oom("t1");
+      world.runFor(Duration.ofMillis(100));
+    }
+    world.runFor(Duration.ofSeconds(11));
+
+    assertThat(OomKills.count(status("t1").oomKills())).isEqualTo(200);
+    assertThat(status("t1").state()).isEqualTo(TaskState.RUNNING);
+    assertThat(status("t1").timestamp()).isEqualTo(started);
+    assertThat(managers.received)
+        .filteredOn(AgentMessage.Report.class::isInstance)
+        .hasSizeLessThan(5);
+
+    managers.assign(Tasks.assigned("t1", "nginx:1").withStatus(status("t1")));
+    restart();
+    world.runFor(Duration.ofSeconds(30));
+    engine.oom("t1");
+    await(() -> OomKills.count(status("t1").oomKills()) == 201);
   }
 }

@@ -71,6 +71,11 @@ final class FakeEngine implements Engine {
     find(taskId).ifPresent(found -> put(with(found, Phase.EXITED, found.health(), code)));
   }
 
+  /// The kernel kills a process of the task.
+  void oom(String taskId) {
+    listeners.forEach(listener -> listener.oomKilled(taskId));
+  }
+
   void health(String taskId, Health health) {
     find(taskId).ifPresent(found -> put(with(found, found.phase(), health, 0)));
   }

@@ -32,6 +32,7 @@ import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.OomKills;
 import skep.model.ScheduleStatus;
 import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
@@ -41,6 +42,7 @@ import skep.model.ServiceSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
 import skep.model.VolumeMove;
 import skep.model.Webhook;
 import skep.store.ClusterState;
@@ -49,6 +51,7 @@ import skep.store.StoreCodec;
 import skep.store.StoredObjects;
 import skep.view.GroupView;
 import skep.view.NodeHealth;
+import skep.view.TaskHealth;
 
 /// What the history records of requests and failures, what it hides, and what it keeps.
 class ChangeHistoryTest {
@@ -280,6 +283,27 @@ class ChangeHistoryTest {
             "update web x1 [Image: nginx:1.27 -> nginx:2]",
             "task failed web x1 [non-zero exit (255), probably from a power cut]");
     assertThat(entries().getLast().isAbout("host-w1")).isTrue();
+  }
+
+  @Test
+  void kills_for_memory_and_restarts_of_a_host_have_entries_of_their_own() {
+    create();
+    var running = failed("").withStatus(TaskStatus.of(now, TaskState.RUNNING, ""));
+    for (int kills : List.of(1, 1, 4)) {
+      var container =
+          new Task.ContainerStatus("c", 1, 0).withOomKills(Optional.of(new OomKills(kills, now)));
+      pass(
+          draft ->
+              draft.put(
+                  running.withStatus(
+                      running.status().withContainerStatus(Optional.of(container)))));
+      pass(draft -> draft.put(failed(TaskHealth.INTERRUPTED)));
+    }
+
+    assertThat(lines().subList(1, 3))
+        .containsExactly(
+            "process killed web x4 [out of memory (no limit: the node ran out)]",
+            "task interrupted web x3 [" + TaskHealth.INTERRUPTED + "]");
   }
 
   @Test

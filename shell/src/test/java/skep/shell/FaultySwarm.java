@@ -21,12 +21,14 @@ import skep.model.ClientAddress;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.OomKills;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec;
 import skep.model.TaskSpec.Placement;
 import skep.model.VolumeInfo;
 import skep.model.Webhook;
@@ -89,6 +91,48 @@ final class FaultySwarm {
           task("old" + i, TaskState.FAILED, errors[i], NOW.minusSeconds(300L - i)).withAttempt(i));
     }
     tasks = slot;
+    return this;
+  }
+
+  /// The kernel has killed processes of the last task in the list, whose limit is 16 MiB.
+  FaultySwarm oomKilled(int count) {
+    var limits =
+        json(
+                TaskSpec.class,
+                "{'ContainerSpec':{'Image':'x'},'Resources':{'Limits':{'MemoryBytes':16777216}}}")
+            .resources();
+    var template = web.spec().taskTemplate().withResources(limits);
+    web = web.withSpec(web.spec().withTaskTemplate(template));
+    var all = new ArrayList<>(tasks);
+    var last = all.removeLast();
+    var container =
+        new Task.ContainerStatus("c", 1, 0).withOomKills(Optional.of(new OomKills(count, NOW)));
+    all.add(last.withStatus(last.status().withContainerStatus(Optional.of(container))));
+    tasks =
+        all.stream()
+            .map(task -> task.withSpec(template).withSpecVersion(web.runVersion()))
+            .toList();
+    return this;
+  }
+
+  /// The running task has not started yet, and no failure precedes it directly.
+  FaultySwarm starting() {
+    var all = new ArrayList<>(tasks);
+    all.set(0, task("t0", TaskState.PREPARING, "", NOW));
+    tasks = all;
+    return this;
+  }
+
+  /// The tasks before the current one ended a quarter of an hour ago.
+  FaultySwarm longAgo() {
+    tasks =
+        tasks.stream()
+            .map(
+                task ->
+                    task.isLive()
+                        ? task.withAttempt(0)
+                        : task.withStatus(task.status().withTimestamp(NOW.minusSeconds(900))))
+            .toList();
     return this;
   }
 

@@ -38,6 +38,9 @@ import skep.watch.SwarmView;
 final class ProblemsEverywhereTest {
   private static final String EXIT_1 = "task: non-zero exit (1)";
   private static final String EXIT_255 = "task: non-zero exit (255)";
+  private static final String OOM = "out of memory (limit 16MiB)";
+  private static final String OOM_EXIT = "task: non-zero exit (137): " + OOM;
+  private static final String MORE_MEMORY = "skep service update --limit-memory 32M web";
   private static final String NO_PROXY = "the proxy does not run (exit 1)";
   private static final String LOGS = "skep service logs web";
   private static final String WHY = "skep service why web";
@@ -235,6 +238,20 @@ final class ProblemsEverywhereTest {
             "is gone",
             VOLUME,
             "failing"),
+        error(
+            "task is killed for memory",
+            s -> s.task(TaskState.FAILED, OOM_EXIT).oomKilled(1),
+            OOM,
+            MORE_MEMORY,
+            "failing"),
+        warning(
+            "task was killed for memory, and runs again",
+            s -> s.restartedAfter(OOM_EXIT).longAgo().oomKilled(1),
+            OOM,
+            MORE_MEMORY,
+            "out-of-memory"),
+        warning(
+            "child is killed for memory", s -> s.oomKilled(2), OOM, MORE_MEMORY, "out-of-memory"),
         warning("leftover copy", s -> s.volume("", "leftover"), "leftover copy", VOLUME, "warning"),
         warning(
             "bind mount was left behind",
@@ -311,6 +328,29 @@ final class ProblemsEverywhereTest {
   void tasks_that_run_again_after_a_restart_of_their_host_have_no_problem() {
     assertHealthy(new FaultySwarm().restartedAfter(EXIT_255));
     assertHealthy(new FaultySwarm().restartedAfter(TaskHealth.INTERRUPTED));
+  }
+
+  @Test
+  void a_task_that_starts_is_not_blamed_for_its_host_or_for_an_old_exit() {
+    for (var swarm :
+        List.of(
+            new FaultySwarm().restartedAfter(TaskHealth.INTERRUPTED).starting(),
+            new FaultySwarm().restartedAfter(EXIT_1).longAgo().starting())) {
+      assertThat(Run.of(swarm.api(), "doctor").exits(0).out()).contains("0 problems");
+    }
+    Run.of(new FaultySwarm().restartedAfter(EXIT_1).starting().api(), "doctor").exits(1);
+  }
+
+  @Test
+  void kills_of_a_child_show_with_its_task_and_in_the_metrics() {
+    var swarm = new FaultySwarm().oomKilled(2);
+
+    assertThat(Run.of(swarm.api(), "service ps web").out())
+        .contains("Running", "2 processes were killed: " + OOM);
+    assertThat(swarm.metrics())
+        .contains(
+            "skep_service_oom_kills{service=\"web\"} 2",
+            "skep_service_memory_limit_bytes{service=\"web\"} 16777216");
   }
 
   @Test

@@ -11,6 +11,7 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.model.Certificate;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.OomKills;
 import skep.model.Service;
 import skep.store.ClusterState;
 import skep.view.GroupView;
@@ -82,6 +83,7 @@ public record Metrics(
         new Metric("skep_service_tasks_running", "gauge", "Tasks that run."),
         services.stream().map(one -> value(label("service", one.name()), one.running())).toList());
     addProblems(text, services);
+    addOomKills(text, services);
     var ports =
         facts.nodes().entrySet().stream()
             .flatMap(node -> node.getValue().counters().stream().map(p -> port(node.getKey(), p)))
@@ -126,6 +128,39 @@ public record Metrics(
             .distinct()
             .map(labels -> value(labels, 1))
             .toList());
+  }
+
+  private static void addOomKills(StringBuilder text, List<ServiceHealth> services) {
+    var limits = new ArrayList<String>();
+    var counts = new ArrayList<String>();
+    var times = new ArrayList<String>();
+    for (var one : services) {
+      var labels = label("service", one.name());
+      long limit = one.service().spec().taskTemplate().resources().limits().memoryBytes();
+      if (limit > 0) {
+        limits.add(value(labels, limit));
+      }
+      var kills = one.tasks().stream().flatMap(row -> row.task().oomKills().stream()).toList();
+      counts.add(value(labels, kills.stream().mapToLong(OomKills::count).sum()));
+      kills.stream()
+          .mapToLong(each -> each.last().getEpochSecond())
+          .max()
+          .ifPresent(last -> times.add(value(labels, last)));
+    }
+    add(
+        text,
+        new Metric("skep_service_memory_limit_bytes", "gauge", "Limit of each task."),
+        limits);
+    add(
+        text,
+        new Metric(
+            "skep_service_oom_kills", "gauge", "Kills for lack of memory in the listed tasks."),
+        counts);
+    add(
+        text,
+        new Metric(
+            "skep_service_last_oom_kill_timestamp_seconds", "gauge", "Time of the last such kill."),
+        times);
   }
 
   private static String severity(boolean isError) {

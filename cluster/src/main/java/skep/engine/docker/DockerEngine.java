@@ -208,8 +208,13 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   private Optional<TaskContainer> inspectIfPresent(String containerId) {
-    return DockerErrors.ifFound(
-        () -> exits.explained(health.container(client.inspectContainerCmd(containerId).exec())));
+    return DockerErrors.ifFound(() -> inspected(containerId));
+  }
+
+  private TaskContainer inspected(String containerId) {
+    var detail = client.inspectContainerCmd(containerId).exec();
+    var startedAt = DockerResponses.instant(Fields.text(detail.getState().getStartedAt()));
+    return exits.explained(health.container(detail), startedAt);
   }
 
   private Set<String> taskIds() {
@@ -377,8 +382,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
-    return async(
-        () -> exits.explained(health.container(client.inspectContainerCmd(containerId).exec())));
+    return async(() -> inspected(containerId));
   }
 
   @Override

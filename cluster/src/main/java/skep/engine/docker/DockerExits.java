@@ -31,6 +31,9 @@ final class DockerExits {
   /// SIGHUP, SIGUSR1 and SIGUSR2, which ask for a reload or the like.
   private static final Set<String> NOT_STOPPING = Set.of("1", "10", "12");
 
+  /// SIGKILL and SIGTERM from an Engine that shuts down, and what it reports after a power cut.
+  private static final Set<Integer> SHUTDOWN_CODES = Set.of(137, 143, 255);
+
   private final DockerClient client;
 
   /// By container id. The first verdict stays: a later restart of the Engine changes the evidence.
@@ -40,14 +43,22 @@ final class DockerExits {
     this.client = client;
   }
 
-  /// `container`, marked if it exited with 0 because it was stopped.
-  TaskContainer explained(TaskContainer container) {
-    if (container.phase() != TaskContainer.Phase.EXITED || container.exitCode() != 0) {
+  /// `container`, marked if it exited with 0 because it was stopped, or ended with the Engine.
+  ///
+  /// @param startedAt when it started
+  TaskContainer explained(TaskContainer container, Instant startedAt) {
+    int code = container.exitCode();
+    if (container.phase() != TaskContainer.Phase.EXITED
+        || (code != 0 && !SHUTDOWN_CODES.contains(code))) {
       return container;
     }
     var verdict = verdicts.get(container.containerId());
     if (verdict == null) {
-      verdict = isInterrupted(container);
+      verdict =
+          code == 0
+              ? isInterrupted(container)
+              : container.error().isEmpty()
+                  && engineStart().filter(startedAt::isBefore).isPresent();
       verdicts.put(container.containerId(), verdict);
     }
     return verdict ? container.interrupted() : container;

@@ -72,7 +72,8 @@ final class DockerResponses {
         written(detail),
         failedCheck(state.getHealth()),
         DockerImages.ofContainer(text(detail.getImageId()), labels),
-        false);
+        false,
+        Boolean.TRUE.equals(state.getOOMKilled()));
   }
 
   /// Long output is cut to its end, where programs put the error.
@@ -251,7 +252,7 @@ final class DockerResponses {
     return auth;
   }
 
-  private static Instant instant(String text) {
+  static Instant instant(String text) {
     try {
       return text.isEmpty() ? Instant.EPOCH : Instant.parse(text);
     } catch (DateTimeParseException unknown) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -20,10 +21,12 @@ final class DockerWatch implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(DockerWatch.class.getName());
   private static final long RETRY_MS = 500;
 
+  /// The runtime watches exits and memory separately, so an `oom` event may follow its `die`.
+  private static final long OOM_EVENT_DELAY_MS = 200;
+
   /// Other events change nothing: `exec_start` and the like come with every health check, and a
   /// create is answered directly.
-  private static final Set<String> CHANGES =
-      Set.of("start", "die", "destroy", "oom", "pause", "unpause");
+  private static final Set<String> CHANGES = Set.of("start", "die", "destroy", "pause", "unpause");
 
   private static final Set<String> NETWORK_CHANGES = Set.of("connect", "disconnect", "destroy");
 
@@ -147,7 +150,15 @@ final class DockerWatch implements AutoCloseable {
       return;
     }
     var taskId = actor.getAttributes().get(Labels.TASK_ID);
-    if (taskId != null && isChange(action, actor.getAttributes())) {
+    if (taskId == null) {
+      return;
+    }
+    if (action.equals("oom")) {
+      listener.oomKilled(taskId);
+    } else if (action.equals("die") && "137".equals(actor.getAttributes().get("exitCode"))) {
+      CompletableFuture.delayedExecutor(OOM_EVENT_DELAY_MS, TimeUnit.MILLISECONDS)
+          .execute(() -> listener.changed(taskId));
+    } else if (isChange(action, actor.getAttributes())) {
       listener.changed(taskId);
     }
   }

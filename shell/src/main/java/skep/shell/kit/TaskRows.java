@@ -27,6 +27,7 @@ import skep.shell.kit.Command.Option;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
+import skep.view.OomText;
 import skep.view.SafeText;
 
 /// The rows of `service ps` and `node ps`. Unlike Docker's, ERROR is never cut.
@@ -185,8 +186,8 @@ public final class TaskRows {
   }
 
   private static String error(Task task) {
-    var error = task.status().err();
-    return error.isEmpty() ? "" : "\"" + error.strip().replace('\n', ' ') + "\"";
+    var error = OomText.withError(task);
+    return error.isEmpty() ? "" : "\"" + error.replace('\n', ' ') + "\"";
   }
 
   private static String since(Instant time, Instant now) {

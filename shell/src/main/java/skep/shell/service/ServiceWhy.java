@@ -25,6 +25,7 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 import skep.shell.format.HumanTime;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -37,6 +38,7 @@ import skep.text.JsonText;
 import skep.view.DivergedText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
+import skep.view.OomText;
 import skep.view.RunningImages;
 import skep.view.SafeText;
 import skep.view.ScheduleText;
@@ -114,6 +116,7 @@ public final class ServiceWhy {
             .filter(slot -> !slot.getFirst().task().desiredState().isTerminal())
             .toList();
     slots.forEach(this::slot);
+    health.tasks().forEach(this::oomKills);
     var ended = health.slots().stream().map(List::getFirst).filter(this::keepsSlotEmpty).toList();
     ended.forEach(this::ended);
     if (ended.stream().anyMatch(row -> whyNotRestarted(row.task()).isPresent())) {
@@ -135,11 +138,7 @@ public final class ServiceWhy {
     }
     RunningImages.of(health).lines().forEach(this::line);
     explainData();
-    var problems =
-        new ProblemReader(context, (_, _) -> {})
-            .read(List.of(health), nodes, List.of()).stream()
-                .filter(problem -> problem.services().contains(health.name()))
-                .toList();
+    var problems = new ProblemReader(context, (_, _) -> {}).of(health, nodes);
     new Names().explain(problems.isEmpty());
     for (var problem : problems) {
       line("problem: " + problem.text());
@@ -149,6 +148,17 @@ public final class ServiceWhy {
     }
     context.console().out().flush();
     return Exit.OK;
+  }
+
+  private void oomKills(TaskHealth row) {
+    var kills = OomText.survived(row.task());
+    if (!kills.isEmpty()) {
+      var age = Duration.between(row.task().oomKills().orElseThrow().last(), now);
+      line(
+          "%s  %s; the last %s ago on %s"
+              .formatted(
+                  row.name(), kills, HumanTime.of(age).toLowerCase(Locale.ROOT), row.node()));
+    }
   }
 
   private void hold(DeployHold hold) {
@@ -289,9 +299,22 @@ public final class ServiceWhy {
     }
     if (!failed.isEmpty()) {
       var last = failed.getFirst();
+      boolean isInterrupted = last.task().status().cause().kind() == CauseKind.INTERRUPTED;
+      long count =
+          failed.stream()
+              .filter(
+                  row ->
+                      (row.task().status().cause().kind() == CauseKind.INTERRUPTED)
+                          == isInterrupted)
+              .count();
       line(
-          "    %d of its tasks failed; the last %s ago on %s: %s"
-              .formatted(failed.size(), since(last.task()), last.node(), last.task().reason()));
+          "    %d of its tasks %s; the last %s ago on %s: %s"
+              .formatted(
+                  count,
+                  isInterrupted ? "got interrupted" : "failed",
+                  since(last.task()),
+                  last.node(),
+                  last.task().reason()));
       lastWords(last.task().id());
     }
   }

@@ -10,6 +10,7 @@ public final class TaskStart {
   private static final List<CauseKind> AFTER_START =
       List.of(
           CauseKind.EXITED,
+          CauseKind.OUT_OF_MEMORY,
           CauseKind.MAYBE_POWER_CUT,
           CauseKind.INTERRUPTED,
           CauseKind.UNHEALTHY,

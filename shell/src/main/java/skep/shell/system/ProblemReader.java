@@ -1,6 +1,7 @@
 package skep.shell.system;
 
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -29,6 +30,30 @@ public record ProblemReader(CommandContext context, BiConsumer<String, String> r
 
   public List<Problem> read(
       List<ServiceHealth> services, List<Node> nodes, List<Manager> managers) {
+    return read(services, nodes, managers, list("volumes", VolumeInfo.class, "skep", "volumes"));
+  }
+
+  /// The problems of one service. They give no advice about the volumes of others.
+  public List<Problem> of(ServiceHealth service, List<Node> nodes) {
+    var volumes = list("volumes", VolumeInfo.class, "skep", "volumes");
+    var own = new TreeSet<String>();
+    for (var volume : volumes) {
+      if (volume.services().contains(service.name())) {
+        own.add(volume.name());
+        volume.standby().ifPresent(standby -> own.addAll(standby.volumes()));
+      }
+    }
+    var used = volumes.stream().filter(volume -> own.contains(volume.name())).toList();
+    return read(List.of(service), nodes, List.of(), used).stream()
+        .filter(problem -> problem.services().contains(service.name()))
+        .toList();
+  }
+
+  private List<Problem> read(
+      List<ServiceHealth> services,
+      List<Node> nodes,
+      List<Manager> managers,
+      List<VolumeInfo> volumes) {
     var reports =
         new SwarmReports(
             managers,
@@ -36,7 +61,7 @@ public record ProblemReader(CommandContext context, BiConsumer<String, String> r
             list("routes", RouteInfo.class, "skep", "routes"),
             list("networks", NetworkProblem.class, "skep", "networks", "problems"),
             new SwarmData(
-                list("volumes", VolumeInfo.class, "skep", "volumes"),
+                volumes,
                 list("volumes", DataWarning.class, "skep", "data-warnings"),
                 list("images", ImageUse.class, "skep", "images")));
     var certificates = list("certificates", Certificate.class, "certificates");

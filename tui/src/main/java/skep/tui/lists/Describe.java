@@ -17,6 +17,7 @@ import skep.text.JsonText;
 import skep.text.YamlText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
+import skep.view.OomText;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 import skep.view.VolumeText;
@@ -265,7 +266,7 @@ public final class Describe {
     add("State", row.mark() + " " + row.word() + " for " + sight.age(task.status().timestamp()));
     add("Desired", task.desiredState().wire());
     add("Message", task.status().message());
-    add("Error", task.status().err());
+    add("Error", OomText.withError(task));
     add("Node", task.nodeId().map(sight.swarm().objects()::nodeName).orElse("none yet"));
     add("Image", task.spec().containerSpec().image());
     task.status()
@@ -295,7 +296,7 @@ public final class Describe {
   }
 
   private String brief(TaskHealth row) {
-    var error = row.task().status().err();
+    var error = OomText.withError(row.task());
     return "%s %-10s %-16s %-12s %s ago%s"
         .formatted(
             row.mark(),
@@ -334,7 +335,7 @@ public final class Describe {
 
   private void whyTasks(List<TaskHealth> rows) {
     for (var row : rows) {
-      var error = row.task().status().err();
+      var error = OomText.withError(row.task());
       if (error.isEmpty()) {
         continue;
       }

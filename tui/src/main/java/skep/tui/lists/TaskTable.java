@@ -12,6 +12,7 @@ import java.util.function.ToDoubleFunction;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.view.OomText;
 import skep.view.ServiceHealth;
 import skep.view.SwarmObjects;
 import skep.view.TaskHealth;
@@ -137,7 +138,9 @@ public final class TaskTable {
     if (!row.download().isEmpty()) {
       return Cell.of(row.download());
     }
-    return new Cell(row.error(), row.task().isLive() ? Style.WARN : Style.BAD);
+    return new Cell(
+        OomText.withError(row.task()).replace('\n', ' '),
+        row.task().isLive() ? Style.WARN : Style.BAD);
   }
 
   /// A task has its service's labels.
