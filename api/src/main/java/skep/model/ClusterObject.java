@@ -177,6 +177,7 @@ final class KnownKinds {
           Cluster.KIND,
           RootKey.KIND,
           Node.KIND,
+          HostList.KIND,
           Network.KIND,
           StoredFile.Secret.KIND,
           StoredFile.Config.KIND,

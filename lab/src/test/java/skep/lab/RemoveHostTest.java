@@ -68,8 +68,7 @@ final class RemoveHostTest {
   }
 
   @Test
-  void a_worker_without_ssh_needs_force_and_a_second_run_completes_the_removal()
-      throws IOException {
+  void a_worker_without_ssh_needs_force_and_stays_removed() throws IOException {
     try (var bare = BareHosts.many(2)) {
       var operator = Operator.at(home);
       var worker = bare.host(2);
@@ -89,11 +88,13 @@ final class RemoveHostTest {
           .contains("node docker-node02", "changes nothing on the host");
       assertThat(skep("node", "ls", "-q").ok()).hasLineCount(1);
 
-      // as if the run had been interrupted once the node was gone
+      // An inventory from before the removal does not bring the host back.
       Files.writeString(saved, inventory);
-      assertThat(
-              skep("bootstrap", "rm", "--yes", "--ssh-config=" + operator.sshConfig(), "n2").ok())
-          .contains("undoes what bootstrap did");
+      var config = "--ssh-config=" + operator.sshConfig();
+      var again = skep("bootstrap", "apply", "--yes", config);
+      assertThat(again.ok()).contains("0 changes");
+      assertThat(again.stderr()).contains("n2 (h2) is no longer a host of the swarm");
+      skep("bootstrap", "reset", "--confirm=skep", config, "h2").ok();
       assertThat(traces(worker)).isEmpty();
       assertThat(saved).content().doesNotContain("n2");
     }

@@ -16,6 +16,7 @@ import skep.api.ingress.MiddlewareEndpoints;
 import skep.api.logs.LogEndpoints;
 import skep.api.networks.NetworkEndpoints;
 import skep.api.nodes.DiskEndpoints;
+import skep.api.nodes.HostEndpoints;
 import skep.api.nodes.MembershipEndpoints;
 import skep.api.nodes.NodeEndpoints;
 import skep.api.nodes.OutgoingEndpoint;
@@ -60,6 +61,7 @@ final class RouteList {
     routes.addAll(new MembershipEndpoints(node, version).routes());
     routes.addAll(NetworkEndpoints.routes(node));
     routes.addAll(NodeEndpoints.routes());
+    routes.addAll(HostEndpoints.routes());
     routes.add(new OutgoingEndpoint(peers, executor).route());
     routes.addAll(PushedImageEndpoints.routes());
     routes.addAll(DiskEndpoints.routes());

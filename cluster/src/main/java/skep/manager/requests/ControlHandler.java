@@ -22,6 +22,7 @@ import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
+import skep.model.HostList;
 import skep.model.Limits;
 import skep.model.MetricsAddress;
 import skep.model.ModelJson;
@@ -101,6 +102,7 @@ public final class ControlHandler {
       case ControlRequest.RollBack rollback -> rollBack(rollback);
       case ControlRequest.PutLogin(var login) -> logins().put(login);
       case ControlRequest.RemoveLogin(var registry) -> logins().remove(registry);
+      case ControlRequest.PutHosts(var hosts) -> putHosts(hosts);
       case ControlRequest.CreateVolume create -> volumes().create(create);
       case ControlRequest.UpdateVolume update -> volumes().update(update);
       case ControlRequest.SetVolumeHome home -> volumes().setHome(home);
@@ -354,6 +356,21 @@ public final class ControlHandler {
     cluster();
     allManagersKnow(Feature.VOLUME_BACKUPS);
     return new BackupRequests(draft, now, ids);
+  }
+
+  private String putHosts(HostList list) {
+    cluster();
+    allManagersKnow(Feature.STORED_HOSTS);
+    var error = list.error();
+    if (error.isPresent()) {
+      throw ControlException.invalid(error.get());
+    }
+    var stored = draft.state().object(HostList.KIND, HostList.ID).orElse(HostList.EMPTY);
+    inSequence(list.version().index(), stored.version());
+    draft.put(
+        new HostList(
+            stored.version(), now, list.cidr(), list.raftPort(), list.hosts(), list.removed()));
+    return HostList.ID;
   }
 
   private LoginRequests logins() {

@@ -12,6 +12,7 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterSpec;
+import skep.model.HostList;
 import skep.model.Middleware;
 import skep.model.Network.NetworkSpec;
 import skep.model.Node;
@@ -77,6 +78,9 @@ public sealed interface ControlRequest {
   record PutLogin(RegistryLogin login) implements ControlRequest {}
 
   record RemoveLogin(String registry) implements ControlRequest {}
+
+  /// Replaces the list of hosts, if it still has the version of `hosts`.
+  record PutHosts(HostList hosts) implements ControlRequest {}
 
   /// Replaces one task of a service with a new one.
   record RestartTask(String task) implements ControlRequest {}

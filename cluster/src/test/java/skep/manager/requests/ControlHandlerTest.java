@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ import skep.model.ClusterSpec.RaftConfig;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.PullOptions;
 import skep.model.Feature;
+import skep.model.HostList;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -454,6 +456,28 @@ class ControlHandlerTest {
         new ControlRequest.UpdateService("large", 1, StoredObjects.spec("large", 29_000)));
 
     assertThat(Capacity.of(draft.state()).percent()).isGreaterThan(100);
+  }
+
+  @Test
+  void the_list_of_hosts_needs_upgraded_managers_safe_values_and_the_last_version() {
+    swarm();
+    Function<String, Kind> refusal =
+        json ->
+            catchThrowableOfType(
+                    ControlException.class,
+                    () ->
+                        handler.handle(
+                            new ControlRequest.PutHosts(ModelJson.read(HostList.class, json))))
+                .kind();
+    var valid = "{\"Hosts\":[{\"Name\":\"m1\",\"SSH\":{\"Address\":\"h1\"}}]}";
+    describe("m1", Feature.STORED_HOSTS.level() - 1, 256);
+    assertThat(refusal.apply(valid)).isEqualTo(Kind.PRECONDITION);
+
+    describe("m1", Feature.LEVEL, 256);
+    assertThat(refusal.apply(valid.replace("h1", "-v"))).isEqualTo(Kind.INVALID);
+    handler.handle(new ControlRequest.PutHosts(ModelJson.read(HostList.class, valid)));
+    assertThat(draft.state().all(HostList.KIND)).hasSize(1);
+    assertThat(refusal.apply(valid)).isEqualTo(Kind.OUT_OF_SEQUENCE);
   }
 
   /// Earlier versions have a copy of the spec for each task.

@@ -24,6 +24,7 @@ import skep.bootstrap.run.Bootstrapper;
 import skep.bootstrap.run.Journal;
 import skep.bootstrap.run.RunContext;
 import skep.bootstrap.run.SwarmAdmin;
+import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
@@ -61,11 +62,13 @@ final class ApplyCommand {
   }
 
   static Exit run(CommandContext context, Arguments arguments) {
-    return run(context, arguments, KnownSwarms.of(context).wanted(context, arguments));
+    var inventory = KnownSwarms.of(context).wanted(context, arguments);
+    return run(context, arguments, inventory, HostsOptions.source(arguments));
   }
 
-  static Exit run(CommandContext context, Arguments arguments, Inventory inventory) {
-    try (var bootstrap = Bootstrap.of(context, arguments, inventory)) {
+  static Exit run(
+      CommandContext context, Arguments arguments, Inventory inventory, HostSource source) {
+    try (var bootstrap = Bootstrap.of(context, arguments, inventory, source)) {
       return new ApplyCommand(context, bootstrap).run(arguments.isOn("--dry-run"));
     }
   }
@@ -98,9 +101,11 @@ final class ApplyCommand {
       plan = plan();
     }
     plan = withRuntimes(plan);
+    bootstrap.recordBegin();
     first.run();
     if (plan.isEmpty()) {
       var health = verified();
+      bootstrap.recordEnd();
       saved.refresh(bootstrap.inventory());
       say("0 changes   " + health.text() + " · " + since(start));
       tell(health, 0, start, Duration.ZERO);
@@ -234,6 +239,7 @@ final class ApplyCommand {
         return failed(result, directory);
       }
       var health = verified();
+      bootstrap.recordEnd();
       saved.keep(bootstrap.inventory());
       say(
           "%s · %d changes · %s (%s without uploads) · log %s"
@@ -375,7 +381,7 @@ final class ApplyCommand {
     unwell.clear();
     var healths = new ArrayList<SwarmAdmin.Health>();
     for (var sight : bootstrap.sights()) {
-      if (!sight.isAway()) {
+      if (!sight.isAway() && bootstrap.probe().hosts().containsKey(sight.name())) {
         try {
           var health = new SwarmOverSsh().health(bootstrap.probe().host(sight.name()));
           healths.add(health);

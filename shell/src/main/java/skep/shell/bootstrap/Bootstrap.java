@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
@@ -23,6 +24,9 @@ import skep.bootstrap.plan.Preflight.PortTry;
 import skep.bootstrap.run.ReleaseFiles;
 import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshConnector;
+import skep.model.Node.NodeRole;
+import skep.shell.bootstrap.HostRoster.HostSource;
+import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.context.AskedSecrets;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
@@ -37,12 +41,14 @@ import skep.text.Value;
 final class Bootstrap implements AutoCloseable {
   private final CommandContext context;
   private final Arguments arguments;
-  private final Inventory inventory;
+  private Inventory inventory;
 
   /// Names of the hosts that may be changed.
-  private final Set<String> chosen;
+  private Set<String> chosen;
 
   private final HostProbe probe;
+  private final HostSource source;
+  private final SwarmHosts swarmHosts;
   private final ReleaseFiles files;
   private final ProgramJar jar;
   private List<HostReport> sights = List.of();
@@ -51,30 +57,41 @@ final class Bootstrap implements AutoCloseable {
   private Duration took = Duration.ZERO;
   private boolean hasAgreed;
 
+  /// Whether the inventory is final: the swarm was asked, or the command has chosen its hosts.
+  private boolean isMerged;
+
   private Bootstrap(
       CommandContext context,
       Arguments arguments,
       Inventory inventory,
-      Set<String> chosen,
+      HostSource source,
       HostProbe probe,
       ProgramJar jar) {
     this.context = context;
     this.arguments = arguments;
     this.inventory = inventory;
-    this.chosen = chosen;
+    this.chosen = names(inventory);
+    this.source = source;
+    this.swarmHosts = new SwarmHosts(context, probe, source);
     this.probe = probe;
     this.jar = jar;
     this.files = releaseFiles(context, arguments, jar);
   }
 
-  static Bootstrap of(CommandContext context, Arguments arguments, Inventory inventory) {
-    var all = inventory.hosts().stream().map(HostEntry::name).collect(Collectors.toSet());
-    return of(context, arguments, inventory, all);
+  private static Set<String> names(Inventory inventory) {
+    return inventory.hosts().stream().map(HostEntry::name).collect(Collectors.toSet());
   }
 
-  /// @param chosen names of the hosts that may be changed; the others are only inspected
+  /// For a command that reports on or resets hosts: those that it names, else the whole swarm.
+  static Bootstrap ofNamed(CommandContext context, Arguments arguments) {
+    var source =
+        HostsOptions.source(arguments) == HostSource.SAVED ? HostSource.SAVED : HostSource.EXACT;
+    return of(context, arguments, HostsOptions.inventory(context, arguments), source);
+  }
+
+  /// @param inventory has no hosts if only the swarm knows them
   static Bootstrap of(
-      CommandContext context, Arguments arguments, Inventory inventory, Set<String> chosen) {
+      CommandContext context, Arguments arguments, Inventory inventory, HostSource source) {
     var secrets = new AskedSecrets(context.console(), HostsOptions.password(context, arguments));
     var places = places(context);
     var config =
@@ -89,7 +106,7 @@ final class Bootstrap implements AutoCloseable {
             secrets,
             new SwarmOverSsh());
     return new Bootstrap(
-        context, arguments, inventory, chosen, probe, ProgramJar.of(arguments.text("--jar")));
+        context, arguments, inventory, source, probe, ProgramJar.of(arguments.text("--jar")));
   }
 
   /// A missing file is refused here: without it every host would look dead.
@@ -168,6 +185,7 @@ final class Bootstrap implements AutoCloseable {
     var start = context.pacer().now();
     try {
       sights = probe.inspect();
+      merge();
       confirmKeys();
       sights = probe.addressed(sights);
       tries = probe.ports(sights);
@@ -175,6 +193,67 @@ final class Bootstrap implements AutoCloseable {
       throw failed(e);
     }
     judge(start);
+  }
+
+  /// Brings the inventory up to date as soon as a manager can be asked.
+  private void merge() throws HostException {
+    var merged = isMerged ? Optional.<Inventory>empty() : swarmHosts.merged(inventory, sights);
+    if (merged.isPresent()) {
+      var changing = new HashSet<>(names(merged.get()));
+      if (source == HostSource.FILE) {
+        changing.retainAll(names(inventory));
+      }
+      use(merged.get(), changing);
+    }
+  }
+
+  private void use(Inventory other, Set<String> changing) throws HostException {
+    isMerged = true;
+    inventory = other;
+    chosen = changing;
+    sights = probe.use(other, sights);
+  }
+
+  /// Continues with more hosts.
+  ///
+  /// @param changing names of the hosts that may be changed; the others are only inspected
+  void choose(Inventory wanted, Set<String> changing) {
+    try {
+      use(wanted, changing);
+    } catch (HostException e) {
+      throw failed(e);
+    }
+  }
+
+  SwarmHosts swarmHosts() {
+    return swarmHosts;
+  }
+
+  /// Stores the hosts as they are.
+  void record() {
+    swarmHosts.record(inventory, sights, Set.of(), Set.of()).ifPresent(swarmHosts::warn);
+  }
+
+  /// Stores the hosts before a run, so that any administrator can finish it.
+  void recordBegin() {
+    var _ =
+        swarmHosts.record(
+            inventory,
+            sights,
+            changing(sight -> sight.facts().filter(facts -> !facts.isMember()).isPresent()),
+            Set.of());
+  }
+
+  /// Stores the hosts after a run that succeeded.
+  void recordEnd() {
+    swarmHosts.record(inventory, sights, Set.of(), changing(_ -> true)).ifPresent(swarmHosts::warn);
+  }
+
+  private Set<String> changing(Predicate<HostReport> test) {
+    return sights.stream()
+        .filter(sight -> chosen.contains(sight.name()) && !sight.isAway() && test.test(sight))
+        .map(HostReport::name)
+        .collect(Collectors.toSet());
   }
 
   /// Confirming the key of a jump host can reveal the new key of the host behind it.
@@ -186,12 +265,14 @@ final class Bootstrap implements AutoCloseable {
       probe.trustNew();
       sights = probe.completed(sights);
       probe.storeKeys();
+      merge();
     }
   }
 
   /// Like {@link #see}, for commands that go on to act as root: new keys must be confirmed first.
   void seeConfirmed() throws HostException {
     sights = probe.inspect();
+    merge();
     var keys = String.join("  ", HostProbe.newKeys(sights));
     if (!keys.isEmpty()) {
       if (!isAgreed("New host keys: " + keys + "\nAre they theirs? [y/N] ")) {
@@ -202,6 +283,7 @@ final class Bootstrap implements AutoCloseable {
       }
       probe.trustNew();
       sights = probe.completed(sights);
+      merge();
     }
     confirmKeys();
   }
@@ -210,6 +292,7 @@ final class Bootstrap implements AutoCloseable {
   void see() {
     try {
       sights = probe.inspect();
+      merge();
     } catch (HostException e) {
       throw failed(e);
     }
@@ -224,7 +307,9 @@ final class Bootstrap implements AutoCloseable {
       }
       long members = members();
       sights = probe.completed(sights);
-      if (members() != members) { // Their addresses were not known before.
+      boolean wasMerged = isMerged;
+      merge();
+      if (members() != members || isMerged != wasMerged) { // Their addresses were not known before.
         sights = probe.addressed(sights);
         tries = probe.ports(sights);
       }
@@ -243,7 +328,8 @@ final class Bootstrap implements AutoCloseable {
 
   private void judge(Instant start) {
     sights.stream().filter(sight -> chosen.contains(sight.name())).forEach(files::findDownload);
-    boolean isEvenAllowed = !arguments.command().options().contains(HostsOptions.EVEN);
+    boolean isEvenAllowed =
+        !arguments.command().options().contains(HostsOptions.EVEN) || hasAllManagers();
     var firewalls = firewalls();
     faults =
         new ArrayList<>(
@@ -256,6 +342,18 @@ final class Bootstrap implements AutoCloseable {
                 chosen));
     faults.addAll(firewalls.notes());
     took = Duration.between(start, context.pacer().now());
+  }
+
+  /// Whether the run adds no manager, and so is not the cause of an even number.
+  private boolean hasAllManagers() {
+    return inventory.managers().stream()
+        .allMatch(
+            host ->
+                swarmHosts
+                    .of(host.name())
+                    .flatMap(MatchedHost::node)
+                    .filter(node -> node.spec().role() == NodeRole.MANAGER)
+                    .isPresent());
   }
 
   private static boolean isUnconfirmed(HostReport sight) {

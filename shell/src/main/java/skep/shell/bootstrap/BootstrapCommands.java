@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -24,6 +23,7 @@ import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.InventoryReader;
 import skep.bootstrap.inventory.InventoryText;
+import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
@@ -187,8 +187,7 @@ public final class BootstrapCommands {
   }
 
   private static Exit runCheck(CommandContext context, Arguments arguments) {
-    try (var bootstrap =
-        Bootstrap.of(context, arguments, HostsOptions.inventory(context, arguments))) {
+    try (var bootstrap = Bootstrap.ofNamed(context, arguments)) {
       bootstrap.inspect();
       bootstrap.show();
       if (bootstrap.isJson()) {
@@ -200,7 +199,8 @@ public final class BootstrapCommands {
 
   private static Exit runPlan(CommandContext context, Arguments arguments) {
     var inventory = KnownSwarms.of(context).wanted(context, arguments);
-    try (var bootstrap = Bootstrap.of(context, arguments, inventory)) {
+    try (var bootstrap =
+        Bootstrap.of(context, arguments, inventory, HostsOptions.source(arguments))) {
       bootstrap.inspect();
       bootstrap.show();
       if (bootstrap.isBlocked()) {
@@ -225,7 +225,7 @@ public final class BootstrapCommands {
         return ApplyCommand.run(context, arguments);
       }
       var inventory = HostsOptions.withFlags(inventory(context, arguments), arguments);
-      return ApplyCommand.run(context, arguments, inventory);
+      return ApplyCommand.run(context, arguments, inventory, HostSource.FILE);
     }
 
     private static Inventory inventory(CommandContext context, Arguments arguments) {
@@ -285,7 +285,8 @@ public final class BootstrapCommands {
               new Inventory.Docker(false, all.docker().minMajor()),
               all.network(),
               all.hosts());
-      try (var bootstrap = Bootstrap.of(context, arguments, inventory)) {
+      try (var bootstrap =
+          Bootstrap.of(context, arguments, inventory, HostsOptions.source(arguments))) {
         var apply = new ApplyCommand(context, bootstrap);
         var exit = apply.run(arguments.isOn("--dry-run"));
         var before = engines(bootstrap);
@@ -329,19 +330,35 @@ public final class BootstrapCommands {
     private MemberCommands() {}
 
     static Exit add(CommandContext context, Arguments arguments) {
-      var known = KnownSwarms.of(context).target(arguments);
-      var wanted = with(known, arguments.positionals(), role(arguments), labels(arguments));
-      var chosen =
-          with(known.withHosts(List.of()), arguments.positionals(), Role.WORKER, new TreeMap<>())
-              .hosts()
-              .stream()
-              .flatMap(host -> wanted.find(host).stream())
-              .map(HostEntry::name)
-              .collect(Collectors.toSet());
-      var inventory = HostsOptions.withFlags(wanted, arguments);
-      try (var bootstrap = Bootstrap.of(context, arguments, inventory, chosen)) {
+      var role = role(arguments);
+      var labels = labels(arguments);
+      try (var bootstrap = open(context, arguments, arguments.positionals())) {
+        bootstrap.see();
+        choose(bootstrap, arguments.positionals(), role, labels);
         return new ApplyCommand(context, bootstrap).run(arguments.isOn("--dry-run"));
       }
+    }
+
+    /// Logs in to the swarm's present hosts.
+    ///
+    /// @param words the new hosts, which are checked first
+    private static Bootstrap open(CommandContext context, Arguments arguments, List<String> words) {
+      var known = HostsOptions.withFlags(KnownSwarms.of(context).target(arguments), arguments);
+      var _ = with(known, words, Role.WORKER, new TreeMap<>());
+      return Bootstrap.of(context, arguments, known, HostSource.SAVED);
+    }
+
+    /// Adds hosts to the inventory, as the only ones that may be changed.
+    private static List<HostEntry> choose(
+        Bootstrap bootstrap, List<String> words, Role role, SortedMap<String, String> labels) {
+      var known = bootstrap.inventory();
+      var wanted = with(known, words, role, labels);
+      var chosen =
+          with(known.withHosts(List.of()), words, role, labels).hosts().stream()
+              .flatMap(host -> wanted.find(host).stream())
+              .toList();
+      bootstrap.choose(wanted, chosen.stream().map(HostEntry::name).collect(Collectors.toSet()));
+      return chosen;
     }
 
     private static Inventory with(
@@ -370,29 +387,11 @@ public final class BootstrapCommands {
     }
 
     static Exit replace(CommandContext context, Arguments arguments) {
-      var known = KnownSwarms.of(context).target(arguments);
-      var name = arguments.positional(0);
-      var old =
-          known.hosts().stream()
-              .filter(host -> host.name().equals(name) || host.address().equals(name))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      new UserError(
-                          Exit.NOT_FOUND,
-                          "no host %s in the swarm %s".formatted(name, known.cluster()),
-                          "there are: "
-                              + known.hosts().stream()
-                                  .map(HostEntry::name)
-                                  .collect(Collectors.joining(" "))));
       var word = List.of(arguments.positional(1));
-      var wanted = HostsOptions.withFlags(with(known, word, old.role(), old.labels()), arguments);
-      var newcomer =
-          with(known.withHosts(List.of()), word, old.role(), old.labels()).hosts().stream()
-              .flatMap(host -> wanted.find(host).stream())
-              .findFirst()
-              .orElseThrow();
-      try (var bootstrap = Bootstrap.of(context, arguments, wanted, Set.of(newcomer.name()))) {
+      try (var bootstrap = open(context, arguments, word)) {
+        bootstrap.see();
+        var old = HostNames.find(bootstrap, arguments.positional(0)).entry();
+        var newcomer = choose(bootstrap, word, old.role(), old.labels()).getFirst();
         return new Replacement(context, bootstrap, old, newcomer, arguments.isOn("--move-volumes"))
             .run(arguments.isOn("--dry-run"));
       }

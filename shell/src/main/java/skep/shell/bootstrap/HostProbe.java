@@ -3,6 +3,7 @@ package skep.shell.bootstrap;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.Sudo;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
+import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.SudoMode;
 import skep.bootstrap.plan.HostReport;
@@ -25,17 +27,23 @@ import skep.bootstrap.run.SwarmAdmin;
 import skep.bootstrap.ssh.SshConnector;
 import skep.bootstrap.ssh.SshHost;
 import skep.bootstrap.ssh.SshTarget;
+import skep.model.HostList.SshAddress;
 import skep.shell.context.AskedSecrets;
 
 /// Logs in to the hosts of an inventory and inspects them. A host whose key is new is inspected as
 /// the login user, without any secret, until {@link #trustNew}.
-final class HostProbe implements AutoCloseable {
-  private final Inventory inventory;
+final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
+  private Inventory inventory;
   private final SshConnector connector;
   private final AskedSecrets secrets;
   private final SwarmAdmin door;
   private final HostProber probing = new HostProber(InstantSource.system());
   private final Map<String, SshHost> hosts = new ConcurrentHashMap<>();
+
+  /// Fingerprints that the swarm has stored, by host name.
+  private final Map<String, String> expectedKeys = new ConcurrentHashMap<>();
+
+  private final Map<List<Object>, SshAddress> resolved = new HashMap<>();
   private boolean isNewTrusted;
 
   HostProbe(Inventory inventory, SshConnector connector, AskedSecrets secrets, SwarmAdmin door) {
@@ -62,6 +70,60 @@ final class HostProbe implements AutoCloseable {
             .toList());
   }
 
+  /// Continues with another inventory, and inspects the hosts that are new in it.
+  List<HostReport> use(Inventory other, List<HostReport> sights) throws HostException {
+    var before = new HashMap<>(hosts);
+    var reports = new ArrayList<Callable<HostReport>>();
+    hosts.clear();
+    for (var entry : other.hosts()) {
+      var sight =
+          inventory
+              .find(entry)
+              .flatMap(
+                  old -> sights.stream().filter(one -> one.name().equals(old.name())).findAny())
+              .filter(one -> !one.key().equals("NEW") || !expectedKeys.containsKey(entry.name()));
+      sight.map(one -> before.remove(one.name())).ifPresent(host -> hosts.put(entry.name(), host));
+      reports.add(() -> sight.map(one -> one.withEntry(entry)).orElseGet(() -> inspect(entry)));
+    }
+    before.values().forEach(SshHost::close);
+    inventory = other;
+    return HostProber.each(reports);
+  }
+
+  /// @param fingerprint required of the host unless `known_hosts` has a key of it; empty: none
+  void expectKey(String name, String fingerprint) {
+    expectedKeys.compute(name, (_, _) -> fingerprint.isEmpty() ? null : fingerprint);
+  }
+
+  /// Whether the host is logged in to, and its keys are known or confirmed.
+  boolean isTrusted(String name) {
+    return hosts.containsKey(name) && (isNewTrusted || host(name).newKeys().isEmpty());
+  }
+
+  @Override
+  public SshAddress resolve(String word, Login login) {
+    return resolved.computeIfAbsent(List.of(word, login), _ -> configured(word, login));
+  }
+
+  private SshAddress configured(String word, Login login) {
+    try {
+      var route = connector.route(word, login);
+      var host = route.getLast();
+      var jumps = route.subList(0, route.size() - 1).stream().map(HostProbe::jump).toList();
+      var alias = word.equals(host.address()) ? "" : word;
+      return new SshAddress(
+          alias, host.address(), host.port(), host.user(), String.join(",", jumps));
+    } catch (IOException _) {
+      // Logging in reports it.
+      return new SshAddress("", word, login.port(), login.user(), login.jump());
+    }
+  }
+
+  private static String jump(SshTarget hop) {
+    var address = hop.address().contains(":") ? "[" + hop.address() + "]" : hop.address();
+    return hop.user() + "@" + address + ":" + hop.port();
+  }
+
   private HostReport inspect(HostEntry entry) {
     try {
       var host = connected(entry);
@@ -84,12 +146,58 @@ final class HostProbe implements AutoCloseable {
     if (known.isPresent()) {
       return known.get();
     }
+    var expected = expectedKey(entry);
     var host =
-        connector.connect(
-            entry.address(),
-            inventory.login(entry),
-            new SshTarget.Trust(inventory.hostKeys(), entry.hostKey()));
+        expected.isPresent()
+            ? connectExpecting(entry, expected.get())
+            : connect(entry, entry.hostKey());
     hosts.put(entry.name(), host);
+    return host;
+  }
+
+  private SshHost connect(HostEntry entry, String pin) throws HostException {
+    return connector.connect(
+        entry.address(), inventory.login(entry), new SshTarget.Trust(inventory.hostKeys(), pin));
+  }
+
+  /// The operator's own pins, known keys and stricter policies come first.
+  private Optional<String> expectedKey(HostEntry entry) {
+    var key = Optional.ofNullable(expectedKeys.get(entry.name()));
+    try {
+      return key.isEmpty()
+              || !entry.hostKey().isEmpty()
+              || !connector.acceptsNewKey(
+                  entry.address(), inventory.login(entry), inventory.hostKeys())
+          ? Optional.empty()
+          : key;
+    } catch (IOException _) {
+      return key;
+    }
+  }
+
+  private SshHost connectExpecting(HostEntry entry, String fingerprint) throws HostException {
+    SshHost host;
+    try {
+      host = connect(entry, fingerprint);
+    } catch (HostException e) {
+      if (e.reason() != Reason.KEY_CHANGED) {
+        throw e;
+      }
+      throw new HostException(
+          e.reason(),
+          e.text(),
+          "the swarm has stored another key, so someone may be intercepting the connection. If the"
+              + " host was reinstalled: skep bootstrap replace %s USER@HOST. If only its key changed:"
+                  .formatted(entry.name())
+              + " confirm it with ssh");
+    }
+    try {
+      if (host.newKeys().isEmpty()) {
+        host.storeKeys(); // a context refuses hosts that known_hosts lacks
+      }
+    } catch (IOException _) {
+      // The swarm has it for the next run.
+    }
     return host;
   }
 

@@ -17,6 +17,7 @@ import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.InventoryReader;
 import skep.bootstrap.inventory.PoolSettings;
+import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
@@ -81,6 +82,13 @@ final class HostsOptions {
     }
   }
 
+  static HostSource source(Arguments arguments) {
+    if (arguments.has("--file")) {
+      return HostSource.FILE;
+    }
+    return arguments.positionals().isEmpty() ? HostSource.SAVED : HostSource.WORDS;
+  }
+
   /// What the flags say counts more than what the inventory does.
   static Inventory withFlags(Inventory inventory, Arguments arguments) {
     var docker = inventory.docker();
@@ -131,6 +139,13 @@ final class HostsOptions {
     }
     if (!words.isEmpty()) {
       return HostWords.inventory(cluster, words);
+    }
+    var stored =
+        arguments.has("--file")
+            ? Optional.<Inventory>empty()
+            : KnownSwarms.of(context).stored(arguments);
+    if (stored.isPresent()) {
+      return stored.get();
     }
     if (!arguments.has("--cluster") && !arguments.has("--file")) {
       KnownSwarms.of(context).requireInUse(cluster);

@@ -26,8 +26,7 @@ final class HostsStatus {
   }
 
   static Exit run(CommandContext context, Arguments arguments) {
-    try (var bootstrap =
-        Bootstrap.of(context, arguments, HostsOptions.inventory(context, arguments))) {
+    try (var bootstrap = Bootstrap.ofNamed(context, arguments)) {
       return new HostsStatus(context, bootstrap).run();
     }
   }
@@ -35,13 +34,16 @@ final class HostsStatus {
   private Exit run() {
     bootstrap.see();
     var health = health();
+    if (health.filter(SwarmAdmin.Health::isWritable).isPresent()) {
+      bootstrap.record();
+    }
     if (bootstrap.isJson()) {
       var hosts = Value.list(bootstrap.sights(), this::json);
       var document = Value.noFields().with("Hosts", hosts);
       context.line(
           JsonText.write(health.map(well -> document.with("Swarm", json(well))).orElse(document)));
     } else {
-      var lines = new TextTable("HOST  SSH  DAEMON  VERSION  SWARM  INSTALLED  LAST STEP");
+      var lines = new TextTable("HOST  SSH  DAEMON  VERSION  SWARM  INSTALLED  NODE  LAST STEP");
       bootstrap.sights().forEach(sight -> lines.row(line(sight)));
       context.console().out().print(lines);
       health.ifPresent(well -> context.line(well.text()));
@@ -79,7 +81,10 @@ final class HostsStatus {
   }
 
   private Value json(HostReport sight) {
-    var row = Value.noFields().with("Name", sight.name());
+    var row =
+        Value.noFields()
+            .with("Name", sight.name())
+            .with("Node", HostNames.nodeName(bootstrap, sight));
     if (sight.facts().isEmpty()) {
       return row.with("Trouble", sight.trouble().map(HostReport.Trouble::text).orElse(""));
     }
@@ -93,8 +98,9 @@ final class HostsStatus {
   }
 
   private List<String> line(HostReport sight) {
+    var node = Optional.of(HostNames.nodeName(bootstrap, sight)).filter(name -> !name.isEmpty());
     if (sight.facts().isEmpty()) {
-      return List.of(sight.name(), "X", "-", "-", "-", "-", "-");
+      return List.of(sight.name(), "X", "-", "-", "-", "-", node.orElse("-"), "-");
     }
     var skep = sight.facts().get().skep();
     var daemon =
@@ -106,6 +112,7 @@ final class HostsStatus {
         skep.membership().map(SwarmMembership::version).orElse("-"),
         skep.membership().map(HostsStatus::place).orElse("-"),
         skep.file("current").isEmpty() ? "-" : skep.file("current").replace("versions/", ""),
+        node.orElse("-"),
         lastStep(sight));
   }
 

@@ -10,12 +10,17 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import skep.bootstrap.inventory.Cidr;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.HostWords;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.InventoryReader;
+import skep.bootstrap.inventory.PoolSettings;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
+import skep.model.HostList;
 import skep.shell.context.Contexts;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
@@ -26,6 +31,7 @@ import skep.shell.kit.UserError;
 /// The swarms that this operator has made with bootstrap: each has a context and an inventory. They
 /// keep `apply` from founding a second swarm by accident, and from writing over the first.
 final class KnownSwarms {
+  private final CommandContext context;
   private final Contexts contexts;
   private final UserDirectories places;
   private final Optional<String> inUse;
@@ -34,6 +40,7 @@ final class KnownSwarms {
   private final TreeMap<String, Inventory> inventories = new TreeMap<>();
 
   private KnownSwarms(CommandContext context) throws IOException {
+    this.context = context;
     var environment = context.console().environment();
     this.places = UserDirectories.of(environment);
     this.contexts = new Contexts(places);
@@ -136,10 +143,68 @@ final class KnownSwarms {
                 inventory.hosts().stream().anyMatch(one -> one.address().equals(host.address())));
   }
 
+  /// The swarm that is meant, if this machine has no inventory of it and it has stored its hosts.
+  /// They are filled in by [SwarmHosts#merged].
+  Optional<Inventory> stored(Arguments arguments) {
+    var name = arguments.has("--cluster") ? Optional.of(arguments.text("--cluster")) : inUse;
+    boolean hasContext = name.filter(one -> !HostStore.ways(context, one).isEmpty()).isPresent();
+    var cluster = hasContext ? name.orElseThrow() : "skep";
+    boolean isOwnDaemon = !arguments.has("--cluster") && inventories.isEmpty();
+    if (Files.exists(HostsOptions.saved(places, cluster)) || !(hasContext || isOwnDaemon)) {
+      return Optional.empty();
+    }
+    var hosts = hostsInUse();
+    if (!arguments.has("--cluster")
+        && inventories.values().stream()
+            .flatMap(saved -> saved.hosts().stream())
+            .anyMatch(host -> hosts.contains(host.address()))) {
+      return Optional.empty(); // a second context of a saved swarm
+    }
+    HostList list;
+    try {
+      list = HostStore.ofContext(context, cluster).list();
+    } catch (ApiException | UnreachableException e) {
+      if (hasContext || !context.api().isLocal()) {
+        throw e;
+      }
+      return Optional.empty(); // this machine is no manager
+    }
+    if (list.hosts().isEmpty()) {
+      if (hasContext) {
+        context.warn(
+            "note: the swarm has not stored its hosts. Run `skep bootstrap apply` where it was set"
+                + " up, or name them once: skep bootstrap apply --cluster %s USER@HOST..."
+                    .formatted(cluster));
+      }
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Inventory(
+            cluster,
+            HostStore.ways(context, cluster).stream()
+                .map(way -> new HostEntry.Login("", 0, way.identity(), way.jump()))
+                .findFirst()
+                .orElse(HostEntry.Login.BY_CONFIGURATION),
+            Inventory.HostKeyPolicy.ACCEPT_NEW,
+            Inventory.SudoMode.ASK,
+            Inventory.Docker.DEFAULT,
+            new Inventory.Network(
+                Cidr.isValid(list.cidr()) ? list.cidr() : "",
+                list.raftPort() > Inventory.RAFT_PORT_OFFSET
+                    ? list.raftPort()
+                    : Inventory.RAFT_PORT,
+                PoolSettings.DEFAULT),
+            List.of()));
+  }
+
   /// The swarm that hosts are added to: the named one, the one in use, or the only one.
   ///
   /// @throws UserError when there is none
   Inventory target(Arguments arguments) {
+    return stored(arguments).orElseGet(() -> saved(arguments));
+  }
+
+  private Inventory saved(Arguments arguments) {
     var name = arguments.has("--cluster") ? Optional.of(arguments.text("--cluster")) : nameInUse();
     if (name.isEmpty() && inventories.size() == 1) {
       requireInUse(inventories.firstKey());

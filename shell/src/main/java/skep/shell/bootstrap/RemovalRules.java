@@ -16,7 +16,7 @@ final class RemovalRules {
 
   /// What identifies a host of the inventory.
   ///
-  /// @param nodeId reported by its daemon; empty if that does not respond or has left the swarm
+  /// @param nodeId reported by its daemon, else stored in the swarm; empty: not known
   /// @param aliases its addresses and host names
   record Identity(String name, String nodeId, Set<String> aliases) {
     private boolean hasAddressOf(NodeRow node) {

@@ -3,16 +3,14 @@ package skep.shell.bootstrap;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
-import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.UndoRunner;
-import skep.shell.bootstrap.RemovalRules.Identity;
+import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -25,7 +23,7 @@ import skep.text.Value;
 import skep.view.Quorum;
 
 /// `skep bootstrap rm`: drains a host, removes its node, uninstalls skep and forgets the host. The
-/// inventory changes last, so the same command completes an interrupted run.
+/// lists of hosts change last, so the same command completes an interrupted run.
 final class RemoveCommand {
   private final CommandContext context;
   private final Arguments arguments;
@@ -38,13 +36,13 @@ final class RemoveCommand {
     this.context = context;
     this.arguments = arguments;
     this.bootstrap = bootstrap;
-    this.host = find(bootstrap, arguments.positional(0));
+    this.host = HostNames.find(bootstrap, arguments.positional(0));
     this.others = bootstrap.sights().stream().filter(other -> !other.equals(host)).toList();
   }
 
   static Exit run(CommandContext context, Arguments arguments) {
     var inventory = HostsOptions.withFlags(KnownSwarms.of(context).target(arguments), arguments);
-    try (var bootstrap = Bootstrap.of(context, arguments, inventory);
+    try (var bootstrap = Bootstrap.of(context, arguments, inventory, HostSource.SAVED);
         var _ = new SavedSwarm(context, bootstrap).lock()) {
       bootstrap.seeConfirmed();
       return new RemoveCommand(context, arguments, bootstrap).run();
@@ -58,36 +56,6 @@ final class RemoveCommand {
     }
   }
 
-  /// By name in the inventory, else by `[USER@]ADDRESS` or host name.
-  private static HostReport find(Bootstrap bootstrap, String word) {
-    var all = bootstrap.sights();
-    var alias = word.substring(word.lastIndexOf('@') + 1);
-    var found = all.stream().filter(one -> one.name().equals(word)).toList();
-    if (found.isEmpty()) {
-      found = all.stream().filter(one -> identity(one).aliases().contains(alias)).toList();
-    }
-    if (found.size() == 1) {
-      return found.getFirst();
-    }
-    var names = all.stream().map(one -> one.name() + " (" + one.entry().address() + ")").toList();
-    throw new UserError(
-        found.isEmpty() ? Exit.NOT_FOUND : Exit.CONFLICT,
-        "%s host %s in the swarm %s"
-            .formatted(
-                found.isEmpty() ? "no" : "more than one", word, bootstrap.inventory().cluster()),
-        "there are: " + String.join(", ", names));
-  }
-
-  private static Identity identity(HostReport report) {
-    var entry = report.entry();
-    var aliases = new TreeSet<>(List.of(entry.address(), entry.advertise()));
-    aliases.add(entry.address().replaceFirst("^([A-Za-z][^.]*)\\..*", "$1"));
-    report.facts().ifPresent(facts -> aliases.add(facts.platform().hostname()));
-    aliases.remove("");
-    return new Identity(
-        entry.name(), report.member().map(SwarmMembership::node).orElse(""), aliases);
-  }
-
   private static boolean isManager(HostReport report) {
     return report.member().filter(SwarmMembership::isManager).isPresent();
   }
@@ -96,8 +64,8 @@ final class RemoveCommand {
     var manager = manager();
     var node =
         RemovalRules.nodeOf(
-            identity(host),
-            others.stream().map(RemoveCommand::identity).toList(),
+            HostNames.identity(bootstrap, host),
+            others.stream().map(other -> HostNames.identity(bootstrap, other)).toList(),
             swarm.nodes(manager),
             arguments.text("--node"));
     var obstacle = obstacle(manager, node.isPresent());
@@ -111,6 +79,7 @@ final class RemoveCommand {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
     }
+    bootstrap.record();
     var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
     if (node.isPresent()) {
       removeNode(manager, node.get(), lines);
@@ -120,6 +89,7 @@ final class RemoveCommand {
             && new UndoRunner(swarm, lines).undo(host.name(), connection(host), List.of());
     var remaining = remaining();
     new SavedSwarm(context, bootstrap).shrinkTo(remaining);
+    bootstrap.swarmHosts().forget(bootstrap.inventory(), bootstrap.sights(), host.name());
     say("removed " + host.name() + "; delete it from your own inventory file too, if you have one");
     printNotes(remaining);
     printJson(node, true, isUninstalled);
@@ -210,7 +180,7 @@ final class RemoveCommand {
         obstacle
             .map(why -> "  changes nothing on the host: " + why)
             .orElse("  undoes what bootstrap did on the host; its volumes stay there"));
-    say("  deletes it from the saved inventory and the context");
+    say("  deletes it from the swarm's hosts, the saved inventory and the context");
     if (node.isPresent()) {
       var evacuation = evacuation(manager, node.get());
       evacuation.ifPresent(
@@ -247,26 +217,8 @@ final class RemoveCommand {
     lines.step(host.name(), "node.remove", "", "done", "");
   }
 
-  /// Nodes that were promoted with `node promote` become managers of the inventory, or the context
-  /// could be left without one.
   private Inventory remaining() {
-    return bootstrap
-        .inventory()
-        .withHosts(
-            others.stream()
-                .map(other -> isManager(other) ? promoted(other.entry()) : other.entry())
-                .toList());
-  }
-
-  private static HostEntry promoted(HostEntry entry) {
-    return new HostEntry(
-        entry.name(),
-        entry.address(),
-        Role.MANAGER,
-        entry.login(),
-        entry.advertise(),
-        entry.hostKey(),
-        entry.labels());
+    return bootstrap.inventory().withHosts(others.stream().map(HostReport::entry).toList());
   }
 
   private void printNotes(Inventory remaining) {

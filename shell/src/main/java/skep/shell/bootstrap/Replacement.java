@@ -43,8 +43,12 @@ final class Replacement {
   }
 
   Exit run(boolean isDry) {
-    bootstrap.see();
     boolean isInPlace = old.name().equals(newcomer.name());
+    if (isInPlace) {
+      bootstrap.probe().expectKey(old.name(), ""); // a reinstalled host has a new one
+      bootstrap.see();
+    }
+    boolean isResumed = isInPlace && HostNames.isPending(bootstrap, old.name());
     boolean isMember = bootstrap.sight(old).member().isPresent();
     boolean hasState =
         bootstrap
@@ -52,46 +56,67 @@ final class Replacement {
             .facts()
             .filter(facts -> facts.skep().file("member").equals("yes"))
             .isPresent();
-    if (isInPlace && (isMember || hasState)) {
+    if (isInPlace && !isResumed && (isMember || hasState)) {
       throw new UserError(
           Exit.CONFLICT,
           old.name() + " is a node of the swarm and was not reinstalled; nothing was changed",
-          "if its daemon is off: skep bootstrap apply");
+          "if its daemon is off, or to finish its setup: skep bootstrap apply");
     }
-    if (movesVolumes && !isMember) {
+    boolean hasLeft = !isInPlace && bootstrap.sight(newcomer).member().isPresent() && !hasNode();
+    if (movesVolumes && !isMember && !hasLeft) {
       throw new UserError(
           Exit.CONFLICT,
           "the volumes of %s cannot be moved, because its daemon does not answer; nothing was changed"
               .formatted(old.name()),
           "leave out --move-volumes; `skep volume promote` continues from standby copies");
     }
-    say(
-        isMember
-            ? "%s takes the place of %s, which is then drained and removed"
-                .formatted(newcomer.name(), old.name())
-            : "the node that %s was is removed, then %s joins"
-                .formatted(old.name(), newcomer.name()));
-    warnOfData();
-    var apply =
-        new ApplyCommand(context, bootstrap, old.name(), isMember ? () -> {} : this::forget);
+    if (isResumed && isMember) {
+      say("the replacement of %s is being finished".formatted(old.name()));
+    } else {
+      say(
+          isMember
+              ? "%s takes the place of %s, which is then drained and removed"
+                  .formatted(newcomer.name(), old.name())
+              : "the node that %s was is removed, then %s joins"
+                  .formatted(old.name(), newcomer.name()));
+      warnOfData();
+    }
+    var saved = new SavedSwarm(context, bootstrap);
+    Runnable first =
+        () -> {
+          // The old node's role is about to be lost, and an older swarm cannot store it.
+          saved.save(bootstrap.inventory());
+          if (!isMember) {
+            forget();
+          }
+        };
+    var apply = new ApplyCommand(context, bootstrap, old.name(), first);
     var exit = apply.run(isDry);
     if (isDry) {
       return exit;
     }
     if (!isInPlace) {
-      retire(isMember);
+      retire(isMember && hasNode());
     }
     var remaining =
         bootstrap.inventory().hosts().stream()
             .filter(host -> isInPlace || !host.name().equals(old.name()))
             .toList();
     try {
-      new SavedSwarm(context, bootstrap).shrinkTo(bootstrap.inventory().withHosts(remaining));
+      saved.shrinkTo(bootstrap.inventory().withHosts(remaining));
     } catch (IOException e) {
       context.warn("warning: inventory and context were not saved: " + e.getMessage());
     }
+    if (!isInPlace) {
+      bootstrap.swarmHosts().forget(bootstrap.inventory(), bootstrap.sights(), old.name());
+    }
     say(newcomer.name() + " is in the place of " + (isInPlace ? "its old self" : old.name()));
     return exit;
+  }
+
+  /// False if the swarm is known to have no node of the old host.
+  private boolean hasNode() {
+    return bootstrap.swarmHosts().of(old.name()).map(host -> host.node().isPresent()).orElse(true);
   }
 
   /// Unless volumes are moved, the new host gets none of the old one's data.
@@ -171,8 +196,8 @@ final class Replacement {
     }
   }
 
-  /// The node that the old host was, by address or name. Where neither tells, as with private
-  /// addresses, it is the only one that is down.
+  /// The node that the old host was, by its stored ID, else by address or name. Where neither
+  /// tells, as with private addresses, it is the only one that is down.
   ///
   /// @return empty: it was removed already
   private Optional<NodeRow> deadNode() throws HostException {
@@ -196,7 +221,10 @@ final class Replacement {
                         || old.name().equals(node.inventoryName()))
             .toList();
     boolean isOnlyOne = silent.size() == 1 && bootstrap.away().size() <= 1;
-    var found = nodes.isEmpty() && isOnlyOne ? silent : nodes;
+    var id = HostNames.identity(bootstrap, bootstrap.sight(old)).nodeId();
+    var guessed = nodes.isEmpty() && isOnlyOne ? silent : nodes;
+    var found =
+        id.isEmpty() ? guessed : silent.stream().filter(node -> node.id().equals(id)).toList();
     if (found.stream().anyMatch(NodeRow::isReady)) {
       throw new UserError(
           Exit.CONFLICT,
@@ -204,7 +232,7 @@ final class Replacement {
               .formatted(old.name()),
           "repair the connection to it, or turn it off first");
     }
-    if (found.size() > 1 || (found.isEmpty() && !silent.isEmpty())) {
+    if (found.size() > 1 || (found.isEmpty() && !silent.isEmpty() && id.isEmpty())) {
       throw new UserError(
           Exit.CONFLICT,
           "it is not clear which of the nodes that are down was %s; nothing was changed"
@@ -216,7 +244,7 @@ final class Replacement {
 
   /// Takes the old host out once the new one is there, and skep off it.
   private void retire(boolean isMember) {
-    if (bootstrap.sight(old).isAway()) {
+    if (!bootstrap.probe().hosts().containsKey(old.name()) || bootstrap.sight(old).isAway()) {
       return;
     }
     requireAgreement();
@@ -224,7 +252,7 @@ final class Replacement {
     try {
       var host = bootstrap.probe().host(old.name());
       var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
-      if (movesVolumes) {
+      if (movesVolumes && isMember) {
         var target = swarm.membership(bootstrap.probe().host(newcomer.name())).node();
         HostData.evacuation(context, manager(), swarm.membership(host).node(), target).run();
       }

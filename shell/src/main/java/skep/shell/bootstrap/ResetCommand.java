@@ -31,14 +31,7 @@ final class ResetCommand {
   }
 
   static Exit run(CommandContext context, Arguments arguments) {
-    var inventory = HostsOptions.inventory(context, arguments);
-    for (var name : arguments.texts("--host")) {
-      if (inventory.hosts().stream().noneMatch(host -> host.name().equals(name))) {
-        throw new UserError(
-            Exit.NOT_FOUND, "no host " + name + " in the inventory", "see skep bootstrap status");
-      }
-    }
-    try (var bootstrap = Bootstrap.of(context, arguments, inventory)) {
+    try (var bootstrap = Bootstrap.ofNamed(context, arguments)) {
       return new ResetCommand(context, arguments, bootstrap).run();
     }
   }
@@ -87,7 +80,10 @@ final class ResetCommand {
 
   /// Workers first, and the first manager last: the others hand over to it.
   private List<HostEntry> chosen() {
-    var names = arguments.texts("--host");
+    var names =
+        arguments.texts("--host").stream()
+            .map(word -> HostNames.find(bootstrap, word).name())
+            .toList();
     var hosts = new ArrayList<HostEntry>();
     for (var role : List.of(Role.WORKER, Role.MANAGER)) {
       var some = new ArrayList<HostEntry>();

@@ -10,11 +10,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import skep.base.AtomicFile;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.InventoryText;
+import skep.model.User;
 import skep.shell.context.Contexts;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.CommandContext;
@@ -73,14 +75,16 @@ final class SavedSwarm {
     write(inventory);
   }
 
-  /// After a run without changes. The context is written only if it is missing or has another
-  /// `--ssh-config`.
+  /// After a run without changes. The context is written only if it is missing, has another
+  /// `--ssh-config`, or lacks a manager.
   void refresh(Inventory inventory) {
     save(inventory);
     try {
-      if (contexts.read(inventory.cluster()).stream()
-          .flatMap(saved -> saved.managers().stream())
-          .noneMatch(way -> way.config().equals(bootstrap.sshConfig()))) {
+      var ways =
+          contexts.read(inventory.cluster()).map(Contexts.Context::managers).orElse(List.of());
+      var hosts = ways.stream().map(Contexts.Way::host).toList();
+      if (ways.stream().noneMatch(way -> way.config().equals(bootstrap.sshConfig()))
+          || !inventory.managers().stream().allMatch(host -> hosts.contains(host.address()))) {
         saveContext(inventory);
       }
     } catch (IOException e) {
@@ -137,12 +141,20 @@ final class SavedSwarm {
   private Contexts.Context context(Inventory inventory) throws IOException {
     var before = contexts.read(inventory.cluster());
     var ways = new ArrayList<Contexts.Way>();
+    // A context of `skep user` keeps its account, so that changes keep that user's name.
+    var account = "ssh://" + User.ACCOUNT + "@";
+    var access =
+        before.stream()
+            .flatMap(saved -> saved.managers().stream())
+            .filter(way -> way.url().startsWith(account))
+            .findFirst();
     for (var host : inventory.managers()) {
       var login = inventory.login(host);
+      var url = url(host, login);
       ways.add(
           new Contexts.Way(
-              url(host, login),
-              login.identity(),
+              access.isPresent() ? url.replaceFirst("^ssh://(.*@)?", account) : url,
+              access.map(Contexts.Way::identity).orElse(login.identity()),
               login.jump(),
               pin(host, before),
               bootstrap.sshConfig()));

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import skep.base.AtomicFile;
+import skep.bootstrap.inventory.HostEntry.Login;
+import skep.shell.kit.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -41,6 +43,22 @@ public record Contexts(UserDirectories places) {
       return url.replaceFirst("^ssh://(.*@)?", "")
           .replaceFirst(":[^:\\]]*$", "")
           .replaceAll("[\\[\\]]", "");
+    }
+
+    /// The login of an SSH URL.
+    ///
+    /// @throws UserError if its port is not a number
+    public Login login() {
+      var address = url.substring("ssh://".length());
+      int at = address.lastIndexOf('@');
+      int colon = address.lastIndexOf(':');
+      try {
+        boolean hasPort = colon > Math.max(at, address.lastIndexOf(']'));
+        int port = hasPort ? Integer.parseInt(address.substring(colon + 1)) : 0;
+        return new Login(address.substring(0, Math.max(at, 0)), port, identity, jump);
+      } catch (NumberFormatException _) {
+        throw UserError.usage("no port in " + url, "write it as ssh://user@host:22");
+      }
     }
 
     Optional<Path> configFile(Map<String, String> environment) {

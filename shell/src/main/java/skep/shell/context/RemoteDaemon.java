@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Optional;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.RemoteHost;
-import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshConnector;
@@ -20,7 +19,6 @@ import skep.client.DaemonDialer;
 import skep.client.UnreachableException;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Console;
-import skep.shell.kit.UserError;
 import skep.text.JsonText;
 
 /// The daemon of the first manager of an endpoint that can be logged in to over SSH, whose daemon
@@ -204,18 +202,9 @@ public final class RemoteDaemon implements DaemonDialer {
   }
 
   private static SshHost connect(Contexts.Way way, SshConnector connector) throws HostException {
-    var address = way.url().substring("ssh://".length());
-    int at = address.lastIndexOf('@');
-    var user = at < 0 ? "" : address.substring(0, at);
-    var place = address.substring(at + 1);
-    int colon = place.lastIndexOf(':');
-    boolean hasPort = colon > place.lastIndexOf(']');
-    int port = hasPort ? port(place.substring(colon + 1), way.url()) : 0;
     var connection =
         connector.connect(
-            way.host(),
-            new Login(user, port, way.identity(), way.jump()),
-            new SshTarget.Trust(HostKeyPolicy.STRICT, way.hostKey()));
+            way.host(), way.login(), new SshTarget.Trust(HostKeyPolicy.STRICT, way.hostKey()));
     // refused at once where no daemon answers, so that the next manager is tried
     try {
       connection.requireDaemon(ApiOverSsh.SOCKET);
@@ -223,14 +212,6 @@ public final class RemoteDaemon implements DaemonDialer {
     } catch (HostException e) {
       connection.close();
       throw e;
-    }
-  }
-
-  private static int port(String text, String url) {
-    try {
-      return Integer.parseInt(text);
-    } catch (NumberFormatException _) {
-      throw UserError.usage("no port in " + url, "write it as ssh://user@host:22");
     }
   }
 

@@ -63,7 +63,7 @@ class SavedSwarmTest {
     var context = Run.context(environment);
     var flags = Map.of("--jar", List.of(jar.toString()));
     var arguments = new Arguments(BootstrapCommands.all().getFirst(), flags, List.of());
-    return Bootstrap.of(context, arguments, HostsOptions.inventory(context, arguments));
+    return Bootstrap.ofNamed(context, arguments);
   }
 
   @Test

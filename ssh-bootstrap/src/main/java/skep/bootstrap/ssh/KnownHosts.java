@@ -84,6 +84,10 @@ final class KnownHosts implements HostKeyRepository {
     return jsch.getHostKeyRepository();
   }
 
+  boolean hasKey() {
+    return !stored(target.keyName()).isEmpty();
+  }
+
   Optional<Sight> sight() {
     return sight;
   }

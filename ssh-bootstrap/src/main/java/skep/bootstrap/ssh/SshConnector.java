@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.inventory.HostEntry.Login;
+import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.ssh.KnownHosts.Sight;
 
 /// Logs in to hosts, with JSch where it can and else with the system's `ssh`. Connections to jump
@@ -87,6 +88,20 @@ public final class SshConnector implements AutoCloseable {
     } catch (IOException e) {
       throw new HostException(Reason.UNREACHABLE, String.valueOf(e.getMessage()), "");
     }
+  }
+
+  /// The host's jump hosts, outermost first, and then the host, as ssh's configuration has them.
+  public List<SshTarget> route(String word, Login login) throws IOException {
+    var target = config.resolve(word, login, new SshTarget.Trust(HostKeyPolicy.STRICT, ""));
+    var route = new ArrayList<>(config.jumps(target));
+    route.add(target);
+    return route;
+  }
+
+  /// Whether no `known_hosts` file has a key of the host, and a new one may be accepted.
+  public boolean acceptsNewKey(String word, Login login, HostKeyPolicy policy) throws IOException {
+    var target = config.resolve(word, login, new SshTarget.Trust(policy, ""));
+    return target.trust().policy() == HostKeyPolicy.ACCEPT_NEW && !new KnownHosts(target).hasKey();
   }
 
   private boolean needsOpenSsh(SshTarget target, List<SshTarget> hops) throws IOException {

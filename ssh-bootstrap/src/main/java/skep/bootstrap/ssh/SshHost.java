@@ -80,10 +80,16 @@ public final class SshHost implements RemoteHost {
     transport.storeKeys();
   }
 
-  /// The fingerprint of a new key that cannot be stored, as with `UserKnownHostsFile /dev/null`.
+  /// The fingerprint of its key; empty if the system's `ssh` knew the key.
+  public String fingerprint() {
+    return transport.keys().getLast().fingerprint();
+  }
+
+  /// The fingerprint of a new or pinned key that cannot be stored, as with `UserKnownHostsFile
+  /// /dev/null`.
   public Optional<String> unstorableKey() {
     return Optional.of(transport.keys().getLast())
-        .filter(key -> key.standing() == KnownHosts.Standing.NEW)
+        .filter(key -> key.standing() != KnownHosts.Standing.KNOWN)
         .filter(_ -> target.keyFiles().user().getFirst().equals(Path.of("/dev/null")))
         .map(Transport.CheckedKey::fingerprint);
   }

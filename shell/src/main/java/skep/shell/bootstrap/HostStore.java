@@ -1,0 +1,118 @@
+package skep.shell.bootstrap;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import skep.bootstrap.host.RemoteHost;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.model.HostList;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.shell.context.Contexts;
+import skep.shell.context.Contexts.UserDirectories;
+import skep.shell.context.DaemonApi;
+import skep.shell.context.DaemonEndpoint;
+import skep.shell.context.RemoteDaemon;
+import skep.shell.context.RemoteDaemon.ApiOverSsh;
+import skep.shell.kit.Api;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+import skep.text.JsonText;
+
+/// The swarm's list of hosts, through one daemon's API.
+record HostStore(Api api) {
+  private static final ApiPath PATH = ApiPath.of("skep", "hosts");
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
+  private static final int ATTEMPTS = 3;
+
+  static HostStore on(RemoteHost manager) {
+    return new HostStore(
+        new DaemonApi(ApiOverSsh.client("its socket", manager).withTimeout(TIMEOUT), _ -> {}));
+  }
+
+  /// Through the context of that name, or the command's own daemon if there is no such context.
+  static HostStore ofContext(CommandContext context, String name) {
+    if (context.api().place().equals(name) || ways(context, name).isEmpty()) {
+      return new HostStore(context.api());
+    }
+    var endpoint = new DaemonEndpoint(name, ways(context, name), List.of());
+    var socket = endpoint.socket();
+    var client =
+        socket.isPresent()
+            ? ApiClient.unix(socket.get())
+            : RemoteDaemon.client(endpoint, context.console());
+    return new HostStore(new DaemonApi(client, endpoint, context::warn));
+  }
+
+  /// The managers of a context; none if it does not exist.
+  static List<Contexts.Way> ways(CommandContext context, String name) {
+    try {
+      return new Contexts(UserDirectories.of(context.console().environment()))
+          .read(name)
+          .map(Contexts.Context::managers)
+          .orElse(List.of());
+    } catch (IOException e) {
+      throw UserError.unreadable("contexts", e, "see ~/.config/skep");
+    }
+  }
+
+  /// Empty for a swarm whose version has no such list.
+  ///
+  /// @throws UserError if a value is not safe to use
+  HostList list() {
+    HostList list;
+    try {
+      list = ModelJson.read(HostList.class, api.get(PATH));
+    } catch (ApiException e) {
+      if (isTooOld(e)) {
+        return HostList.EMPTY;
+      }
+      throw e;
+    }
+    var error = list.error();
+    if (error.isPresent()) {
+      throw new UserError(
+          Exit.FAILED,
+          "the swarm's list of hosts cannot be used: " + error.get(),
+          "use the swarm's version of skep");
+    }
+    return list;
+  }
+
+  HostRoster read() {
+    return new HostRoster(list(), ModelJson.readList(Node.class, api.get(ApiPath.of("nodes"))));
+  }
+
+  boolean hasQuorum() {
+    return JsonText.read(api.get(ApiPath.of("skep", "status"))).at("Writable").isTrue();
+  }
+
+  /// Applies a change to the latest list, again if another administrator wrote in between.
+  void update(Function<HostRoster, HostList> change) {
+    for (int attempt = 1; ; attempt++) {
+      var before = read();
+      var after = change.apply(before);
+      try {
+        if (!after.equals(before.list())) {
+          api.post(PATH, ModelJson.write(after));
+        }
+        return;
+      } catch (ApiException e) {
+        if (attempt == ATTEMPTS || e.kind().filter("OUT_OF_SEQUENCE"::equals).isEmpty()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Whether the daemon lacks the route, or another manager lacks the feature.
+  static boolean isTooOld(ApiException e) {
+    return e.status() == 404
+        || e.status() == 501
+        || e.kind().filter("PRECONDITION"::equals).isPresent();
+  }
+}
