@@ -22,6 +22,7 @@ import skep.model.ClusterSpec.IngressConfig;
 import skep.model.IpRange;
 import skep.model.Middleware;
 import skep.model.Node;
+import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
@@ -83,10 +84,17 @@ public final class IngressRouter {
     return new IngressTable(version, routes, httpPorts(state), httpRoutes(state));
   }
 
-  /// The ports of HTTP routes, with the proxies that are trusted there.
+  /// The ports of HTTP routes, with the proxies that are trusted there and the drained nodes.
   public static HttpPorts httpPorts(ClusterState state) {
     var config = state.cluster().flatMap(cluster -> cluster.spec().ingress());
-    return HttpPorts.DEFAULT.behind(config.orElse(IngressConfig.DEFAULTS).proxies());
+    var drained =
+        state.nodes().values().stream()
+            .filter(node -> node.spec().availability() == Availability.DRAIN)
+            .map(Node::id)
+            .toList();
+    return HttpPorts.DEFAULT
+        .behind(config.orElse(IngressConfig.DEFAULTS).proxies())
+        .withDrained(drained);
   }
 
   /// All HTTP routes of the swarm. None while a service publishes one of their ports: a proxy of

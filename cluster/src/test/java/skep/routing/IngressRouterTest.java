@@ -134,6 +134,7 @@ class IngressRouterTest {
     world.settle();
 
     assertThat(tasks()).containsExactly("t2");
+    assertThat(IngressRouter.httpPorts(world.state()).drained()).containsExactly("n1");
   }
 
   @Test

@@ -170,6 +170,11 @@ public final class RequestLog implements RequestSource {
       bytes += more;
     }
 
+    /// Ends the request without an entry.
+    public void discard() {
+      isOpen = false;
+    }
+
     /// Writes it down. Without an open request, nothing happens.
     ///
     /// @param isCut whether the connection ended before the response

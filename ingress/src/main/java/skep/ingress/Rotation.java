@@ -73,6 +73,16 @@ public final class Rotation {
     return attempts;
   }
 
+  boolean hasTasks() {
+    return ready.length > 0;
+  }
+
+  /// False if the last connection to each task failed.
+  boolean reachesAny() {
+    var targets = ready;
+    return targets.length > 0 && !targets[0].isEjected();
+  }
+
   /// Whether `target`, which just failed, is the only task.
   public boolean isAlone(Target target) {
     var targets = ready;

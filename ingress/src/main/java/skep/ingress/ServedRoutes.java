@@ -28,6 +28,7 @@ public final class ServedRoutes {
   private final List<ServedRoute> leaving = new ArrayList<>();
 
   private final RateLimiter rateLimiter = new RateLimiter();
+  private final NodeReadiness readiness = new NodeReadiness();
   private @Nullable Passwords passwords;
   private volatile @Nullable AuthClient authClient;
   private volatile Routing<ServedRoute> routing;
@@ -54,6 +55,9 @@ public final class ServedRoutes {
         leaving.add(gone.getValue());
       }
     }
+    readiness.update(
+        byMatch.values().stream().map(ServedRoute::requests).toList(),
+        table.httpPorts().drained().contains(settings.nodeId()));
     settings.certificates().chooseFor(table.httpRoutes().stream().map(HttpRoute::spec).toList());
     routing = routing(new ArrayList<>(byMatch.values()), table.httpPorts(), settings);
   }
@@ -66,6 +70,10 @@ public final class ServedRoutes {
       passwords = known;
     }
     return known;
+  }
+
+  public NodeReadiness readiness() {
+    return readiness;
   }
 
   public RateLimiter rateLimiter() {

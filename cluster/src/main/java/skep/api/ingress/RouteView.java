@@ -269,7 +269,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     if (!spec.guards().isEmpty()) {
       return Optional.of("closed until skep is upgraded there");
     }
-    return IngressRouter.httpPorts(state).equals(HttpPorts.DEFAULT)
+    return IngressRouter.httpPorts(state).proxies().equals(HttpPorts.DEFAULT.proxies())
         ? Optional.empty()
         : Optional.of("trusts no proxy until skep is upgraded there");
   }

@@ -14,6 +14,8 @@ import skep.model.RouteSpec;
 /// The head of a client's request. It is parsed strictly, and the task gets a new head made from
 /// the parsed fields, never the client's bytes. Reusable for the next request.
 public final class RequestHead {
+  private static final String HEALTH_PATH = "/.well-known/skep/health";
+
   /// Bytes of a client's head, first line included.
   public static final int BYTES_MAX = 32 * 1024;
 
@@ -86,6 +88,13 @@ public final class RequestHead {
   /// In lower case, without the port; empty for clients of HTTP/1.0 that named none.
   public String host() {
     return host;
+  }
+
+  /// Whether a load balancer asks for this node's health. No route can have that path, and the
+  /// request needs no host.
+  public boolean isHealthCheck() {
+    return target.startsWith(HEALTH_PATH)
+        && (target.length() == HEALTH_PATH.length() || target.charAt(HEALTH_PATH.length()) == '?');
   }
 
   /// The host as the client wrote it, with its port.
@@ -385,7 +394,7 @@ public final class RequestHead {
         default -> {}
       }
     }
-    if (hosts > 1 || (hosts == 0 && isVersion11)) {
+    if (hosts > 1 || (hosts == 0 && isVersion11 && !isHealthCheck())) {
       throw new BadMessage(400, hosts + " Host headers");
     }
     if (lengths + encodings > 1 || (encodings > 0 && !isVersion11)) {
@@ -397,7 +406,7 @@ public final class RequestHead {
     boolean isPossible = isUpgradeAsked && isVersion11 && length == 0;
     upgrade = isPossible && !upgrade.toLowerCase(Locale.ROOT).contains("h2") ? upgrade : "";
     findPath();
-    if (isVersion11 && authority.isEmpty()) {
+    if (isVersion11 && authority.isEmpty() && !isHealthCheck()) {
       throw new BadMessage(400, "an empty host name");
     }
   }

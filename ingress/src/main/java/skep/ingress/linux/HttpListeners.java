@@ -60,6 +60,7 @@ final class HttpListeners {
         certificates.isAble()
             && table.httpRoutes().stream().anyMatch(route -> route.spec().wantsTls());
     serve(table, ports.tls(), isTlsWanted, true).ifPresent(problems::add);
+    routes.readiness().lacksPort(!problems.isEmpty());
     return problems;
   }
 

@@ -246,11 +246,18 @@ final class ServerConnection extends HttpEnd {
 
   /// Responds without a task, in place of the exchange if there is one.
   void respond(OwnResponse response) {
+    respond(response, true);
+  }
+
+  private void respond(OwnResponse response, boolean isLogged) {
     isLast |= !requestBody.isComplete();
     var writer = http.writer.clear();
     response.write(writer, isHeadRequest, isLast);
     logged.answered(response.status(), "");
     logged.sent(writer.length());
+    if (!isLogged) {
+      logged.discard();
+    }
     responseComplete();
     sendOrAbort(writer);
   }
@@ -364,6 +371,10 @@ final class ServerConnection extends HttpEnd {
     isLast = !request.isKeptAlive() || !request.isVersion11() || http.isLeaving();
     requestBody.begin(request.length(), false);
     deadlineNanos = 0;
+    if (request.isHealthCheck()) {
+      respond(http.routes().readiness().response(loop.dialer()::probe), false);
+      return;
+    }
     switch (http.routes().routing().decide(request, origin)) {
       case Routing.Respond<ServedRoute> own -> respond(own.response());
       case Routing.Forward<ServedRoute> forward -> {

@@ -137,24 +137,36 @@ public record IngressTable(
   /// @param plain for HTTP
   /// @param tls for HTTPS
   /// @param proxies that are trusted on them
+  /// @param drained ids of the nodes that tell load balancers to send no clients; older nodes
+  ///   ignore it
   @Json
   public record HttpPorts(
       @Json.Property("Plain") int plain,
       @Json.Property("Tls") int tls,
-      @Json.Property("Proxies") TrustedProxies proxies) {
+      @Json.Property("Proxies") TrustedProxies proxies,
+      @Json.Property("Drained") List<String> drained) {
     public static final HttpPorts DEFAULT = new HttpPorts(80, 443);
 
     @Json.Creator
     public HttpPorts {
       proxies = Fields.or(proxies, TrustedProxies.NONE);
+      drained = Fields.list(drained);
     }
 
     public HttpPorts(int plain, int tls) {
       this(plain, tls, TrustedProxies.NONE);
     }
 
+    public HttpPorts(int plain, int tls, TrustedProxies proxies) {
+      this(plain, tls, proxies, List.of());
+    }
+
     public HttpPorts behind(TrustedProxies others) {
-      return new HttpPorts(plain, tls, others);
+      return new HttpPorts(plain, tls, others, drained);
+    }
+
+    public HttpPorts withDrained(List<String> nodeIds) {
+      return new HttpPorts(plain, tls, proxies, nodeIds);
     }
 
     /// The ports that a route needs; the last is the one for its requests.

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import skep.base.Hashes;
 import skep.ca.web.WebKey;
@@ -36,6 +38,8 @@ public final class HostCertificates {
   private final Supplier<TlsLibrary> loader;
   private final boolean isAble;
   private @Nullable TlsLibrary library;
+  private @Nullable TlsCertificate placeholder;
+  private volatile Set<String> routeHosts = Set.of();
   private volatile Known known = new Known("", new TreeMap<>(), new TreeMap<>(), List.of());
   private volatile CertificateChoice choice = new CertificateChoice(List.of());
 
@@ -97,6 +101,7 @@ public final class HostCertificates {
   /// Chooses among the certificates of a host as these routes ask for it.
   public void chooseFor(List<RouteSpec> routes) {
     choice = new CertificateChoice(routes);
+    routeHosts = routes.stream().map(route -> route.match().host()).collect(Collectors.toSet());
   }
 
   /// Loads the TLS library. The first connection would have to wait for that otherwise.
@@ -138,7 +143,7 @@ public final class HostCertificates {
 
   /// Begins a connection.
   ///
-  /// @throws TlsException when there is no certificate for the host
+  /// @throws TlsException when there is no certificate for the host of a route
   public TlsConnection accept(ClientHello hello) throws TlsException {
     if (hello.isAcme()) {
       return library()
@@ -152,13 +157,32 @@ public final class HostCertificates {
             .among(candidates, hello.host(), InstantSource.system().instant())
             .map(chosen -> current.byId().get(chosen.id()))
             .orElse(null);
-    if (usable == null) {
-      throw new TlsException(
-          hello.host().isEmpty()
-              ? "the client names no host"
-              : "there is no certificate for " + hello.host());
+    if (usable == null && hasRoute(hello.host())) {
+      throw new TlsException("there is no certificate for " + hello.host());
     }
-    return library().accept(usable.loaded(library()), PROTOCOLS, hello.isVersion13());
+    var certificate = usable == null ? placeholder() : usable.loaded(library());
+    return library().accept(certificate, PROTOCOLS, hello.isVersion13());
+  }
+
+  private boolean hasRoute(String host) {
+    return routeHosts.contains(host) || routeHosts.contains(Certificate.wildcard(host));
+  }
+
+  /// For health checks, which name no host or one of their own. Nobody trusts it.
+  private synchronized TlsCertificate placeholder() throws TlsException {
+    var loaded = placeholder;
+    if (loaded == null) {
+      try {
+        var keys = new WebKey(new SecureRandom());
+        var now = InstantSource.system().instant();
+        var made = keys.issue(keys.createCa("placeholder", now), "skep.invalid", now);
+        loaded = library().load(made.chainPem(), made.keyPem());
+      } catch (CaException e) {
+        throw new TlsException("no placeholder certificate", e);
+      }
+      placeholder = loaded;
+    }
+    return loaded;
   }
 
   /// Made for this connection: a CA asks a few times in all.

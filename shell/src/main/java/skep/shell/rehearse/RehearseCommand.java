@@ -18,6 +18,7 @@ import skep.rehearse.Outage;
 import skep.rehearse.RehearsalText;
 import skep.rehearse.Rehearser;
 import skep.rehearse.StateCopy;
+import skep.shell.ingress.RouteNames;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -83,6 +84,9 @@ public final class RehearseCommand {
             ? rehearser.report(named(context, copy.state(), arguments))
             : all(rehearser, copy.state(), scopes.isEmpty() ? SCOPES : scopes);
     print(context, arguments.text("--format"), report);
+    if (!arguments.isOn("--drain")) {
+      warnOfNames(context, copy.state(), report);
+    }
     failOn(conditions, report);
     return Exit.OK;
   }
@@ -188,6 +192,21 @@ public final class RehearseCommand {
     } else {
       var document = JsonText.read(ModelJson.write(report));
       context.console().data(OutputFlags.document(format, RehearsalReport.class, document));
+    }
+  }
+
+  /// DNS is outside the swarm's state, so it is in no verdict.
+  private static void warnOfNames(
+      CommandContext context, ClusterState state, RehearsalReport report) {
+    context.console().out().flush();
+    var failing = report.verdicts().flatMap(verdict -> verdict.nodes().stream()).toList();
+    var found =
+        RouteNames.of(context, List.copyOf(state.nodes().values())).stream()
+            .filter(one -> failing.contains(one.node()))
+            .toList();
+    found.forEach(one -> context.warn((one.isCertain() ? "warning: " : "note: ") + one.text()));
+    if (found.stream().anyMatch(RouteNames.SingleNode::isCertain)) {
+      context.warn("hint:  " + RouteNames.FIX);
     }
   }
 

@@ -41,6 +41,7 @@ import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
 import skep.shell.ingress.ClientAddressWarnings;
 import skep.shell.ingress.FirewallWarnings;
+import skep.shell.ingress.RouteNames;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
@@ -187,6 +188,7 @@ final class DoctorCommand {
     var outgoing = ApiPath.of("skep", "outgoing");
     asked("outgoing", () -> OutgoingFindings.of(list(OutgoingCheck.class, outgoing)));
     asked("ingress", this::ingress);
+    asked("dns", this::routeNames);
     asked("probes", this::probes);
     if (context.api().isLocal()
         && findings.stream().noneMatch(each -> each.check().equals("ports"))) {
@@ -250,6 +252,16 @@ final class DoctorCommand {
     var networks = list(Network.class, ApiPath.of("skep", "networks"));
     return NetworkWarnings.of(list(Node.class, ApiPath.of("nodes")), networks).stream()
         .map(warning -> Finding.note("networks", warning.text(), warning.hint()))
+        .toList();
+  }
+
+  private List<Finding> routeNames() {
+    return RouteNames.of(context, list(Node.class, ApiPath.of("nodes"))).stream()
+        .map(
+            one ->
+                one.isCertain()
+                    ? Finding.note("dns", one.text(), RouteNames.FIX)
+                    : Finding.unknown("dns", one.text()))
         .toList();
   }
 
