@@ -1,12 +1,7 @@
 package skep.shell;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.List;
-import java.util.function.ToIntFunction;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.shell.context.DaemonApi;
@@ -14,7 +9,6 @@ import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Shell;
 import skep.shell.kit.SystemPacer.InterruptiblePacer;
@@ -31,8 +25,8 @@ import skep.shell.prompt.HistoryFile;
 import skep.tui.live.Dashboard;
 import skep.tui.model.Popup;
 
-/// The shell's line language for the dashboard: what a line prints is captured, and it can neither
-/// prompt nor take the screen.
+/// The shell's line language for the dashboard: what a line prints and asks goes to the dashboard,
+/// and it cannot take the screen.
 final class DashboardCommands implements Dashboard.CommandRunner {
   /// Commands that would want the screen for themselves.
   private static final List<String> FACES = List.of("daemon", "demo", "dash", "top", "repl");
@@ -57,34 +51,20 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   }
 
   @Override
-  public Outcome run(String line) {
-    return caught(console -> lines.typed(line, console));
+  public Outcome run(String line, Dialog dialog) {
+    return DashConsole.run(
+        console -> lines.typed(line, console), context.console().environment(), dialog);
   }
 
   @Override
   public Outcome ask(List<String> command) {
-    return caught(console -> command(command, console));
-  }
-
-  private Outcome caught(ToIntFunction<Console> command) {
-    var out = new ByteArrayOutputStream();
-    var err = new ByteArrayOutputStream();
-    var console =
-        new Console(
-            new PrintStream(out, false, UTF_8),
-            new PrintStream(err, false, UTF_8),
-            false,
-            context.console().environment(),
-            Keyboard.NOBODY);
-    int exit = command.applyAsInt(console);
-    console.out().flush();
-    console.err().flush();
-    return new Outcome(exit, out.toString(UTF_8), err.toString(UTF_8));
+    return DashConsole.run(console -> command(command, console), context.console().environment());
   }
 
   @Override
-  public int lend(String line) {
-    return lines.typed(line, context.console());
+  public Outcome lend(String line) {
+    int exit = lines.typed(line, context.console());
+    return new Outcome(exit, "", exit == 0 ? "" : lines.lastErrors());
   }
 
   @Override
@@ -115,6 +95,11 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   private int command(List<String> words, Console console) {
     if (!words.isEmpty() && FACES.contains(words.getFirst())) {
       console.warn("error: " + words.getFirst() + " does not run inside the dashboard");
+      return Exit.USAGE.code();
+    }
+    if (console.keyboard() instanceof DashConsole
+        && words.stream().limit(2).toList().equals(List.of("service", "edit"))) {
+      console.warn("error: the editor needs the terminal; select the service and press E");
       return Exit.USAGE.code();
     }
     var own =

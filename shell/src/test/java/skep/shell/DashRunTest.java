@@ -179,6 +179,41 @@ final class DashRunTest {
   }
 
   @Test
+  void a_command_asks_for_a_name_and_a_secret_and_the_next_one_is_cancelled() {
+    answer("/skep/registries", "{\"ID\":\"registry.test\"}");
+    open();
+    terminal.await("HEALTHY");
+
+    terminal.type(":registry login registry.test\n");
+    awaitRedrawn("Username:");
+    terminal.type("ann\n");
+    awaitRedrawn("Password:");
+    terminal.type("hunter2\n");
+    awaitRedrawn("done");
+    assertThat(terminal.output()).doesNotContain("hunter2");
+
+    terminal.type("\n:registry login other.test\n");
+    awaitRedrawn("other.test");
+    terminal.forget();
+    awaitRedrawn("Username:");
+    terminal.type("\u0003");
+    awaitRedrawn("stopped");
+
+    terminal.type(":service edit web\n");
+    awaitRedrawn("the editor needs the terminal");
+  }
+
+  /// Only cells that change are drawn, unless the size may have changed.
+  private void awaitRedrawn(String text) {
+    Await.await(
+        () -> text + " in " + terminal.output(),
+        () -> {
+          terminal.resize(terminal.size());
+          return terminal.output().contains(text);
+        });
+  }
+
+  @Test
   void the_programs_name_alone_shows_what_there_is() {
     open();
     terminal.await("HEALTHY");
@@ -188,7 +223,7 @@ final class DashRunTest {
     terminal.type("\n");
 
     // One word: cells that were blank before are not written again.
-    terminal.await("certificate");
+    terminal.await("Usage:");
   }
 
   @Test

@@ -207,15 +207,17 @@ final class FaultySwarm {
 
   /// @param role of the copy on `n2`
   FaultySwarm volume(String problem, String role) {
+    boolean isGone = problem.contains("is gone");
+    var state = nodes.getLast().status().state().wire();
     volumes =
         List.of(
             json(
                 VolumeInfo.class,
                 """
-                {'Name':'data','Type':'local','State':'ok','Problem':'%s','Services':['web'],
-                 'Copies':[{'NodeID':'n2-id','Node':'n2','NodeState':'ready','Role':'%s'}]}
+                {'Name':'data','Type':'local','State':'%s','Problem':'%s','Services':['web'],
+                 'Copies':[{'NodeID':'n2-id','Node':'n2','NodeState':'%s','Role':'%s','Exists':%s}]}
                 """
-                    .formatted(problem, role)));
+                    .formatted(isGone ? "missing" : "ok", problem, state, role, !isGone)));
     return this;
   }
 

@@ -16,6 +16,10 @@ public final class LastFailure {
     this.message = message.strip();
   }
 
+  synchronized String message() {
+    return message;
+  }
+
   synchronized String explanation() {
     if (line.isEmpty()) {
       return "nothing has failed yet\n";

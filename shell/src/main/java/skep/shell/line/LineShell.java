@@ -77,6 +77,11 @@ public final class LineShell {
     return jobs;
   }
 
+  /// The beginning of what the last failed line wrote to stderr.
+  public String lastErrors() {
+    return lastFailure.message();
+  }
+
   /// Whether `exit` was entered.
   public boolean isOver() {
     return isOver;

@@ -104,6 +104,7 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     bind(map, Action.Do.ACTIONS, "a");
     bind(map, Action.Do.SEARCH_LOGS, "F");
     bind(map, Action.Do.ROLL_BACK, "b");
+    bind(map, Action.Do.REPAIR, "i");
     bind(map, Action.Do.RESTART, "u");
     bind(map, Action.Do.EDIT, "E");
     bind(map, Action.Do.COMMAND, ":");

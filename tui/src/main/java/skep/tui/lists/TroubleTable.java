@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
+import skep.tui.lists.Repairs.Repair;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.Problem;
@@ -31,7 +32,9 @@ public final class TroubleTable {
       String cause,
       String log,
       Action help,
-      String does) {
+      String does,
+      Problem problem,
+      Repair repair) {
     public boolean offersRollback() {
       return help == Action.Do.ROLL_BACK;
     }
@@ -50,7 +53,7 @@ public final class TroubleTable {
 
   /// Whether anything is wrong.
   public static boolean isEmpty(DashRows sight) {
-    return rows(sight).isEmpty();
+    return sight.swarm().problemList(sight.now()).isEmpty();
   }
 
   /// The failed tasks whose last words belong to the list.
@@ -72,12 +75,8 @@ public final class TroubleTable {
             ? sight.health().service(problem.id())
             : Optional.<ServiceHealth>empty();
     var failing = service.filter(row -> row.state() == ServiceState.FAILING);
-    var hint =
-        problem.isFixedByRollback()
-            ? new Hint(Action.Do.ROLL_BACK, "roll back")
-            : failing.isPresent()
-                ? new Hint(Action.Inspect.SERVICE_LOGS, "logs")
-                : hint(problem.subject());
+    var repair = Repairs.of(sight, problem);
+    var hint = hint(problem, repair, failing.isPresent() || Repairs.isFailingRoute(sight, problem));
     return new Trouble(
         ref(problem),
         problem.tone(),
@@ -89,18 +88,23 @@ public final class TroubleTable {
             .map(task -> sight.lastWords(task.task().id()))
             .orElse(""),
         hint.action(),
-        hint.text());
+        hint.text(),
+        problem,
+        repair);
   }
 
   private record Hint(Action action, String text) {}
 
-  private static Hint hint(Subject subject) {
-    return switch (subject) {
-      case SERVICE, ROUTE, CERTIFICATE, VOLUME, BACKUP, DATA -> new Hint(Action.Inspect.WHY, "why");
-      case NODE -> new Hint(Action.Inspect.EVENTS_OF, "events");
-      case MANAGER, DISK, PROXY, NETWORK -> new Hint(Action.Inspect.DESCRIBE, "describe");
-      case PORT, IMAGE -> new Hint(Action.Go.OPEN, "open");
-    };
+  private static Hint hint(Problem problem, Repair repair, boolean isInLogs) {
+    if (problem.isFixedByRollback()) {
+      return new Hint(Action.Do.ROLL_BACK, "roll back");
+    }
+    if (!repair.steps().isEmpty()) {
+      return new Hint(Action.Do.REPAIR, "repair");
+    }
+    return isInLogs
+        ? new Hint(Action.Inspect.SERVICE_LOGS, "logs")
+        : new Hint(Action.Do.REPAIR, "advice");
   }
 
   private static Ref ref(Problem problem) {

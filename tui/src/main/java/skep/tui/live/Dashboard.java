@@ -88,6 +88,7 @@ public final class Dashboard {
   private final SwarmWatch watch;
   private final LogFeed logs;
   private final DetailPoller poller;
+  private final CommandWorker worker;
   private final ExecutorService commands = workers("dash-commands", 1);
 
   /// What is only read does not wait for a command that takes long.
@@ -109,6 +110,7 @@ public final class Dashboard {
     this.screen = screen;
     this.watch =
         SwarmWatch.of(setup.client(), true, swarm -> post(new DashEvent.SwarmChanged(swarm)));
+    this.worker = new CommandWorker(setup.desk(), commands, this::post);
     this.logs = new LogFeed(setup.client(), this::post);
     this.poller = new DetailPoller(setup.client(), setup.desk(), this::post);
     var settings =
@@ -208,7 +210,8 @@ public final class Dashboard {
           DashEvent.ProjectsFound _,
           DashEvent.Noticed _ ->
           true;
-      case DashEvent.Polled _ -> true;
+      case DashEvent.Printed _ -> false;
+      case DashEvent.Polled _, DashEvent.Asked _ -> true;
       case DashEvent.Explained _ -> true;
       // The watch has paced them.
       case DashEvent.SwarmChanged _ -> true;
@@ -235,7 +238,9 @@ public final class Dashboard {
 
   private void carryOut(DashCall call) throws IOException {
     switch (call) {
-      case DashCall.Run(var line) -> commands.execute(() -> runCommand(line));
+      case DashCall.Run(var line) -> worker.run(line);
+      case DashCall.Answer(var text) -> worker.answer(text);
+      case DashCall.Stop _ -> worker.stop();
       case DashCall.Complete(var line) -> questions.execute(() -> complete(line));
       case DashCall.Explain(var about, var command) ->
           questions.execute(() -> explain(about, command));
@@ -289,21 +294,17 @@ public final class Dashboard {
   }
 
   private void lend(String line) throws IOException {
-    int[] exit = {0};
-    screen.lend(() -> exit[0] = setup.desk().lend(line));
-    post(new DashEvent.Ran(line, exit[0], "back", ""));
+    screen.lend(
+        () -> {
+          var outcome = setup.desk().lend(line);
+          post(new DashEvent.Ran(line, outcome.exit(), "", outcome.err(), true));
+        });
     post(new DashEvent.Resized(model.size()));
   }
 
-  private void runCommand(String line) {
-    setup.desk().remember(line);
-    var outcome = setup.desk().run(line);
-    post(new DashEvent.Ran(line, outcome.exit(), outcome.out(), outcome.err()));
-  }
-
-  /// A command that hit a bug counts as ended. Its stack trace is not shown on the screen.
+  /// The stack trace is not shown on the screen.
   private void failed(Throwable bug) {
-    post(new DashEvent.Ran("", 1, "", "this is a bug in skep: " + bug));
+    post(new DashEvent.Noticed("this is a bug in skep: " + bug));
   }
 
   private void complete(String line) {
@@ -355,16 +356,24 @@ public final class Dashboard {
     /// @param exit code, as a shell would see it
     record Outcome(int exit, String out, String err) {}
 
-    /// Runs one command line, without its leading `skep`, to its end. Nobody can be asked anything.
-    Outcome run(String line);
+    /// The user, as a running command sees them. Any thread may call it.
+    interface Dialog {
+      void printed(List<String> lines);
+
+      /// Waits for the answer; empty if the user has stopped the command.
+      Optional<String> ask(String prompt, boolean isSecret);
+    }
+
+    /// Runs one command line, without its leading `skep`, to its end.
+    Outcome run(String line, Dialog dialog);
 
     /// Runs a command that only reads, given as words, to its end. May run beside [#run].
     Outcome ask(List<String> command);
 
     /// Runs a command that has the terminal until it ends, on the calling thread.
     ///
-    /// @return exit code
-    int lend(String line);
+    /// @return its exit code, and its errors if it failed
+    Outcome lend(String line);
 
     /// What can follow the line.
     List<Popup.Candidate> complete(String line);

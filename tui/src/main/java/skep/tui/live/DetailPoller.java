@@ -16,6 +16,7 @@ import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.model.RehearsalReport;
 import skep.tui.lists.Fetched;
+import skep.tui.model.CommandRuns;
 import skep.tui.model.DashEvent;
 
 /// Repeats the request of the view that is shown, on a thread of its own.
@@ -84,7 +85,7 @@ final class DetailPoller implements AutoCloseable {
                 .err()
                 .lines()
                 .findFirst()
-                .map(line -> line.replaceFirst("^(error|Error response from daemon): ", ""))
+                .map(line -> CommandRuns.ERROR.matcher(line).replaceFirst(""))
                 .orElse("exit " + outcome.exit()));
   }
 

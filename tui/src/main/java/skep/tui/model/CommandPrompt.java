@@ -115,7 +115,7 @@ final class CommandPrompt {
     if (model.settings().isReadOnly() && !isRead(line)) {
       return DashStep.of(closed.saying("read-only: `%s` was not run".formatted(line), Style.BAD));
     }
-    return DashUpdate.run(closed, List.of(line));
+    return CommandRuns.run(closed, List.of(line));
   }
 
   /// Whether the line changes nothing.
@@ -128,7 +128,7 @@ final class CommandPrompt {
     }
     return words.contains("--help")
         || name.stream().anyMatch(READS::contains)
-        || command.equals("swarm recover")
+        || command.equals(RecoveryAdvice.SURVEY)
         // The program's name alone lists its commands.
         || command.equals("skep")
         || command.equals("docker");

@@ -11,6 +11,12 @@ public sealed interface DashCall {
   /// A command line, without the leading `skep`. Nothing else can change the swarm.
   record Run(String line) implements DashCall {}
 
+  /// The answer to the running command's question.
+  record Answer(String text) implements DashCall {}
+
+  /// Ends the running command.
+  record Stop() implements DashCall {}
+
   /// Request for completions of the line; answered by [DashEvent.Completed].
   record Complete(String line) implements DashCall {}
 

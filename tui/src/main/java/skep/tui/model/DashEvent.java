@@ -53,10 +53,21 @@ public sealed interface DashEvent {
     }
   }
 
+  /// Output of the running command, on stdout or stderr.
+  record Printed(List<String> lines) implements DashEvent {}
+
+  /// The running command waits for a [DashCall.Answer] or a [DashCall.Stop].
+  record Asked(Transcript.Question question) implements DashEvent {}
+
   /// A command has ended.
   ///
   /// @param exit code, as a shell would see it
-  record Ran(String line, int exit, String out, String err) implements DashEvent {}
+  /// @param isLent whether it had the terminal; another command may be running meanwhile
+  record Ran(String line, int exit, String out, String err, boolean isLent) implements DashEvent {
+    public Ran(String line, int exit, String out, String err) {
+      this(line, exit, out, err, false);
+    }
+  }
 
   /// @param line what was completed, up to the cursor
   record Completed(String line, List<Popup.Candidate> candidates) implements DashEvent {

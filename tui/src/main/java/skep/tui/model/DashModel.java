@@ -14,12 +14,14 @@ import skep.tui.cells.Style;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched;
+import skep.tui.lists.Ref;
 import skep.watch.SwarmView;
 
 /// State of the dashboard.
 ///
 /// @param swarm as last seen through the daemon
 /// @param held what is shown instead while the screen is held still
+/// @param repairing the object for which a step of a repair was chosen
 /// @param logs the logs that are open
 /// @param lastWords of failed tasks, by their ids; empty: not known yet, or none
 /// @param history command lines typed, newest last
@@ -30,6 +32,8 @@ public record DashModel(
     Trail trail,
     Popup popup,
     Echo echo,
+    Transcript transcript,
+    Optional<Ref> repairing,
     LogBook logs,
     SortedMap<String, String> lastWords,
     Settings settings,
@@ -127,6 +131,8 @@ public record DashModel(
         Trail.START,
         Popup.NONE,
         Echo.NOTHING,
+        Transcript.NONE,
+        Optional.empty(),
         LogBook.CLOSED,
         Collections.emptySortedMap(),
         settings,

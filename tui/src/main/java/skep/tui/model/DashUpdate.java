@@ -1,7 +1,6 @@
 package skep.tui.model;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +17,6 @@ import skep.watch.SwarmView.DaemonConnection;
 
 /// Update function of the dashboard: the one place that decides what happens next. Pure.
 public final class DashUpdate {
-  /// How long a person who presses no key is taken to wait for a command's output.
-  private static final Duration AWAITED = Duration.ofSeconds(3);
-
   /// Age of events that are still news.
   private static final Duration FRESH = Duration.ofSeconds(30);
 
@@ -31,7 +27,8 @@ public final class DashUpdate {
   /// The dashboard after an event, and what is to be done outside.
   public static DashStep update(DashModel model, DashEvent event) {
     var step = withPoll(model, withLogs(happened(model, event)));
-    var after = Movement.pinned(Panes.withoutTroublesOver(step.model()));
+    var after =
+        Movement.pinned(Panes.withoutTroublesOver(RepairKeys.continued(model, step.model())));
     return new DashStep(after, step.calls());
   }
 
@@ -54,7 +51,10 @@ public final class DashUpdate {
       case DashEvent.LogsEnded(var about, var why) ->
           DashStep.of(isOpen(model, about) ? model.withLogs(model.logs().saying(why)) : model);
       case DashEvent.Polled(var fetched) -> DashStep.of(polled(model, fetched));
-      case DashEvent.Ran ran -> DashStep.of(ran(model, ran));
+      case DashEvent.Ran ran -> CommandRuns.ran(model, ran);
+      case DashEvent.Printed(var lines) ->
+          DashStep.of(model.withTranscript(model.transcript().plus(lines)));
+      case DashEvent.Asked(var question) -> CommandRuns.asked(model, question);
       case DashEvent.Completed(var line, var candidates) ->
           DashStep.of(CommandPrompt.completed(model, line, candidates));
       case DashEvent.Noticed(var text) -> DashStep.of(noticed(model, text));
@@ -243,7 +243,10 @@ public final class DashUpdate {
     }
     var calm = model.withSettings(model.settings().leaving(false)).withEcho(model.echo().ignored());
     return switch (calm.popup()) {
-      case Popup.None _ -> Keys.pressed(calm, key);
+      case Popup.None _ ->
+          Keys.pressed(calm.withTranscript(calm.transcript().withIsWatched(false)), key);
+      case Popup.Repair window -> RepairKeys.pressed(calm, window, key);
+      case Popup.CommandWindow window -> CommandRuns.pressed(calm, window, key);
       case Popup.Command prompt -> CommandPrompt.pressed(calm, prompt, key);
       case Popup.FilterPrompt prompt -> PopupKeys.filter(calm, prompt, key);
       case Popup.SearchPrompt prompt -> DashStep.of(PopupKeys.search(calm, prompt, key));
@@ -257,8 +260,12 @@ public final class DashUpdate {
     };
   }
 
-  /// Once: closes what is open, twice: leaves.
+  /// Once: closes what is open and stops the command in it, twice: leaves.
   private static DashStep interrupted(DashModel model) {
+    if (model.popup() instanceof Popup.CommandWindow && model.transcript().isRunning()) {
+      return DashStep.of(
+          model.withPopup(Popup.NONE).saying("stopping ...", Style.WARN), new DashCall.Stop());
+    }
     if (model.settings().isLeaving()) {
       return DashStep.of(model, new DashCall.Quit());
     }
@@ -267,61 +274,6 @@ public final class DashUpdate {
             .withPopup(Popup.NONE)
             .withSettings(model.settings().leaving(true))
             .saying("once more to leave the dashboard", Style.WARN));
-  }
-
-  /// Runs commands, unless nothing may be changed from here.
-  static DashStep run(DashModel model, List<String> lines) {
-    var shown = "skep " + String.join(" && skep ", lines);
-    var echo =
-        new DashModel.Echo(
-            shown,
-            "running ...",
-            Style.DIM,
-            model.echo().running() + lines.size(),
-            Place.Text.NONE,
-            // What a command that only reads prints is why it was typed.
-            lines.stream().allMatch(CommandPrompt::isRead)
-                ? model.now().plus(AWAITED)
-                : Instant.EPOCH);
-    var remembered = model;
-    for (var line : lines) {
-      remembered = remembered.remembering(line);
-    }
-    return new DashStep(
-        remembered.withPopup(Popup.NONE).withEcho(echo),
-        lines.stream().<DashCall>map(DashCall.Run::new).toList());
-  }
-
-  /// What a command printed. One line is shown in the message line. More waits there for a key, and
-  /// is opened at once only for a person who still waits for it.
-  private static DashModel ran(DashModel model, DashEvent.Ran ran) {
-    boolean isGood = ran.exit() == 0;
-    var printed = (isGood || ran.err().isBlank() ? ran.out() : ran.err()).strip();
-    var first = printed.lines().findFirst().orElse(isGood ? "done" : "no reason given");
-    var warning = ran.err().lines().filter(line -> line.startsWith("warning:")).findFirst();
-    var all = (ran.out() + (ran.err().isBlank() ? "" : "\n" + ran.err())).strip().lines().toList();
-    var output = all.size() > 1 ? new Place.Text("skep " + ran.line(), all) : Place.Text.NONE;
-    var echo = model.echo();
-    var done =
-        new DashModel.Echo(
-            echo.command(),
-            isGood ? warning.orElse(first) : "exit %d: %s".formatted(ran.exit(), first),
-            isGood ? (warning.isPresent() ? Style.WARN : Style.GOOD) : Style.BAD,
-            Math.max(0, echo.running() - 1),
-            output,
-            Instant.EPOCH);
-    var after = model.withEcho(done);
-    boolean isAwaited =
-        model.popup() instanceof Popup.None && model.now().isBefore(echo.awaitedUntil());
-    return isAwaited && !output.lines().isEmpty() ? opened(after) : after;
-  }
-
-  /// Shows what the last command printed.
-  static DashModel opened(DashModel model) {
-    var output = model.echo().output();
-    return output.lines().isEmpty()
-        ? model.saying("no command has printed more than this line", Style.DIM)
-        : model.withTrail(model.trail().down(Place.of(View.OUTPUT, output)));
   }
 
   /// Whether changes can be made from here now; used to grey out what cannot.

@@ -117,6 +117,7 @@ final class Keys {
       case ACTIONS -> DashStep.of(actions(model));
       case SEARCH_LOGS -> DashStep.of(model.withPopup(new Popup.SearchPrompt(EditLine.EMPTY, "")));
       case ROLL_BACK -> DashStep.of(rollBack(model));
+      case REPAIR -> DashStep.of(RepairKeys.open(model));
       case RESTART -> DashStep.of(restart(model));
       case EDIT -> edit(model);
       case COMMAND -> DashStep.of(model.withPopup(Popup.Command.of("")));
@@ -126,7 +127,7 @@ final class Keys {
               : DashStep.of(
                   model.saying("copied", Style.DIM), new DashCall.Copy(model.echo().command()));
       case COPY_NAME -> copyName(model);
-      case OUTPUT -> DashStep.of(DashUpdate.opened(model));
+      case OUTPUT -> DashStep.of(CommandRuns.output(model));
       case REFRESH -> DashStep.of(model.saying("reloading", Style.DIM), new DashCall.Refresh());
       case PAUSE -> DashStep.of(model.paused());
       case READ_ONLY ->
@@ -384,8 +385,8 @@ final class Keys {
         return logs(model, sight, model.here().about().orElseThrow(), true);
       }
       var about =
-          ref.kind() == Ref.Kind.TASK && isWhole
-              ? ProposedActions.serviceOf(sight, ref).orElse(ref)
+          ref.kind() == Ref.Kind.ROUTE || (ref.kind() == Ref.Kind.TASK && isWhole)
+              ? subject(sight, ref).orElse(ref)
               : ref;
       return about.kind() == Ref.Kind.TASK || about.kind() == Ref.Kind.SERVICE
           ? model.withTrail(model.trail().down(Place.of(View.LOGS, about)))

@@ -3,11 +3,15 @@ package skep.tui.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.TroubleTable;
 import skep.tui.lists.TroubleTable.Trouble;
+import skep.view.ServiceHealth;
 
 /// Contents of a view's panes.
 public final class Panes {
@@ -30,8 +34,8 @@ public final class Panes {
     return table(sight, place).chosen(place.list());
   }
 
-  /// The problems on the screen whose key acts on them: the one of the object under the cursor, and
-  /// one that a rollback fixes, wherever the cursor is.
+  /// The problems on the screen whose key acts on them: the one of the object under the cursor,
+  /// and, wherever the cursor is, one for the rollback key and one for the repair key.
   public static List<Trouble> offering(DashRows sight, Place place) {
     int index = place.view().panes().indexOf(Pane.TROUBLES);
     if (index < 0 || (place.isZoomed() && place.pane() != Pane.TROUBLES)) {
@@ -44,7 +48,32 @@ public final class Panes {
     if (offering.stream().noneMatch(Trouble::offersRollback)) {
       rows.stream().filter(Trouble::offersRollback).findFirst().ifPresent(offering::add);
     }
+    var repaired = toRepair(sight, place);
+    rows.stream()
+        .filter(row -> row.help() == Action.Do.REPAIR && repaired.equals(Optional.of(row.about())))
+        .forEach(offering::add);
     return offering;
+  }
+
+  /// Whose problems the repair key opens: those of the object under the cursor or of the page, else
+  /// one that affects that service, else the first that offers the key.
+  static Optional<Ref> toRepair(DashRows sight, Place place) {
+    var rows = TroubleTable.of(sight).items();
+    var near = Stream.concat(chosen(sight, place).stream(), place.about().stream()).toList();
+    var services =
+        near.stream()
+            .flatMap(ref -> Keys.Navigation.subject(sight, ref).stream())
+            .flatMap(ref -> sight.health().service(ref.id()).stream())
+            .map(ServiceHealth::name)
+            .toList();
+    return Stream.<Predicate<Trouble>>of(
+            row -> near.contains(row.about()),
+            row -> row.problem().services().stream().anyMatch(services::contains),
+            row -> row.help() == Action.Do.REPAIR,
+            _ -> true)
+        .flatMap(test -> rows.stream().filter(test))
+        .map(Trouble::about)
+        .findFirst();
   }
 
   /// How many rows there are without the filter.

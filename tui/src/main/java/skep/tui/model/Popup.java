@@ -67,6 +67,17 @@ public sealed interface Popup {
   /// Continues only after confirmation: by `y`, or by typing the name.
   record Confirm(ProposedAction proposal, EditLine line) implements Popup {}
 
+  /// What can be done about the problems of an object.
+  record Repair(Ref about) implements Popup {}
+
+  /// The [Transcript] of a command.
+  ///
+  /// @param line the answer to its question
+  /// @param back number of lines by which it is scrolled up
+  record CommandWindow(EditLine line, int back) implements Popup {
+    static final CommandWindow OPEN = new CommandWindow(EditLine.EMPTY, 0);
+  }
+
   /// Before the dashboard is left.
   record Leave() implements Popup {}
 

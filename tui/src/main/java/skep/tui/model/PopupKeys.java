@@ -121,14 +121,14 @@ final class PopupKeys {
     var proposal = confirm.proposal();
     if (!proposal.isSevere()) {
       return key.name().equals("y") && !proposal.commands().isEmpty()
-          ? DashUpdate.run(model, proposal.commands())
+          ? CommandRuns.run(model, proposal.commands())
           : DashStep.of(cancelled(model));
     }
     return switch (key.name()) {
       case "Esc" -> DashStep.of(cancelled(model));
       case "Enter" ->
           confirm.line().text().equals(proposal.name())
-              ? DashUpdate.run(model, proposal.commands())
+              ? CommandRuns.run(model, proposal.commands())
               : DashStep.of(cancelled(model));
       default ->
           DashStep.of(model.withPopup(new Popup.Confirm(proposal, confirm.line().typed(key))));

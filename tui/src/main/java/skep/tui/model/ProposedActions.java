@@ -73,16 +73,22 @@ public final class ProposedActions {
         .toList();
   }
 
-  /// Why it cannot be done now; empty: it can.
-  public String refusal(Verb verb, List<Ref> targets, boolean isReadOnly) {
+  /// Why nothing can be changed now; empty: it can.
+  String refusalOfChanges(boolean isReadOnly) {
     if (isReadOnly) {
       return "read-only";
     }
     if (sight.swarm().isWithoutQuorum()) {
       return "no quorum";
     }
-    if (!(sight.swarm().connection() instanceof DaemonConnection.Live)) {
-      return "no connection";
+    return sight.swarm().connection() instanceof DaemonConnection.Live ? "" : "no connection";
+  }
+
+  /// Why it cannot be done now; empty: it can.
+  public String refusal(Verb verb, List<Ref> targets, boolean isReadOnly) {
+    var general = refusalOfChanges(isReadOnly);
+    if (!general.isEmpty()) {
+      return general;
     }
     return switch (verb) {
       case SCALE -> services(targets).stream().allMatch(this::isReplicated) ? "" : "global";
@@ -106,7 +112,8 @@ public final class ProposedActions {
                   .allMatch(ref -> isProject(ref) && projects.upFlags().containsKey(ref.id()))
               ? ""
               : "only from its directory";
-      case HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME -> VolumeActions.refusal(sight, verb, targets);
+      case PROMOTE_VOLUME, HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME ->
+          VolumeActions.refusal(sight, verb, targets);
       case ROLL_BACK ->
           services(targets).stream().allMatch(row -> row.service().previousSpec().isPresent())
               ? ""
@@ -220,6 +227,7 @@ public final class ProposedActions {
               List.of("starts a run; the schedule stays as it is"),
               names.stream().map(name -> "job run --detach " + name).toList());
       case HOME_VOLUME -> VolumeActions.home(sight, names.getFirst(), typed);
+      case PROMOTE_VOLUME -> VolumeActions.promote(sight, names.getFirst());
       case PRUNE_VOLUME -> VolumeActions.prune(sight, names.getFirst());
       case REMOVE_VOLUME -> VolumeActions.remove(sight, names.getFirst());
       case LEAD ->

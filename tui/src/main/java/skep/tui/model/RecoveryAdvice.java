@@ -10,6 +10,9 @@ import skep.watch.SwarmView;
 
 /// Ways to recover from a lost quorum, safest first.
 public final class RecoveryAdvice {
+  /// Without the flag, the command goes on to ask whether to recover.
+  static final String SURVEY = "swarm recover --dry-run";
+
   /// @param number to press
   /// @param command that does it; empty: it is done elsewhere
   /// @param proposal what is asked before
@@ -52,11 +55,11 @@ public final class RecoveryAdvice {
         new Way(
             2,
             "ask every manager what it knows; changes nothing",
-            "swarm recover",
+            SURVEY,
             new ProposedAction(
                 "ask every manager what it knows",
                 List.of("Shows who answers and whose log is newest. Changes nothing."),
-                List.of("swarm recover"),
+                List.of(SURVEY),
                 "")));
     ways.add(
         new Way(

@@ -27,6 +27,7 @@ public enum Verb {
   REMOVE_NETWORK('r', "remove", Ref.Kind.NETWORK),
   REMOVE_SECRET('r', "remove", Ref.Kind.SECRET),
   REMOVE_CONFIG('r', "remove", Ref.Kind.CONFIG),
+  PROMOTE_VOLUME('s', "continue from its standby copy", Ref.Kind.VOLUME),
   HOME_VOLUME('h', "choose its home ...", Ref.Kind.VOLUME),
   PRUNE_VOLUME('p', "delete the copies set aside", Ref.Kind.VOLUME),
   REMOVE_VOLUME('r', "delete with its data", Ref.Kind.VOLUME),

@@ -9,6 +9,7 @@ import skep.model.VolumeInfo.VolumeType;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.model.ProposedActions.ProposedAction;
+import skep.view.StandbyText;
 import skep.view.VolumeText;
 
 /// Entries of the actions menu for a volume. Each needs the volume's name typed.
@@ -28,6 +29,10 @@ final class VolumeActions {
     return switch (verb) {
       case REMOVE_VOLUME ->
           volume.services().isEmpty() ? "" : "in use by " + volume.services().getFirst();
+      case PROMOTE_VOLUME ->
+          volume.standby().isEmpty()
+              ? "has none"
+              : StandbyText.isPromotable(volume) ? "" : "only when its home is lost";
       case PRUNE_VOLUME ->
           volume.copies().stream().anyMatch(CopyInfo::isPrunable) ? "" : "none to delete";
       default -> volume.type() == VolumeType.LOCAL ? "" : "is " + volume.type().wire();
@@ -40,6 +45,16 @@ final class VolumeActions {
         effects(rows, name, "tasks continue from its copy; the others are set aside", _ -> true),
         List.of("volume home %s %s".formatted(quoted(name), node)),
         name);
+  }
+
+  /// The command says what is lost, and asks for the name.
+  static ProposedAction promote(DashRows rows, String name) {
+    var offer = rows.swarm().data().volume(name).flatMap(it -> StandbyText.offer(it, rows.now()));
+    return new ProposedAction(
+        "promote the standby copy of " + name,
+        offer.map(text -> text + "; what was written since is lost").stream().toList(),
+        List.of("volume promote " + quoted(name)),
+        "");
   }
 
   static ProposedAction prune(DashRows rows, String name) {

@@ -15,6 +15,7 @@ import skep.tui.model.DemoMode;
 import skep.tui.model.Pane;
 import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
+import skep.tui.model.RepairKeys;
 import skep.tui.model.View;
 import skep.view.DisplayWidth;
 
@@ -70,6 +71,8 @@ final class Footer {
           Popup.Ask _,
           Popup.SortMenu _,
           Popup.Confirm _,
+          Popup.Repair _,
+          Popup.CommandWindow _,
           Popup.Leave _,
           Popup.Unlock _ ->
           echo(frame, bottom - 2, limit, model);
@@ -157,6 +160,17 @@ final class Footer {
           List.of(new Hint("letter or Enter", "choose (asks first)"), new Hint("Esc", "cancel"));
       case Popup.Ask _ ->
           List.of(new Hint("Enter", "go on (asks first)"), new Hint("Esc", "cancel"));
+      case Popup.CommandWindow _ when model.transcript().question().isPresent() ->
+          List.of(new Hint("Enter", "answer"), new Hint("Esc", "cancel the command"));
+      case Popup.CommandWindow _ when model.transcript().isRunning() ->
+          List.of(
+              new Hint("Esc", "let it run in the background"),
+              new Hint(model.keys().key(Action.Do.INTERRUPT), "stop it"));
+      case Popup.CommandWindow _ -> List.of(new Hint("Enter", "close"));
+      case Popup.Repair(var about) ->
+          RepairKeys.steps(model, about).isEmpty()
+              ? List.of(new Hint("any key", "close"))
+              : List.of(new Hint("number", "choose (asks first)"), new Hint("Esc", "close"));
       case Popup.SortMenu _ -> List.of(new Hint("Enter", "sort"), new Hint("Esc", "cancel"));
       case Popup.Confirm(var proposal, var _) ->
           proposal.isSevere()
@@ -176,6 +190,10 @@ final class Footer {
     var here = model.here();
     boolean isLogs = here.pane() == Pane.LOGS;
     boolean isText = here.pane() == Pane.TEXT || isLogs;
+    if (model.transcript().isRunning()) {
+      boolean isAsking = model.transcript().question().isPresent();
+      add(hints, model, Action.Do.OUTPUT, isAsking ? "ANSWER THE QUESTION" : "watch or stop it");
+    }
     if (here.view() == View.OVERVIEW && !RecoveryAdvice.of(sight.swarm()).isEmpty()) {
       hints.add(new Hint("1-3", "ways out (ask first)"));
     }

@@ -24,6 +24,8 @@ final class Popups {
     switch (model.popup()) {
       case Popup.None _, Popup.FilterPrompt _, Popup.SearchPrompt _ -> {}
       case Popup.Command prompt -> candidates(frame, area, prompt);
+      case Popup.CommandWindow window -> TranscriptWindow.draw(frame, area, model, window);
+      case Popup.Repair(var about) -> RepairWindow.draw(frame, area, model, about);
       case Popup.Help help -> help(frame, area, model, help);
       case Popup.Menu menu -> menu(frame, area, menu);
       case Popup.Ask ask -> ask(frame, area, ask);
@@ -41,7 +43,11 @@ final class Popups {
               area,
               "Leave the dashboard?",
               List.of(
-                  Line.of("The swarm goes on without it."), Line.EMPTY, yesNo("leave", "stay")));
+                  model.transcript().isRunning()
+                      ? Line.of("This stops: skep " + model.transcript().command(), Style.WARN)
+                      : Line.of("The swarm goes on without it."),
+                  Line.EMPTY,
+                  yesNo("leave", "stay")));
       case Popup.Unlock _ ->
           box(
               frame,
@@ -136,7 +142,11 @@ final class Popups {
     }
     lines.add(Line.EMPTY);
     for (var command : proposal.commands()) {
-      lines.add(Line.of("$ ", Style.DIM).plus("skep " + command, Style.ACCENT));
+      var mark = "$ ";
+      for (var part : TablePane.wrapped("skep " + command, area.width() - 8)) {
+        lines.add(Line.of(mark, Style.DIM).plus(part, Style.ACCENT));
+        mark = "  ";
+      }
     }
     if (!proposal.commands().isEmpty()) {
       lines.add(Line.EMPTY);
@@ -208,7 +218,7 @@ final class Popups {
   }
 
   /// Draws a box with lines in the middle of an area and returns its inside.
-  private static Area box(Frame frame, Area area, String title, List<Line> lines) {
+  static Area box(Frame frame, Area area, String title, List<Line> lines) {
     int width = title.length() + 8;
     for (var line : lines) {
       width = Math.max(width, line.width() + 4);

@@ -126,6 +126,8 @@ final class TroublePane {
     x += DisplayWidth.of(row.cause()) + GAP;
     if (!row.log().isEmpty() && end - x >= LEAST_LOG) {
       Line.of("\"" + row.log() + "\"", Style.DIM).draw(frame, x, y, end);
+    } else if (row.repair().steps().isEmpty() && end - x >= LEAST_LOG) {
+      Line.of(row.repair().advice(), Style.DIM).draw(frame, x, y, end);
     }
     if (!offering.contains(row)) {
       return;

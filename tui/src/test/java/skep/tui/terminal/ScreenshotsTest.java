@@ -49,6 +49,11 @@ final class ScreenshotsTest {
   }
 
   @Test
+  void the_repair_of_a_dead_host() throws IOException {
+    compare("repair", RepairScreenTest.steps(SIZE));
+  }
+
+  @Test
   void a_lost_quorum() throws IOException {
     compare("no-quorum", SampleSwarm.withoutQuorum(SIZE));
   }

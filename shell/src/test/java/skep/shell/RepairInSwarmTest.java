@@ -1,0 +1,196 @@
+package skep.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import skep.Await;
+import skep.api.CommandHandler;
+import skep.client.ApiClient;
+import skep.node.Demo;
+import skep.shell.context.DaemonApi;
+import skep.tui.live.Dashboard.CommandRunner.Dialog;
+import skep.tui.model.DashCall;
+import skep.tui.model.DashEvent;
+import skep.tui.model.Transcript.Question;
+import skep.watch.SwarmView;
+import skep.watch.SwarmWatch;
+
+/// Faults in a swarm of five nodes in this process. The offered keys are pressed, the real commands
+/// run and ask in the dashboard, and the problem ends.
+@Tag("slow")
+@Timeout(150)
+final class RepairInSwarmTest {
+  private static final String CREATE = "service create -d --no-resolve-image --restart-delay 1s ";
+  private static final AtomicReference<SwarmView> VIEW = new AtomicReference<>(SwarmView.UNKNOWN);
+
+  @AutoClose private static Demo demo;
+  @AutoClose private static SwarmWatch watch;
+  @TempDir private Path home;
+  private final DashDriver dash = new DashDriver(Instant.now());
+
+  @BeforeAll
+  static void start() throws IOException {
+    demo = Demo.start(false, "test", CommandHandler.NONE);
+    skep("node wait node1 node2 node3 node4 node5");
+    watch = SwarmWatch.of(ApiClient.unix(demo.socket()), false, VIEW::set);
+    watch.start();
+  }
+
+  private static String skep(String line) {
+    return Run.live(ApiClient.unix(demo.socket()), line).exits(0).out();
+  }
+
+  /// @param lines make the service `name` faulty
+  /// @param step what the problem's line or its window offers
+  record Fault(String name, List<String> lines, String step, String keys) {}
+
+  static Stream<Fault> faults() {
+    return Stream.of(
+        new Fault(
+            "updated",
+            List.of(
+                CREATE + "--name updated web",
+                "service wait updated",
+                "service update -d --no-resolve-image --image crash updated"),
+            "roll back updated",
+            "1y"),
+        new Fault(
+            "typo",
+            List.of(CREATE + "--name typo missing"),
+            "change its image",
+            "1web --no-resolve-image\n"),
+        new Fault(
+            "gpu",
+            List.of(CREATE + "--name gpu --constraint node.labels.gpu==yes web"),
+            "give a node the label",
+            "1node2\n"),
+        new Fault(
+            "pinned",
+            List.of(CREATE + "--name pinned --constraint node.hostname==gone web"),
+            "drop the constraint",
+            "1y"),
+        new Fault(
+            "drained",
+            List.of(
+                "node drain node3",
+                CREATE + "--name drained --constraint node.hostname==node3 web"),
+            "activate node3",
+            "1y"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  void the_offered_step_ends_the_problem(Fault fault) {
+    fault.lines().forEach(RepairInSwarmTest::skep);
+    awaitStep(fault.step());
+
+    press(fault.keys());
+
+    skep("service wait " + fault.name());
+    awaitScreen("HEALTHY");
+  }
+
+  @Test
+  void a_dead_host_is_repaired_step_by_step() throws IOException {
+    skep("volume create --node node4 --label skep.standby=1h copied");
+    skep("volume create --node node4 single");
+    for (var name : List.of("copied", "single")) {
+      skep(CREATE + "--name %1$s --mount src=%1$s,dst=/data db".formatted(name));
+      skep("service wait " + name);
+    }
+    Await.await(
+        "a standby copy",
+        () ->
+            skep("volume inspect -f '{{if .Standby}}{{if .Standby.AsOf}}whole{{end}}{{end}}' copied")
+                .contains("whole"));
+    demo.kill("node4");
+    awaitStep("1  promote the standby copy of copied");
+    assertThat(dash.screen()).contains("Loses what was written after", "Loses ALL its data");
+
+    assertThat(press("1", "wrong")).containsSubsequence("LOST: everything", "Type the name");
+    assertThat(dash.screen()).contains("error: not confirmed", "FAILED");
+    assertThat(dash.model().echo().text()).startsWith("exit 9: error: not confirmed");
+
+    press("\n1", "copied");
+    assertThat(dash.screen()).contains("copied is on node", "done");
+    dash.type("\n");
+    awaitScreen("1  start single EMPTY");
+    assertThat(press("1node2\n", "single")).contains("starts EMPTY on node2");
+    dash.type("\n");
+    awaitScreen("2  remove node4");
+    press("2node4\n");
+
+    skep("service wait copied");
+    skep("service wait single");
+    awaitScreen("HEALTHY");
+  }
+
+  private void refresh() {
+    dash.handle(new DashEvent.Ticked(Instant.now())).handle(new DashEvent.SwarmChanged(VIEW.get()));
+  }
+
+  private void awaitScreen(String text) {
+    Await.await(
+        () -> text + " in\n" + dash.screen(),
+        () -> {
+          refresh();
+          return dash.screen().contains(text);
+        });
+  }
+
+  private void awaitStep(String text) {
+    Await.await(
+        () -> text + " in\n" + dash.screen(),
+        () -> {
+          refresh();
+          return dash.type("i").screen().contains(text);
+        });
+  }
+
+  /// Presses the keys, and runs the command that they start.
+  ///
+  /// @return the screens with its questions
+  private String press(String keys, String... answers) {
+    var lines = dash.type(keys).takeCommands();
+    assertThat(lines).as(dash.screen()).hasSize(1);
+    var left = new ArrayDeque<>(List.of(answers));
+    var screens = new StringBuilder();
+    var dialog =
+        new Dialog() {
+          @Override
+          public void printed(List<String> printed) {
+            dash.handle(new DashEvent.Printed(printed));
+          }
+
+          @Override
+          public Optional<String> ask(String prompt, boolean isSecret) {
+            screens.append(
+                dash.handle(new DashEvent.Asked(new Question(prompt, isSecret))).screen());
+            dash.type(left.remove() + "\n");
+            return Optional.of(((DashCall.Answer) dash.calls.getLast()).text());
+          }
+        };
+    var daemon = new DaemonApi(ApiClient.unix(demo.socket()), _ -> {});
+    var commands = new DashboardCommands(Run.context(Map.of("HOME", home.toString())), daemon);
+    var outcome = commands.run(lines.getFirst(), dialog);
+    dash.handle(new DashEvent.Ran(lines.getFirst(), outcome.exit(), outcome.out(), outcome.err()));
+    assertThat(left).as(outcome.err()).isEmpty();
+    return screens.toString();
+  }
+}

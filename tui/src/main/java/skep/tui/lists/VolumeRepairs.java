@@ -1,0 +1,171 @@
+package skep.tui.lists;
+
+import static skep.text.ShellWords.quoted;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.model.BackupInfo;
+import skep.model.BackupResult;
+import skep.model.Constraint;
+import skep.model.RetiredCopy;
+import skep.model.StandbyInfo;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeInfo.VolumeState;
+import skep.model.VolumeInfo.VolumeType;
+import skep.tui.lists.RepairStep.Start;
+import skep.view.BackupText;
+import skep.view.DivergedText;
+import skep.view.NodeHealth;
+import skep.view.StandbyText;
+import skep.view.VolumeText;
+
+/// The steps that give a volume usable data again, those that lose least first.
+record VolumeRepairs(DashRows rows, VolumeInfo volume) {
+  List<RepairStep> steps() {
+    if (volume.type() != VolumeType.LOCAL || StandbyText.runningMove(volume).isPresent()) {
+      return List.of();
+    }
+    if (canPromote(volume)) {
+      return List.of(promotion(volume.standby().orElseThrow()));
+    }
+    var steps = new ArrayList<RepairStep>();
+    if (isLost(volume)) {
+      restore().ifPresent(steps::add);
+    }
+    if (isLost(volume) || !volume.problem().isEmpty() || VolumeText.leftovers(volume).isPresent()) {
+      volume.copies().stream()
+          .filter(copy -> copy.exists() && copy.nodeState().equals(CopyInfo.READY))
+          .forEach(copy -> steps.add(home(copy)));
+    }
+    if (isLost(volume) && steps.isEmpty()) {
+      steps.add(empty());
+    }
+    if (volume.problem().isEmpty() && DivergedText.trouble(volume).isPresent()) {
+      steps.add(settleDiverged());
+    }
+    return steps;
+  }
+
+  private static boolean isLost(VolumeInfo volume) {
+    return volume.state() == VolumeState.MISSING
+        || volume.copies(CopyRole.HOME).stream()
+            .anyMatch(home -> List.of("down", CopyInfo.REMOVED).contains(home.nodeState()));
+  }
+
+  private static boolean canPromote(VolumeInfo volume) {
+    return StandbyText.isPromotable(volume)
+        && volume.standby().orElseThrow().nodeState().equals(CopyInfo.READY);
+  }
+
+  /// The same step for all volumes that are copied together.
+  private RepairStep promotion(StandbyInfo standby) {
+    var names = standby.volumes().isEmpty() ? List.of(volume.name()) : standby.volumes();
+    return new RepairStep(
+        "promote the standby copy of %s on %s".formatted(String.join(", ", names), standby.node()),
+        "Loses what was written after " + when(standby.asOf().orElseThrow()),
+        "volume promote " + quoted(names.getFirst()),
+        Start.ASKS);
+  }
+
+  private String when(Instant at) {
+    return "%s (%s ago).".formatted(rows.timeOfDay(at), rows.age(at));
+  }
+
+  private Optional<BackupResult> lastBackup() {
+    return volume.backup().flatMap(BackupInfo::last).filter(last -> last.takenAt().isPresent());
+  }
+
+  private Optional<RepairStep> restore() {
+    return lastBackup()
+        .filter(last -> !last.snapshot().isEmpty() && !last.isDump())
+        .flatMap(last -> target(last).map(node -> restore(last, node)));
+  }
+
+  /// Volumes of the same snapshot are restored together, unless one of them has newer data.
+  private RepairStep restore(BackupResult last, NodeHealth node) {
+    boolean isWhole =
+        last.volumes().contains(volume.name())
+            && last.volumes().stream()
+                .flatMap(name -> rows.swarm().data().volume(name).stream())
+                .allMatch(each -> isLost(each) && !canPromote(each));
+    var names = isWhole ? last.volumes() : List.of(volume.name());
+    var first = quoted(names.getFirst());
+    return new RepairStep(
+        "restore %s on %s from the last backup".formatted(String.join(", ", names), node.name()),
+        "Loses what was written after " + when(last.takenAt().orElseThrow()),
+        "volume restore --node %s %s%s"
+            .formatted(Repairs.word(rows, node), isWhole ? "" : "--from " + first + " ", first),
+        Start.ASKS);
+  }
+
+  /// A node that can read the backup: if possible one that may run the services, then the home,
+  /// then the least busy.
+  private Optional<NodeHealth> target(BackupResult last) {
+    var constraints =
+        rows.services().stream()
+            .filter(row -> volume.services().contains(row.name()))
+            .flatMap(row -> Repairs.constraints(row).stream())
+            .toList();
+    return rows.nodes().stream()
+        .filter(node -> node.isReady() && (!last.isOnNode() || node.name().equals(last.node())))
+        .min(
+            Comparator.comparing((NodeHealth node) -> !Constraint.allMet(constraints, node.node()))
+                .thenComparing(node -> volume.copyOn(node.node().id()).isEmpty())
+                .thenComparingInt(NodeHealth::running));
+  }
+
+  private RepairStep home(CopyInfo copy) {
+    return new RepairStep(
+        "use the copy of %s on %s".formatted(volume.name(), copy.node()),
+        VolumeText.copy(copy, rows.now())
+            + ". What only other copies have is set aside with them, not deleted.",
+        "volume home %s %s".formatted(quoted(volume.name()), quoted(copy.node())),
+        Start.CONFIRM);
+  }
+
+  private RepairStep empty() {
+    var backup =
+        lastBackup()
+            .map(
+                last ->
+                    last.isDump()
+                        ? "Its backup is a dump, for the application to load afterwards"
+                        : "Restore by hand from %s if you can reach it"
+                            .formatted(BackupText.destination(last)))
+            .orElse("It has no backup");
+    return new RepairStep(
+        "start %s EMPTY on a node ...".formatted(volume.name()),
+        "Loses ALL its data: no standby copy can be promoted. " + backup + ".",
+        "volume home --empty %s ".formatted(quoted(volume.name())),
+        Start.PROMPT);
+  }
+
+  private RepairStep settleDiverged() {
+    var name = quoted(volume.name());
+    var commands = new ArrayList<String>();
+    Stream.concat(
+            volume.copies().stream()
+                .filter(copy -> copy.divergedAt().isPresent() && copy.exists())
+                .map(CopyInfo::node),
+            volume.replaced().stream()
+                .filter(copy -> copy.divergedAt().isPresent())
+                .map(RetiredCopy::id))
+        .forEach(
+            id ->
+                commands.add(
+                    "volume backup --copy %s %s %s"
+                        .formatted(quoted(id), name, quoted(volume.name() + "-" + id + ".tar"))));
+    commands.add("volume prune --diverged " + name);
+    return new RepairStep(
+        "save the diverged data to a file, then delete it",
+        "The file is written to the current directory. The volume's present data stays.",
+        String.join(" && ", commands),
+        Start.CONFIRM);
+  }
+}

@@ -1,0 +1,116 @@
+package skep.tui.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import skep.tui.cells.Style;
+import skep.tui.keys.Key;
+import skep.tui.lists.Ref;
+import skep.tui.lists.RepairStep;
+import skep.tui.lists.TroubleTable;
+import skep.tui.lists.TroubleTable.Trouble;
+import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.model.ProposedActions.ProposedAction;
+
+/// The window that lists what can be done about an object's problems, and starts the chosen step.
+public final class RepairKeys {
+  private static final int DIGITS = 9;
+
+  private RepairKeys() {}
+
+  public static List<Trouble> troubles(DashModel model, Ref about) {
+    return TroubleTable.of(model.sight()).items().stream()
+        .filter(row -> row.about().equals(about))
+        .toList();
+  }
+
+  public static List<RepairStep> steps(DashModel model, Ref about) {
+    return troubles(model, about).stream()
+        .flatMap(row -> row.repair().steps().stream())
+        .distinct()
+        .limit(DIGITS)
+        .toList();
+  }
+
+  /// Why the step cannot be taken from here; empty: it can.
+  public static String refusal(DashModel model, RepairStep step) {
+    // It would act on the user's real swarm.
+    if (model.settings().demo() != DemoMode.NONE && step.command().startsWith("bootstrap ")) {
+      return "not in the demo";
+    }
+    return new ProposedActions(model).refusalOfChanges(model.settings().isReadOnly());
+  }
+
+  static DashModel open(DashModel model) {
+    return Panes.toRepair(model.sight(), model.here())
+        .map(about -> model.withPopup(new Popup.Repair(about)))
+        .orElse(model.saying("nothing is wrong", Style.GOOD));
+  }
+
+  static DashStep pressed(DashModel model, Popup.Repair window, Key key) {
+    var closed = model.withPopup(Popup.NONE).withRepairing(Optional.empty());
+    if (key.name().equals("Esc") || key.name().equals("q")) {
+      return DashStep.of(closed);
+    }
+    var steps = steps(model, window.about());
+    return IntStream.range(0, steps.size())
+        .filter(index -> key.name().equals(String.valueOf(index + 1)))
+        .mapToObj(index -> start(model, window.about(), steps.get(index)))
+        .findFirst()
+        .orElse(DashStep.of(steps.isEmpty() ? closed : model));
+  }
+
+  private static DashStep start(DashModel model, Ref about, RepairStep step) {
+    var refusal = refusal(model, step);
+    if (!refusal.isEmpty()) {
+      return DashStep.of(model.saying("not now: " + refusal, Style.BAD));
+    }
+    var started = model.withRepairing(Optional.of(about));
+    var commands = List.of(step.command());
+    var effects = List.of(step.effect());
+    return switch (step.start()) {
+      case ASKS -> CommandRuns.run(started, commands);
+      case PROMPT -> DashStep.of(started.withPopup(Popup.Command.of(step.command())));
+      case CONFIRM -> confirming(started, new ProposedAction(step.title(), effects, commands, ""));
+      case TYPE_NAME ->
+          confirming(
+              started,
+              new ProposedAction(step.title(), effects, commands, Texts.nameOf(model, about)));
+      case ROLL_BACK ->
+          confirming(
+              started,
+              new ProposedActions(model)
+                  .proposal(Verb.ROLL_BACK, step.service().stream().toList(), ""));
+    };
+  }
+
+  private static DashStep confirming(DashModel model, ProposedAction proposal) {
+    return DashStep.of(model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY)));
+  }
+
+  /// Leads on when a step's window has closed: to its running command, and for a node, whose repair
+  /// takes several steps, back to those that are left.
+  static DashModel continued(DashModel before, DashModel model) {
+    if (model.popup() instanceof Popup.Repair(var about) && troubles(model, about).isEmpty()) {
+      return model
+          .withPopup(Popup.NONE)
+          .withRepairing(Optional.empty())
+          .saying("the problem has ended", Style.GOOD);
+    }
+    if (model.repairing().isEmpty() || !(model.popup() instanceof Popup.None)) {
+      return model;
+    }
+    if (model.transcript().isRunning() && !before.transcript().isRunning()) {
+      return model.withPopup(Popup.CommandWindow.OPEN);
+    }
+    var about = model.repairing().get();
+    boolean goesOn =
+        about.kind() == Ref.Kind.NODE
+            && !model.transcript().isRunning()
+            && !model.settings().isLeaving()
+            && !troubles(model, about).isEmpty();
+    return goesOn
+        ? model.withPopup(new Popup.Repair(about))
+        : model.withRepairing(Optional.empty());
+  }
+}

@@ -1,0 +1,139 @@
+package skep.tui.model;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static skep.tui.SampleSwarm.after;
+import static skep.tui.SampleSwarm.pressed;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.tui.SampleSwarm;
+import skep.tui.cells.Area.Size;
+import skep.tui.cells.Style;
+import skep.tui.keys.Key;
+import skep.tui.model.Transcript.Question;
+import skep.tui.screens.DashView;
+
+/// A command asks in the dashboard, and its result is never better than the truth.
+final class QuestionsTest {
+  private static final String LINE = "volume promote data";
+  private final DashModel idle = SampleSwarm.dashboard(new Size(80, 24));
+  private final DashModel running = pressed(typed(idle, ":" + LINE), "Enter");
+
+  @Test
+  void the_question_has_its_text_and_gets_what_is_typed() {
+    var model = asked(printed(running, "LOST: a row"), "Keys:\n  SHA256:ab\nTheirs? [y/N] ", false);
+
+    assertThat(screen(model)).containsSubsequence(LINE, "LOST: a row", "SHA256:ab", "Theirs?");
+    assertThat(calls(model, "y")).isEmpty();
+    assertThat(calls(typed(model, "yes"), "Enter")).containsExactly(new DashCall.Answer("yes"));
+    assertThat(calls(model, "Enter")).containsExactly(new DashCall.Answer(""));
+    assertThat(calls(typed(model, "y"), "Esc")).containsExactly(new DashCall.Stop());
+    assertThat(calls(model, "Ctrl-C")).containsExactly(new DashCall.Stop());
+  }
+
+  @Test
+  void a_secret_is_neither_shown_nor_kept_and_early_keys_reach_no_view() {
+    var model = typed(asked(running, "Password: ", true), "hunter2");
+    assertThat(screen(model)).doesNotContain("hunter2");
+    assertThat(calls(model, "Enter")).containsExactly(new DashCall.Answer("hunter2"));
+
+    var answered = pressed(model, "Enter");
+    assertThat(answered.toString()).doesNotContain("hunter2");
+    assertThat(pressed(typed(answered, "qy"), "Enter")).isEqualTo(answered);
+  }
+
+  @Test
+  void a_question_does_not_take_the_keys_of_a_user_who_has_moved_on() {
+    var model = asked(pressed(running, "2"), "Go on? [y/N] ", false);
+
+    assertThat(model.popup()).isEqualTo(Popup.NONE);
+    assertThat(screen(model)).contains("waits for your answer", "x ANSWER");
+    assertThat(screen(pressed(model, "x"))).contains("Go on? [y/N]");
+  }
+
+  @Test
+  void all_of_a_long_text_can_be_read_above_the_question() {
+    var lines = IntStream.range(0, 60).mapToObj(i -> "row " + i + ".").toArray(String[]::new);
+    var model = asked(printed(running, lines), "Go on? ", false);
+
+    assertThat(screen(model)).contains("row 59.", "Go on?", "lines above").doesNotContain("row 0.");
+    for (int page = 0; page < 9; page++) {
+      model = pressed(model, "PageUp");
+    }
+    assertThat(screen(model)).contains("row 0.", "row 9.", "Go on?");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          9   | ''         | It continues on n1.;error: not confirmed;hint: x | exit 9: error: not confirmed
+          1   | web        | Error response from daemon: no | exit 1: Error response from daemon: no
+          1   | web is up  | ''                             | exit 1: failed
+          8   | ''         | n2 has joined                  | exit 8: failed
+          130 | ''         | It continues on n1.            | stopped
+          0   | web        | error: no such node            | error: no such node
+          """)
+  void a_failure_never_reads_like_success(int exit, String out, String err, String shown) {
+    var model = after(running, new DashEvent.Ran(LINE, exit, out, err.replace(';', '\n')));
+
+    assertThat(model.echo().text()).isEqualTo(shown);
+    assertThat(model.echo().style()).isIn(Style.BAD, Style.WARN);
+    assertThat(pressed(model, "x").here().text().lines()).isNotEmpty();
+  }
+
+  @Test
+  void the_next_command_waits_and_is_not_run_after_a_failure() {
+    var next = typed(running, ":node rm n4");
+    assertThat(calls(next, "Enter")).isEmpty();
+    var queued = pressed(next, "Enter");
+
+    assertThat(DashUpdate.update(queued, new DashEvent.Ran(LINE, 0, "", "")).calls())
+        .containsExactly(new DashCall.Run("node rm n4"));
+    var failed = DashUpdate.update(queued, new DashEvent.Ran(LINE, 1, "", "error: no"));
+    assertThat(failed.calls()).isEmpty();
+    assertThat(failed.model().echo().output().lines()).contains("not run: skep node rm n4");
+  }
+
+  @Test
+  void an_action_on_several_objects_ends_at_its_first_failure() {
+    assertThat(calls(pressed(idle, "2", "Space", "Space", "a", "p"), "y"))
+        .containsExactly(
+            new DashCall.Run(
+                "node update --availability pause m1 && node update --availability pause m2"));
+  }
+
+  @Test
+  void a_recovery_cannot_be_started_from_a_read_only_dashboard() {
+    var locked = idle.withSettings(idle.settings().readOnly(true));
+
+    assertThat(calls(typed(locked, ":swarm recover"), "Enter")).isEmpty();
+    assertThat(calls(typed(locked, ":swarm recover --dry-run"), "Enter")).hasSize(1);
+  }
+
+  private static DashModel printed(DashModel model, String... lines) {
+    return after(model, new DashEvent.Printed(List.of(lines)));
+  }
+
+  private static DashModel asked(DashModel model, String prompt, boolean isSecret) {
+    return after(model, new DashEvent.Asked(new Question(prompt, isSecret)));
+  }
+
+  private static DashModel typed(DashModel model, String text) {
+    return pressed(model, text.chars().mapToObj(c -> Key.of(c).name()).toArray(String[]::new));
+  }
+
+  private static List<DashCall> calls(DashModel model, String key) {
+    return DashUpdate.update(model, new DashEvent.Pressed(new Key(key))).calls();
+  }
+
+  private static String screen(DashModel model) {
+    var frame = DashView.draw(model, false);
+    return IntStream.range(0, frame.size().height()).mapToObj(frame::row).collect(joining("\n"));
+  }
+}

@@ -1,0 +1,70 @@
+package skep.tui.terminal;
+
+import static skep.tui.SampleSwarm.after;
+import static skep.tui.SampleSwarm.pressed;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.ModelJson;
+import skep.model.VolumeInfo;
+import skep.tui.SampleSwarm;
+import skep.tui.cells.Area.Size;
+import skep.tui.model.DashEvent;
+import skep.tui.model.DashModel;
+import skep.tui.model.Transcript.Question;
+import skep.watch.SwarmData;
+import skep.watch.SwarmView.SwarmNews;
+
+/// The repair of a dead host: its steps, a step's question, and a step that fails.
+final class RepairScreenTest {
+  private static final String VOLUMES =
+      """
+      [{"Name":"pgdata","Type":"local","State":"unavailable","Services":["db"],
+        "Problem":"volume pgdata is on n5, which is down",
+        "Copies":[{"NodeID":"n5","Node":"n5","NodeState":"down","Role":"home","Exists":true}],
+        "Standby":{"Interval":300000000000,"MaxPause":5000000000,"Volumes":["pgdata"],
+          "Node":"n7","NodeState":"ready","AsOf":"2026-01-01T14:01:00Z",
+          "Since":"2026-01-01T09:00:00Z"}},
+       {"Name":"uploads","Type":"local","State":"unavailable","Services":["api"],
+        "Problem":"volume uploads is on n5, which is down",
+        "Copies":[{"NodeID":"n5","Node":"n5","NodeState":"down","Role":"home","Exists":true}],
+        "Backup":{"Volume":"uploads","Last":{"TakenAt":"2026-01-01T03:00:00Z",
+          "Snapshot":"1a2b3c4d","Destination":"s3:host/bucket","Volumes":["uploads"]}}}]
+      """;
+
+  static DashModel steps(Size size) {
+    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, VOLUMES), List.of());
+    var dead = SampleSwarm.changed(SampleSwarm.dashboard(size), SampleSwarm.down(5));
+    return pressed(SampleSwarm.withNews(dead, new SwarmNews.DataRead(data)), "g", "i");
+  }
+
+  static DashModel question(Size size) {
+    var warning =
+        List.of(
+            "Volume pgdata continues from the standby copy on n7.",
+            "LOST: everything that was written after 2026-01-01T14:01:00Z (2m ago).",
+            "If n5 is only cut off, it may still be running the services and accepting writes."
+                + " Turn it off first if you can.");
+    var question = new Question("Type the name of the volume (pgdata) to go on: ", false);
+    var printed = after(pressed(steps(size), "1"), new DashEvent.Printed(warning));
+    return pressed(after(printed, new DashEvent.Asked(question)), "p", "g");
+  }
+
+  static DashModel failure(Size size) {
+    var error = "error: not confirmed; nothing was changed";
+    var printed = after(pressed(question(size), "Enter"), new DashEvent.Printed(List.of(error)));
+    return after(printed, new DashEvent.Ran("volume promote pgdata", 9, "", error));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80, 24", "160, 45"})
+  void each_step_says_what_it_loses(int width, int height) {
+    var size = new Size(width, height);
+    var suffix = "-%dx%d".formatted(width, height);
+
+    Golden.check("repair" + suffix, steps(size));
+    Golden.check("repair-question" + suffix, question(size));
+    Golden.check("repair-failed" + suffix, failure(size));
+  }
+}
