@@ -34,6 +34,11 @@ public final class TransferStream implements AutoCloseable {
 
   private static final int WINDOW_BYTES_MAX = 2 << 20;
   private static final int CREDIT_BYTES_MIN = WINDOW_BYTES_MIN / 2;
+
+  /// Pings of a writer without credit. Together they outlast TCP's delayed ACK.
+  private static final int PROBES_MAX = 20;
+
+  private static final int PROBE_PERIOD_MILLIS = 2;
   private static final int TEXT_BYTES_MAX = 16 << 20;
   private static final int ERROR_CHARS_MAX = 8_000;
   private static final byte[] NOTHING = {};
@@ -275,10 +280,10 @@ public final class TransferStream implements AutoCloseable {
   }
 
   @SuppressWarnings("WaitNotInLoop") // the callers loop
-  private void awaitChange() throws IOException {
+  private void awaitChange(int timeoutMillis) throws IOException {
     requireOpen();
     try {
-      state.wait();
+      state.wait(timeoutMillis);
     } catch (InterruptedException e) {
       throw Failures.interrupted("the transfer was interrupted");
     }
@@ -304,7 +309,7 @@ public final class TransferStream implements AutoCloseable {
           if (isInputEnded && !isClosed) {
             return -1;
           }
-          awaitChange();
+          awaitChange(0);
         }
         var next = received.element();
         count = Math.min(length, next.remaining());
@@ -358,8 +363,26 @@ public final class TransferStream implements AutoCloseable {
     public void write(byte[] data, int offset, int length) throws IOException {
       Objects.checkFromIndexSize(offset, length, data.length);
       for (int done = 0, count; done < length; done += count) {
+        probeForCredit();
         count = takeCredit(Math.min(length - done, TransferFrame.PAYLOAD_BYTES_MAX));
         send(TransferFrame.DATA, data, offset + done, count);
+      }
+    }
+
+    /// sshd uses Nagle's algorithm, so it holds the peer's credit until this end has acknowledged
+    /// its last packet. A ping carries that ACK, which TCP would otherwise delay by 40 ms.
+    private void probeForCredit() throws IOException {
+      for (int i = 0; i < PROBES_MAX && isStalled(); i++) {
+        sendControl(TransferFrame.PING, NOTHING);
+      }
+    }
+
+    private boolean isStalled() throws IOException {
+      synchronized (state) {
+        if (credit <= 0 && !isOutputEnded) {
+          awaitChange(PROBE_PERIOD_MILLIS);
+        }
+        return credit <= 0 && !isOutputEnded;
       }
     }
 
@@ -369,7 +392,7 @@ public final class TransferStream implements AutoCloseable {
           throw new IOException("the transfer's output is closed");
         }
         while (credit <= 0) {
-          awaitChange();
+          awaitChange(0);
         }
         requireOpen();
         int count = (int) Math.min(wanted, credit);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class TransferStreamTest {
   private final Pipe there = Pipe.open();
@@ -92,6 +94,24 @@ class TransferStreamTest {
 
     assertThat(written).isNotDone();
     assertThat(b.in().transferTo(OutputStream.nullOutputStream())).isEqualTo(8 << 20);
+  }
+
+  @Test
+  @Timeout(20)
+  void a_writer_without_credit_pings_so_that_the_peer_gets_its_ack() throws IOException {
+    var a = TransferStream.over(near, "b", Duration.ofHours(1));
+    var _ =
+        CompletableFuture.runAsync(
+            () -> assertThatThrownBy(() -> a.out().write(new byte[8 << 20])),
+            Thread::startVirtualThread);
+    var frames = new DataInputStream(far.in());
+
+    int type = TransferFrame.DATA;
+    for (long number = 0; type == TransferFrame.DATA; number++) {
+      type = TransferFrame.read(frames, number).type();
+    }
+
+    assertThat(type).isEqualTo(TransferFrame.PING);
   }
 
   @Test
