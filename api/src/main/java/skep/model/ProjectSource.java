@@ -10,13 +10,15 @@ import skep.model.ClusterObject.Version;
 /// while a service or a revision names it in [ComposeLabels#SOURCE].
 ///
 /// @param data a secret that only clients read: `skep.compose.ProjectInputs`, compressed, in base64
+/// @param author the deployer who has stored it; empty: an administrator
 @Json
 public record ProjectSource(
     @Json.Property("ID") String id,
     @Json.Property("Version") Version version,
     @Json.Property("UpdatedAt") Instant updatedAt,
     @Json.Property("Stack") String stack,
-    @Json.Property("Data") String data)
+    @Json.Property("Data") String data,
+    @Json.Property("Author") String author)
     implements ClusterObject {
   public static final ObjectKind<ProjectSource> KIND =
       new ObjectKind<>("ProjectSource", "PROJECT_SOURCE", ProjectSource.class, Access.HIDDEN);
@@ -30,6 +32,11 @@ public record ProjectSource(
     updatedAt = Fields.or(updatedAt, Instant.EPOCH);
     stack = Fields.need(stack, "Stack");
     data = Fields.text(data);
+    author = Fields.text(author);
+  }
+
+  public ProjectSource withAuthor(String other) {
+    return new ProjectSource(id, version, updatedAt, stack, data, other);
   }
 
   @Override
@@ -44,17 +51,17 @@ public record ProjectSource(
 
   @Override
   public Feature feature() {
-    return Feature.PROJECT_VARIABLES;
+    return author.isEmpty() ? Feature.PROJECT_VARIABLES : Feature.USERS;
   }
 
   @Override
   public ProjectSource redacted() {
-    return new ProjectSource(id, version, updatedAt, stack, "");
+    return new ProjectSource(id, version, updatedAt, stack, "", author);
   }
 
   @Override
   public ProjectSource withVersion(Version version) {
-    return new ProjectSource(id, version, updatedAt, stack, data);
+    return new ProjectSource(id, version, updatedAt, stack, data, author);
   }
 
   @Override

@@ -13,12 +13,14 @@ import skep.model.ClusterObject.Version;
 ///
 /// @param id the name of the stack
 /// @param values secrets, by name
+/// @param authors by name, the deployers who have set values; administrators have set the others
 @Json
 public record ProjectVariables(
     @Json.Property("ID") String id,
     @Json.Property("Version") Version version,
     @Json.Property("UpdatedAt") Instant updatedAt,
-    @Json.Property("Values") SortedMap<String, String> values)
+    @Json.Property("Values") SortedMap<String, String> values,
+    @Json.Property("Authors") SortedMap<String, String> authors)
     implements ClusterObject {
   public static final ObjectKind<ProjectVariables> KIND =
       new ObjectKind<>(
@@ -27,11 +29,23 @@ public record ProjectVariables(
   /// As in `.env`. A container takes names that `${...}` does not, such as `node.name`.
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.\\-\\[\\]]{1,255}");
 
+  @Json.Creator
   public ProjectVariables {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
     updatedAt = Fields.or(updatedAt, Instant.EPOCH);
     values = Fields.map(values);
+    authors = Fields.map(authors);
+  }
+
+  /// Variables that administrators have set.
+  public ProjectVariables(
+      String id, Version version, Instant updatedAt, SortedMap<String, String> values) {
+    this(id, version, updatedAt, values, new TreeMap<>());
+  }
+
+  public ProjectVariables withAuthors(SortedMap<String, String> others) {
+    return new ProjectVariables(id, version, updatedAt, values, others);
   }
 
   /// Those of a project that has none.
@@ -65,19 +79,19 @@ public record ProjectVariables(
 
   @Override
   public Feature feature() {
-    return Feature.PROJECT_VARIABLES;
+    return authors.isEmpty() ? Feature.PROJECT_VARIABLES : Feature.USERS;
   }
 
   @Override
   public ProjectVariables redacted() {
     var names = new TreeMap<>(values);
     names.replaceAll((_, _) -> "");
-    return new ProjectVariables(id, version, updatedAt, names);
+    return new ProjectVariables(id, version, updatedAt, names, authors);
   }
 
   @Override
   public ProjectVariables withVersion(Version version) {
-    return new ProjectVariables(id, version, updatedAt, values);
+    return new ProjectVariables(id, version, updatedAt, values, authors);
   }
 
   @Override

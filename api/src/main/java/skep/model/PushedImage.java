@@ -21,6 +21,8 @@ import skep.text.Sha256;
 /// @param variants one for each platform
 /// @param builtTags those of `tags` that `skep up` gave; they go with the image's last use
 /// @param heldUntil the built tags stay until then even without a use, since a deploy is under way
+/// @param owners the deployers who have pushed it, and [#ADMINISTRATORS] if one of these has too;
+///   empty: only administrators have
 @Json
 @RecordBuilder
 public record PushedImage(
@@ -31,7 +33,8 @@ public record PushedImage(
     @Json.Property("Tags") List<String> tags,
     @Json.Property("Variants") List<ImageVariant> variants,
     @Json.Property("BuiltTags") List<String> builtTags,
-    @Json.Property("HeldUntil") Optional<Instant> heldUntil)
+    @Json.Property("HeldUntil") Optional<Instant> heldUntil,
+    @Json.Property("Owners") List<String> owners)
     implements ClusterObject, PushedImageBuilder.With {
   public static final ObjectKind<PushedImage> KIND =
       new ObjectKind<>("PushedImage", "PUSHED_IMAGE", PushedImage.class, Access.NONE);
@@ -42,7 +45,12 @@ public record PushedImage(
 
   private static final int ID_DIGITS = 12;
 
+  /// Among [#owners]. No user can have this name.
+  public static final String ADMINISTRATORS = "@admin";
+
+  @Json.Creator
   public PushedImage {
+    owners = Fields.list(owners).stream().distinct().sorted().toList();
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
     updatedAt = Fields.or(updatedAt, Instant.EPOCH);
@@ -61,7 +69,12 @@ public record PushedImage(
       String name,
       List<String> tags,
       List<ImageVariant> variants) {
-    this(id, version, updatedAt, name, tags, variants, List.of(), Optional.empty());
+    this(id, version, updatedAt, name, tags, variants, List.of(), Optional.empty(), List.of());
+  }
+
+  /// Whether an administrator has pushed it.
+  public boolean isTrusted() {
+    return owners.isEmpty() || owners.contains(ADMINISTRATORS);
   }
 
   /// An image that is not stored yet.
@@ -122,12 +135,13 @@ public record PushedImage(
 
   @Override
   public Feature feature() {
-    return Feature.PUSHED_IMAGES;
+    return owners.isEmpty() ? Feature.PUSHED_IMAGES : Feature.USERS;
   }
 
   @Override
   public PushedImage withVersion(Version version) {
-    return new PushedImage(id, version, updatedAt, name, tags, variants, builtTags, heldUntil);
+    return new PushedImage(
+        id, version, updatedAt, name, tags, variants, builtTags, heldUntil, owners);
   }
 
   /// The image for one platform.

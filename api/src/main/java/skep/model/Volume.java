@@ -39,6 +39,13 @@ public record Volume(
   /// Label of a volume: `true` if its data may be lost, so that it gets no home.
   public static final String SCRATCH_LABEL = "skep.scratch";
 
+  /// Label of a volume: the stack whose deployers may mount it.
+  public static final String OWNER_LABEL = "skep.owner";
+
+  /// Label of a volume: the deployer who has taken its name as a new one. A node refuses its own
+  /// volume of that name if it lacks the label.
+  public static final String CLAIM_LABEL = "skep.claimed-by";
+
   /// Label of a service: `many` if two of its tasks may write one volume during an update.
   public static final String WRITERS_LABEL = "skep.volume-writers";
 

@@ -461,7 +461,7 @@ final class TaskRunner {
       return calls.call(operation, task.fileData(), progressOf(task, operation));
     }
     return volumes
-        .check(task.mounts().volumes().keySet())
+        .check(task.mounts())
         .thenCompose(
             problem ->
                 problem.isEmpty()

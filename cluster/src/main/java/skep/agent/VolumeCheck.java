@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.TaskCause.CauseKind;
+import skep.model.Volume;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
@@ -17,6 +18,19 @@ record VolumeCheck(VolumeClaim claim, Optional<VolumeCopy> copy) {
 
   static VolumeCheck of(VolumeClaim claim, Map<String, VolumeCopy> copies) {
     return new VolumeCheck(claim, Optional.ofNullable(copies.get(claim.name())));
+  }
+
+  /// Whether an administrator has moved, restored or chosen the data, which raises its generation.
+  static boolean isChosen(VolumeClaim claim) {
+    return claim.marker().generation() > 1;
+  }
+
+  static TaskReason unclaimed(String name) {
+    return TaskReason.of(
+        CauseKind.VOLUME_BLOCKED,
+        "volume %1$s on this node was not made for its stack; an administrator allows it with `skep volume update --label-rm %2$s %1$s` and a restart of the service"
+            .formatted(name, Volume.CLAIM_LABEL),
+        name);
   }
 
   /// Whether the volume is the claimed data, or a later generation of it.

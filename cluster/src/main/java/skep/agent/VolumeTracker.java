@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import skep.agent.TaskRunner.EngineCalls;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineVolumes;
+import skep.engine.TaskMounts;
 import skep.loop.EventLoop;
 import skep.model.Feature;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -102,6 +103,26 @@ final class VolumeTracker {
 
   private static VolumeClaim asMarked(VolumeClaim claim) {
     return new VolumeClaim(claim.name(), claim.marker(), HomeState.MARKED);
+  }
+
+  /// Why a task must not use its volumes. The leader gives a deployer only names that no node has
+  /// reported, and this node may have joined or got the volume since.
+  CompletableFuture<Optional<TaskReason>> check(TaskMounts mounts) {
+    var names = mounts.volumes().keySet();
+    var claimants = new TreeMap<>(mounts.claimants());
+    claimants.keySet().removeIf(name -> claimsOn(List.of(name)).anyMatch(VolumeCheck::isChosen));
+    if (claimants.isEmpty()) {
+      return check(names);
+    }
+    return engine
+        .unclaimed(claimants)
+        .thenComposeAsync(
+            found ->
+                found.isEmpty()
+                    ? check(names)
+                    : CompletableFuture.completedFuture(
+                        Optional.of(VolumeCheck.unclaimed(found.getFirst()))),
+            loop);
   }
 
   /// Why a container must not use these volumes, by a new scan. Fails as UNREACHABLE if the check

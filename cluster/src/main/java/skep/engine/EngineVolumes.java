@@ -16,6 +16,14 @@ public interface EngineVolumes {
   /// All named volumes, by name.
   CompletableFuture<SortedMap<String, VolumeCopy>> list();
 
+  /// The existing volumes that lack their {@link skep.model.Volume#CLAIM_LABEL}. None for an engine
+  /// whose volumes have no data.
+  ///
+  /// @param claimants the label's value by volume
+  default CompletableFuture<List<String>> unclaimed(SortedMap<String, String> claimants) {
+    return CompletableFuture.completedFuture(List.of());
+  }
+
   /// Creates an empty local volume, unless the name exists.
   CompletableFuture<Void> create(String name, SortedMap<String, String> labels);
 

@@ -18,6 +18,7 @@ import skep.model.Node;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.VolumeMove;
 import skep.store.ClusterState;
@@ -109,14 +110,21 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     return details.isEmpty() ? Optional.empty() : Optional.of(entry(current, "update", details));
   }
 
+  /// What differs, without any text that may be a password.
+  public static List<String> difference(ClusterState state, ServiceSpec before, ServiceSpec after) {
+    return SafeDifference.of(document(state, before), document(state, after));
+  }
+
+  private static Value document(ClusterState state, ServiceSpec spec) {
+    return SpecDifference.comparable(
+            spec, id -> state.object(Network.KIND, id).map(Network::name).orElse(id))
+        .with("TaskTemplate.ForceUpdate", Value.nothing());
+  }
+
   /// The part of an object that users set.
   private static Value document(ClusterState state, ClusterObject object) {
     return switch (object) {
-      case Service service ->
-          SpecDifference.comparable(
-                  service.spec(),
-                  id -> state.object(Network.KIND, id).map(Network::name).orElse(id))
-              .with("TaskTemplate.ForceUpdate", Value.nothing());
+      case Service service -> document(state, service.spec());
       case Node node -> JsonText.read(ModelJson.write(node.spec()));
       // Clients send back the defaults that they have read.
       case Cluster cluster ->

@@ -1,16 +1,16 @@
 package skep.history;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.model.ContainerSpec;
 import skep.model.Limits;
 import skep.model.Task;
 import skep.model.TaskCause.CauseKind;
 
 /// Why a task failed, for the history. An Engine's error may quote the task's command, a variable
 /// or the options of a mount, and an entry outlives the task.
-final class FailureCause {
+public final class FailureCause {
   /// Shorter values are part of too many words.
   private static final int VALUE_CHARS_MIN = 6;
 
@@ -21,27 +21,30 @@ final class FailureCause {
   private FailureCause() {}
 
   static String of(Task task) {
-    var cause = task.reason();
-    var values =
-        values(task.spec().containerSpec())
-            .filter(value -> value.length() >= VALUE_CHARS_MIN)
-            .sorted(Comparator.comparingInt(String::length).reversed());
-    for (var value : values.toList()) {
-      cause = cause.replace(value, "***");
-    }
+    var spec = task.spec().containerSpec();
+    var cause = masked(task.reason(), spec.env(), spec.command(), spec.args());
     if (task.status().cause().kind() == CauseKind.MAYBE_POWER_CUT && task.attempt() == 0) {
       cause += ", probably from a power cut";
     }
-    cause = CREDENTIAL.matcher(cause).replaceAll("$1$2***");
     return Limits.shortened(
         cause.replaceFirst("^task: ", "").strip().replaceAll("\\s+", " "), CHARS_MAX);
   }
 
-  private static Stream<String> values(ContainerSpec spec) {
-    return Stream.of(
-            spec.env().stream().map(variable -> variable.substring(variable.indexOf('=') + 1)),
-            spec.command().stream(),
-            spec.args().stream())
-        .flatMap(values -> values);
+  /// `text` without a container's values, and without what looks like a credential.
+  public static String masked(
+      String text, List<String> env, List<String> command, List<String> args) {
+    var values =
+        Stream.of(
+                env.stream().map(variable -> variable.substring(variable.indexOf('=') + 1)),
+                command.stream(),
+                args.stream())
+            .flatMap(some -> some)
+            .filter(value -> value.length() >= VALUE_CHARS_MIN)
+            .sorted(Comparator.comparingInt(String::length).reversed());
+    var masked = text;
+    for (var value : values.toList()) {
+      masked = masked.replace(value, "***");
+    }
+    return CREDENTIAL.matcher(masked).replaceAll("$1$2***");
   }
 }

@@ -24,6 +24,7 @@ import skep.manager.LeaderLoop.LeaderInput.ManagerSeen;
 import skep.manager.LeaderLoop.LeaderInput.NodeDescribed;
 import skep.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.manager.LeaderLoop.LeaderInput.Reported;
+import skep.manager.requests.CheckedRequests;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlHandler;
 import skep.manager.requests.ControlRequest;
@@ -165,9 +166,11 @@ public final class LeaderLoop implements Store.Listener {
       GroupView group,
       SortedMap<String, SortedMap<String, VolumeCopy>> lists,
       Instant now) {
-    requireAdmin(caller(before, author, now));
     var draft = new Draft(before);
-    var result = new ControlHandler(draft, now, ids, group).handle(request);
+    var result =
+        new CheckedRequests(before, caller(before, author, now), now)
+            .handle(request, draft, own -> new ControlHandler(own, now, ids, group))
+            .result();
     addVolumeLists(draft, lists, now);
     var touched = Dirty.of(before, draft.state(), draft.batch());
     var plan = Pass.dryRun(draft, touched, now, ids);
@@ -519,14 +522,16 @@ public final class LeaderLoop implements Store.Listener {
       return () -> reply.complete(known.result());
     }
     var before = draft.state();
-    int mark = draft.mark();
     try {
-      requireAdmin(caller(before, asked.author(), now));
-      var result = new ControlHandler(draft, now, ids, store.group()).handle(asked.request());
+      var handled =
+          new CheckedRequests(before, caller(before, asked.author(), now), now)
+              .handle(
+                  asked.request(), draft, own -> new ControlHandler(own, now, ids, store.group()));
+      var result = handled.result();
       asked
           .author()
           .map(author -> new ChangeRecorder(before, asked.request().operation(), author, now))
-          .ifPresent(recorder -> recorder.record(draft, draft.actionsSince(mark)));
+          .ifPresent(recorder -> recorder.record(draft, handled.actions()));
       draft.answer(new RequestOutcome(asked.requestId(), result));
       return () -> reply.complete(result);
     } catch (ControlException refusal) {
@@ -537,13 +542,6 @@ public final class LeaderLoop implements Store.Listener {
   /// A key may have been removed while its request was waiting.
   private static Caller caller(ClusterState state, Optional<Author> author, Instant now) {
     return Caller.of(state, author, now).orElseThrow(ControlException::unknownKey);
-  }
-
-  private static void requireAdmin(Caller caller) {
-    if (!caller.isAdmin()) {
-      throw new ControlException(
-          ControlException.Kind.FORBIDDEN, "only administrators may change the swarm");
-    }
   }
 
   private void reply(List<Runnable> replies) {

@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceRevision;
+import skep.model.ServiceSpec;
 import skep.store.ClusterState;
 
 /// The revisions of one service, or those of a stack, which are the changes of its services.
@@ -107,6 +109,11 @@ public record RevisionHistory(
 
   /// What a revision changed, for people. For the oldest one, the images that it has.
   public List<String> changes(long number) {
+    return changes(number, (before, after) -> Revisions.difference(state, before, after));
+  }
+
+  public List<String> changes(
+      long number, BiFunction<ServiceSpec, ServiceSpec, List<String>> difference) {
     boolean isOldest = number == numbers().getFirst();
     var changes = new ArrayList<String>();
     for (var member : members) {
@@ -118,7 +125,7 @@ public record RevisionHistory(
                 var image =
                     after.spec().taskTemplate().containerSpec().image().replaceFirst("@.*", "");
                 before
-                    .map(old -> Revisions.difference(state, old.spec(), after.spec()))
+                    .map(old -> difference.apply(old.spec(), after.spec()))
                     .orElse(List.of((isOldest ? "image " : "created with image ") + image))
                     .forEach(
                         change -> changes.add(isStack ? after.name() + ": " + change : change));

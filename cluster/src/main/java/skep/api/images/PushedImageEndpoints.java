@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import skep.access.Owners;
 import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ClusterReads;
@@ -59,7 +60,14 @@ public final class PushedImageEndpoints {
   }
 
   private static ApiResponse list(ClusterReads reads, Call call) {
-    return ApiResponse.json(200, uses(reads.state()));
+    var state = reads.state();
+    var shown =
+        call.caller().limited().map(user -> Owners.images(user, state)).orElse(image -> image);
+    return ApiResponse.json(
+        200,
+        uses(state).stream()
+            .map(use -> new ImageUse(shown.apply(use.image()), use.services(), use.isNamed()))
+            .toList());
   }
 
   /// The pushed images that have a name or a use.

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import skep.access.ShownFields;
+import skep.access.ShownFields.Audience;
 import skep.api.ApiRequest;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
@@ -141,10 +143,12 @@ public final class NodeApi {
   }
 
   private static ApiResponse forReading(ApiResponse response, List<String> path) {
-    var fields = response.status() == 200 ? ReadOnlyRequests.fields(path) : ReadOnlyFields.ERROR;
+    var fields = response.status() == 200 ? ReadOnlyRequests.fields(path) : ShownFields.ERROR;
     return switch (response.body()) {
       case Body.Text(var text, var type) when type.equals("application/json") ->
-          response.withBody(new Body.Text(JsonText.write(fields.of(JsonText.read(text))), type));
+          response.withBody(
+              new Body.Text(
+                  JsonText.write(fields.of(JsonText.read(text), Audience.CONTAINER)), type));
       case Body.Text _ -> response;
       case Body.Bytes(var events, var type, var bytes) ->
           response.withBody(
@@ -158,8 +162,11 @@ public final class NodeApi {
   }
 
   /// @param line of a {@link JsonList}
-  private static byte[] forReading(String line, ReadOnlyFields fields) {
-    var shown = line.startsWith("{") ? JsonText.write(fields.of(JsonText.read(line))) : line;
+  private static byte[] forReading(String line, ShownFields fields) {
+    var shown =
+        line.startsWith("{")
+            ? JsonText.write(fields.of(JsonText.read(line), Audience.CONTAINER))
+            : line;
     return shown.getBytes(StandardCharsets.UTF_8);
   }
 

@@ -2,10 +2,12 @@ package skep.api.local;
 
 import java.util.List;
 import java.util.stream.Stream;
+import skep.access.ShownFields;
+import skep.access.ShownFields.Audience;
 import skep.text.JsonText;
 
 /// What a container may do that got the socket for reading: a list of allowed requests, and their
-/// {@link ReadOnlyFields}. Join tokens, keys, config data, logs and files are never included.
+/// {@link ShownFields}. Join tokens, keys, config data, logs and files are never included.
 final class ReadOnlyRequests {
   private static final String ANY = "{}";
 
@@ -51,24 +53,24 @@ final class ReadOnlyRequests {
   }
 
   /// The fields that a successful response to an allowed request shows.
-  static ReadOnlyFields fields(List<String> path) {
+  static ShownFields fields(List<String> path) {
     return switch (path.getFirst()) {
-      case "version" -> ReadOnlyFields.VERSION;
-      case "info" -> ReadOnlyFields.INFO;
-      case "events" -> ReadOnlyFields.EVENT;
-      case "services" -> ReadOnlyFields.SERVICE;
-      case "tasks" -> ReadOnlyFields.TASK;
-      case "nodes" -> ReadOnlyFields.NODE;
-      case "networks" -> ReadOnlyFields.NETWORK;
-      case "containers" -> ReadOnlyFields.CONTAINER;
-      default -> ReadOnlyFields.ERROR;
+      case "version" -> ShownFields.VERSION;
+      case "info" -> ShownFields.INFO;
+      case "events" -> ShownFields.EVENT;
+      case "services" -> ShownFields.SERVICE;
+      case "tasks" -> ShownFields.TASK;
+      case "nodes" -> ShownFields.NODE;
+      case "networks" -> ShownFields.NETWORK;
+      case "containers" -> ShownFields.CONTAINER;
+      default -> ShownFields.ERROR;
     };
   }
 
   /// The listed fields of an event, without the command of an `exec`, which may contain a password:
   /// `exec_create: mysqldump -p...`.
   static String event(String event) {
-    var shown = ReadOnlyFields.EVENT.of(JsonText.read(event));
+    var shown = ShownFields.EVENT.of(JsonText.read(event), Audience.CONTAINER);
     for (var name : List.of("status", "Action")) {
       var action = shown.get(name).text();
       int command = action.indexOf(": ");

@@ -192,7 +192,10 @@ public final class SwarmApi {
     if (refusal.isPresent()) {
       return asLeaderDecides(here, call, refusal.get());
     }
-    return fromHere(answerer, call, info, here);
+    var response = fromHere(answerer, call, info, here);
+    return ReadFilter.of(call, here.state())
+        .map(filter -> response.thenApplyAsync(whole -> filter.apply(route, whole), executor))
+        .orElse(response);
   }
 
   private CompletableFuture<ApiResponse> fromHere(

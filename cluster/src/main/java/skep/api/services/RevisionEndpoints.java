@@ -2,6 +2,7 @@ package skep.api.services;
 
 import java.util.List;
 import java.util.stream.Stream;
+import skep.access.Owners;
 import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ClusterReads;
@@ -9,12 +10,14 @@ import skep.api.ClusterWrites;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.client.RevisionInfo;
+import skep.history.ChangeRecorder;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.ControlRequest;
 import skep.manager.requests.Rollbacks;
 import skep.manager.requests.StackOrigins;
 import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.User.UserRole;
 
 /// The revisions of services and stacks. `GET .../rollback?to=N` says what the `POST` would change.
 public final class RevisionEndpoints {
@@ -61,6 +64,8 @@ public final class RevisionEndpoints {
 
   private static ApiResponse list(ClusterReads reads, Call call, boolean isStack) {
     var history = Rollbacks.history(reads.state(), call.id(), isStack);
+    var stack = Owners.stackOf(history.members().getFirst().getLast().spec());
+    boolean showsTexts = call.caller().has(UserRole.DEPLOY, stack);
     return ApiResponse.json(
         200,
         history.numbers().stream()
@@ -69,7 +74,11 @@ public final class RevisionEndpoints {
                     new RevisionInfo(
                         number,
                         history.time(number),
-                        history.changes(number),
+                        showsTexts
+                            ? history.changes(number)
+                            : history.changes(
+                                number,
+                                (old, now) -> ChangeRecorder.difference(reads.state(), old, now)),
                         history.source(number),
                         history.rollbackTarget(number)))
             .toList());

@@ -2,14 +2,19 @@ package skep.api.services;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import skep.access.AccessRules;
+import skep.access.DeployerInputs;
 import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ClusterReads;
 import skep.api.ClusterWrites;
+import skep.api.ManagerAccess;
 import skep.api.Route;
 import skep.api.networks.NetworkEndpoints;
 import skep.api.view.AffectedVolumes;
 import skep.client.StackDocument;
+import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlRequest;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ComposeLabels;
@@ -27,6 +32,11 @@ public final class StackEndpoints {
   public static List<Route> routes() {
     return List.of(
         Route.write("POST", PATH + "{id}", StackEndpoints::deployStack),
+        Route.of(
+            "POST",
+            PATH + "{id}/access",
+            WorkerAccess.FULL,
+            new Route.Answerer.Leader(StackEndpoints::foresee)),
         secret("variables", StackEndpoints::variables),
         secret("sources", StackEndpoints::sources));
   }
@@ -51,6 +61,32 @@ public final class StackEndpoints {
             .flatMap(id -> reads.state().object(ProjectSource.KIND, id).stream())
             .filter(source -> source.stack().equals(call.id()))
             .toList());
+  }
+
+  /// Refuses the services of a document as far as it is known that their deployment would be. With
+  /// `as`, an administrator asks about services that this user's variables have shaped.
+  private static CompletableFuture<ApiResponse> foresee(ManagerAccess manager, Call call) {
+    var state = manager.state();
+    var specs = List.copyOf(call.body(StackDocument.class).services().values());
+    var built =
+        Stream.of(call.request().query("built").orElse("").split(","))
+            .filter(name -> !name.isEmpty())
+            .toList();
+    var limited = call.caller().limited();
+    var refusal =
+        limited.isPresent()
+            ? AccessRules.foresee(
+                limited.get(), state, call.id(), specs, built, call.flag("pushes"))
+            : call.request()
+                .query("as")
+                .map(name -> DeployerInputs.rightsOf(state, name, call.id()))
+                .flatMap(
+                    user ->
+                        AccessRules.foreseeShaped(user, state, specs, built, call.flag("whole")));
+    if (refusal.isPresent()) {
+      throw new ControlException(ControlException.Kind.FORBIDDEN, refusal.get());
+    }
+    return CompletableFuture.completedFuture(ApiResponse.rawJson(200, "{}"));
   }
 
   /// Makes a stack have the objects of a document, and answers with the changes.

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -43,6 +44,7 @@ import skep.tree.FileTree;
 import skep.tree.FileTree.TreeEntry;
 import skep.tree.SyncReport;
 import skep.tree.TreeExchange;
+import skep.tree.Utf8Paths;
 
 /// The project files of one node: provides them to its tasks, and removes them when unused.
 /// Thread-safe.
@@ -235,6 +237,9 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
                 if (project.get().content().isPresent()) {
                   provide(mounts, directory, project.get(), isStarting);
                 }
+                if (!project.get().isHostDirectory()) {
+                  requireInside(directory, project.get().subpath());
+                }
                 return true;
               });
         }
@@ -264,6 +269,21 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
             }
             return true;
           });
+      var path = ProjectMount.shippedPath(mount).orElseThrow().substring(id.get().length());
+      requireInside(storeOf(mount).unpacked().resolve(id.get()), path.replaceFirst("^/+", ""));
+    }
+  }
+
+  /// The Engine follows a symbolic link in the source of a bind mount on the host.
+  private static void requireInside(Path directory, String path) throws IOException {
+    var source = directory;
+    for (var name : Utf8Paths.of(path)) {
+      source = source.resolve(name);
+      if (!path.isEmpty()
+          && Files.isSymbolicLink(source)
+          && !(Files.exists(source) && source.toRealPath().startsWith(directory.toRealPath()))) {
+        throw new IOException(path + " is a link that leaves the project's files");
+      }
     }
   }
 

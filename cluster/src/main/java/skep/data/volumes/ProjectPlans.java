@@ -14,6 +14,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
+import skep.model.Feature;
 import skep.model.ProjectSecrets;
 import skep.model.ProjectVariables;
 import skep.model.Service;
@@ -119,7 +120,7 @@ public record ProjectPlans(VolumeFacts facts) {
     return facts
         .state()
         .object(ProjectVariables.KIND, project)
-        .filter(variables -> level >= variables.feature().level())
+        .filter(_ -> level >= Feature.PROJECT_VARIABLES.level())
         .map(ProjectVariables::values)
         .orElseGet(TreeMap::new);
   }

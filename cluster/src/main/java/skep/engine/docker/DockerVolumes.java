@@ -31,6 +31,7 @@ import skep.engine.EngineVolumes;
 import skep.model.ContainerSpec;
 import skep.model.Fields;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Volume;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 
@@ -111,6 +112,22 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
           }
           return copies;
         });
+  }
+
+  @Override
+  public CompletableFuture<List<String>> unclaimed(SortedMap<String, String> claimants) {
+    return async(
+        () ->
+            all().stream()
+                .filter(volume -> claimants.containsKey(volume.name()))
+                .filter(
+                    volume ->
+                        !volume
+                            .labels()
+                            .getOrDefault(Volume.CLAIM_LABEL, "")
+                            .equals(claimants.get(volume.name())))
+                .map(DockerVolume::name)
+                .toList());
   }
 
   @Override

@@ -156,7 +156,7 @@ final class ProjectRequests {
         || bytes + data.length() > SOURCES_BYTES_MAX) {
       return "";
     }
-    var source = new ProjectSource(ids.get(), Version.NONE, now, stack, data);
+    var source = new ProjectSource(ids.get(), Version.NONE, now, stack, data, "");
     draft.put(source);
     return source.id();
   }

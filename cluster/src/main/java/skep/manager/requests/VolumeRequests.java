@@ -101,6 +101,7 @@ final class VolumeRequests {
         .keySet()
         .removeIf(
             key -> key.startsWith(ComposeLabels.MARK + ".") && !other.labels().containsKey(key));
+    labels.keySet().removeAll(List.of(Volume.OWNER_LABEL, Volume.CLAIM_LABEL));
     var one = new VolumeSpec(stored.driver(), stored.options(), labels);
     return one.equals(other)
         || (!one.hasDriverConfig()

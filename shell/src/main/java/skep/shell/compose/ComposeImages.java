@@ -14,6 +14,8 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.Service;
+import skep.shell.env.DeployRights;
+import skep.shell.env.SwarmVariables;
 import skep.shell.flags.Environment;
 import skep.shell.image.ProjectImages;
 import skep.shell.kit.Arguments;
@@ -142,6 +144,9 @@ final class ComposeImages {
     if (app.builds().isEmpty()) {
       context.warn("warning: no services to build");
       return Exit.OK;
+    }
+    if (stack.options().stored() instanceof SwarmVariables variables) {
+      new DeployRights(context, variables, app).beforeBuild();
     }
     var builds = new TreeMap<>(app.builds());
     builds.replaceAll((_, build) -> withFlags(build, arguments, stack.files().variables()));

@@ -33,6 +33,11 @@ public final class SwarmVariables implements StoredVariables {
     return known.computeIfAbsent(project, this::read).values();
   }
 
+  /// The deployer who has set a variable that this command has read.
+  Optional<String> author(String project, String name) {
+    return Optional.ofNullable(known.get(project)).map(stored -> stored.authors().get(name));
+  }
+
   private ProjectVariables read(String project) {
     try {
       return context.get(ProjectVariables.class, path(project));
@@ -57,7 +62,9 @@ public final class SwarmVariables implements StoredVariables {
       var all = new TreeMap<>(lacking);
       all.putAll(of(project));
       known.computeIfPresent(
-          project, (_, old) -> new ProjectVariables(project, old.version(), old.updatedAt(), all));
+          project,
+          (_, old) ->
+              new ProjectVariables(project, old.version(), old.updatedAt(), all, old.authors()));
     } else {
       var deployed = DeployedProject.read(context, project);
       var plan = new VariablePlan(deployed, lacking, List.of());

@@ -8,14 +8,19 @@ import java.util.regex.Pattern;
 import skep.compose.ComposeBuild;
 
 /// The arguments and environment of `docker build` for a service. Values of build arguments and
-/// secrets are in the environment, which other users cannot read. Those that the swarm stores never
-/// are: whoever sets them must not steer programs on this machine.
+/// secrets are in the environment, which other users cannot read. Those that the swarm stores are
+/// there only under the name of a credential: whoever sets them must not steer programs on this
+/// machine.
 record BuildLine(List<String> arguments, Map<String, String> variables) {
   /// Variables that would change what the docker program itself does.
   private static final Pattern OF_CLIENT =
       Pattern.compile(
           "(?i)PATH|HOME|TMPDIR|(HTTPS?|ALL|NO)_PROXY|GO(DEBUG|GC|MAXPROCS|MEMLIMIT)"
               + "|(DOCKER|BUILDX|BUILDKIT|LD|DYLD|XDG|SSL_CERT|OTEL)_.*|SSH_AUTH_SOCK");
+
+  /// Names of arguments that hold credentials, and that no program takes for a command or a path.
+  private static final Pattern OF_SECRET =
+      Pattern.compile("(?i)(?!GIT_|SSH_)(\\w*_)?(TOKEN|SECRET|PASSWORD|KEY|DSN)");
 
   /// @param dockerfile its path; empty: the default
   /// @param contexts additional contexts, without `service:`
@@ -38,7 +43,7 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
         .args()
         .forEach(
             (name, value) -> {
-              if (build.storedArgs().contains(name)) {
+              if (build.storedArgs().contains(name) && !OF_SECRET.matcher(name).matches()) {
                 line.add("--build-arg", name + "=" + value);
               } else {
                 line.addArgument(name, value, environment);

@@ -21,6 +21,7 @@ import skep.client.PushedImages.PrunedImages;
 import skep.client.TransferRequest;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.shell.format.Listing;
 import skep.shell.image.ImagePusher.LocalVariant;
@@ -153,7 +154,7 @@ public final class ImageCommands {
             .column("Platforms", row -> platforms(row.use().image().variants()))
             .column("Nodes", row -> nodes(swarm, row.use()))
             .column("UsedBy", row -> usedBy(row.use()))
-            .wide("Digest", row -> row.use().image().digest()));
+            .wide("Digest", row -> digest(row.use().image())));
     if (!arguments.isOn("--quiet") && !arguments.has("--format")) {
       rows.forEach(row -> warnOfCopies(context, swarm, row));
     }
@@ -244,5 +245,10 @@ public final class ImageCommands {
       }
       return new PrunedImages(List.of(), List.of(ApiException.reason(e)));
     }
+  }
+
+  /// Empty for an image whose digests this user is not shown.
+  private static String digest(PushedImage image) {
+    return image.variants().stream().anyMatch(it -> it.config().isEmpty()) ? "" : image.digest();
   }
 }

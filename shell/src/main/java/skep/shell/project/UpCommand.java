@@ -19,6 +19,7 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.shell.data.DataChoice;
 import skep.shell.data.DataGuard;
+import skep.shell.env.DeployRights;
 import skep.shell.env.SwarmVariables;
 import skep.shell.files.ProjectFiles;
 import skep.shell.files.ProjectFiles.FileOptions;
@@ -145,6 +146,8 @@ public final class UpCommand {
     boolean restores = ProjectRestore.isWanted(arguments, app);
     ComposeFlags.warn(context, app.specs().warnings());
     variables.explain(data.app());
+    new DeployRights(context, variables, app)
+        .beforeUp(!arguments.isOn("--no-build") && !arguments.has(ImagesFrom.FLAG.name()));
     var guard = new OriginGuard(context, arguments, app.name());
     var origin = guard.beforeUp(app, variant.isOneOff(), arguments.text(ImagesFrom.FLAG.name()));
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));

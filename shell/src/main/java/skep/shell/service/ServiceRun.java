@@ -258,7 +258,9 @@ public final class ServiceRun {
         "-run-" + Integer.toHexString(ThreadLocalRandom.current().nextInt(0x1000, 0x10000));
     var name = service.get("Name").text();
     var labels = withoutRoutes(service.get("Labels"));
-    labels.remove(STACK);
+    // The label of its containers tells which stack's deployers the job belongs to.
+    var ofContainer = withoutRoutes(service.at(CONTAINER + ".Labels"));
+    Optional.ofNullable(labels.remove(STACK)).ifPresent(stack -> ofContainer.put(STACK, stack));
     labels.keySet().removeIf(JobSchedule::isLabel);
     labels.keySet().removeIf(ComposeOrder::isLabel);
     var variables = new ArrayList<>(service.at(CONTAINER + ".Env").texts());
@@ -269,9 +271,7 @@ public final class ServiceRun {
                 "Name",
                 name.substring(0, Math.min(name.length(), NAME_MAX - suffix.length())) + suffix)
             .with("Labels", new Value.Fields(labels))
-            .with(
-                CONTAINER + ".Labels",
-                new Value.Fields(withoutRoutes(service.at(CONTAINER + ".Labels"))))
+            .with(CONTAINER + ".Labels", new Value.Fields(ofContainer))
             .with("Mode", Value.noFields().with("ReplicatedJob.TotalCompletions", 1))
             .with("EndpointSpec", Value.nothing())
             .with("SkepDependsOn", Value.nothing())

@@ -1,0 +1,153 @@
+package skep.api.server;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import skep.access.Caller;
+import skep.access.ShownFields;
+import skep.access.ShownFields.Audience;
+import skep.api.ApiResponse;
+import skep.api.ApiResponse.Body;
+import skep.api.ApiResponse.LineSource;
+import skep.api.Call;
+import skep.api.Route;
+import skep.api.WorkerRules;
+import skep.history.FailureCause;
+import skep.model.ClusterObject;
+import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.User.UserRole;
+import skep.store.ClusterState;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// Reduces the responses for viewers, deployers and workers with read access to their {@link
+/// ShownFields}. A deployer gets the objects of the granted stacks whole, since Docker's clients
+/// update a service by writing back what they have read.
+record ReadFilter(Caller caller, Audience audience) {
+  private static final String CONTAINER = "Spec.ContainerSpec";
+
+  /// Empty if the sender may read everything.
+  static Optional<ReadFilter> of(Call call, ClusterState state) {
+    if (!call.caller().isAdmin()) {
+      return Optional.of(new ReadFilter(call.caller(), Audience.USER));
+    }
+    return Optional.of(new ReadFilter(call.caller(), Audience.WORKER))
+        .filter(_ -> WorkerRules.accessOf(call, state) != WorkerAccess.FULL);
+  }
+
+  ApiResponse apply(Route route, ApiResponse response) {
+    if (!route.method().equals("GET") || response.status() != 200) {
+      return response;
+    }
+    var path = String.join("/", route.pattern()).replaceFirst("/\\{id}$", "");
+    Optional<UnaryOperator<Value>> shown =
+        Optional.ofNullable(
+            switch (path) {
+              case "services", "tasks", "secrets", "configs", "networks" ->
+                  object -> object(path.substring(0, path.length() - 1), object);
+              case "skep/networks", "skep/volumes", "skep/volume-homes", "skep/volume-backups" ->
+                  object -> ShownFields.ALL.of(object, audience);
+              case "skep/events" -> this::event;
+              case "swarm" -> swarm -> swarm.with("JoinTokens", Value.nothing());
+              default -> null;
+            });
+    UnaryOperator<String> filter =
+        shown.isPresent() ? text -> json(text, shown.get()) : ShownFields::withoutTrees;
+    return response.withBody(
+        switch (response.body()) {
+          case Body.Text(var text, var type) -> new Body.Text(filter.apply(text), type);
+          // The other streams are logs, which belong to those who may read them.
+          case Body.Lines _, Body.Bytes _ when shown.isEmpty() -> response.body();
+          case Body.Lines(var lines) -> new Body.Lines(new Filtered(lines, filter));
+          case Body.Bytes(var lines, var type, var bytes) ->
+              new Body.Bytes(new Filtered(lines, filter), type, bytes);
+        });
+  }
+
+  /// @param text a document, or a line of a {@link skep.api.JsonList}
+  private static String json(String text, UnaryOperator<Value> shown) {
+    if (List.of("", "[", ",", "]").contains(text)) {
+      return text;
+    }
+    var document = JsonText.read(text);
+    var result =
+        document instanceof Value.Items(var items)
+            ? Value.list(items, shown)
+            : shown.apply(document);
+    return result.isPresent() ? JsonText.write(result) : "";
+  }
+
+  /// @param kind as in events
+  /// @return nothing for a kind that is not listed
+  private Value object(String kind, Value object) {
+    if (audience == Audience.USER && caller.has(UserRole.DEPLOY, stackOf(kind, object))) {
+      return object;
+    }
+    return switch (kind) {
+      case "service" -> ShownFields.SWARM_SERVICE.of(object, audience);
+      case "task" ->
+          ShownFields.SWARM_TASK.of(
+              object.withFilled("Status.Err", masked(object.at("Status.Err"), object)), audience);
+      case "secret", "config" -> ShownFields.FILE.of(object, audience);
+      case "network", "volume" -> ShownFields.ALL.of(object, audience);
+      case "cluster", "node", "certificate" -> object;
+      case "pushed_image", "project_variables", "middleware", "webhook", "registry_login" ->
+          ShownFields.IDENTITY.of(object, audience);
+      default -> Value.nothing();
+    };
+  }
+
+  /// As {@link skep.access.Owners#stackOf}, but by the document itself: this manager's state may be
+  /// older.
+  private static String stackOf(String kind, Value object) {
+    var own = object.at(kind.equals("task") ? CONTAINER + ".Labels" : "Spec.Labels");
+    var mode = object.at("Spec.Mode");
+    boolean isJob = mode.get("ReplicatedJob").isPresent() || mode.get("GlobalJob").isPresent();
+    var labels =
+        isJob && !own.get(ClusterObject.STACK_LABEL).isTrue()
+            ? object.at("Spec.TaskTemplate.ContainerSpec.Labels")
+            : object.get("Labels").isPresent() && kind.equals("network")
+                ? object.get("Labels")
+                : own;
+    return labels.get(ClusterObject.STACK_LABEL).text();
+  }
+
+  /// An Engine's error may quote the task's command or a variable.
+  private static Value masked(Value error, Value task) {
+    var container = task.at(CONTAINER);
+    return Value.of(
+        FailureCause.masked(
+            ShownFields.withoutTrees(error.text()),
+            container.get("Env").texts(),
+            container.get("Command").texts(),
+            container.get("Args").texts()));
+  }
+
+  private Value event(Value event) {
+    if (!event.get("kind").isPresent()) {
+      return event;
+    }
+    var whole = event.get("object");
+    var shown = object(event.get("kind").text(), whole);
+    if (!shown.isPresent() || shown.equals(whole)) {
+      return shown.isPresent() ? event : shown;
+    }
+    return event.with("object", shown).withFilled("cause", masked(event.get("cause"), whole));
+  }
+
+  /// Drops the lines that become empty.
+  private record Filtered(LineSource source, UnaryOperator<String> filter) implements LineSource {
+    @Override
+    public Optional<List<String>> next(Duration atMost) throws InterruptedException {
+      return source
+          .next(atMost)
+          .map(lines -> lines.stream().map(filter).filter(line -> !line.isEmpty()).toList());
+    }
+
+    @Override
+    public void close() {
+      source.close();
+    }
+  }
+}
