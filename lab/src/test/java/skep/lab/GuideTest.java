@@ -40,7 +40,9 @@ final class GuideTest {
       assertThat(follow("Notices")).contains("0 problems");
       Await.within(Newcomer.SOON, "a notice arrives", () -> !receiver.bodies().isEmpty());
       reader.writeVersion("two");
-      follow("Staging");
+      assertThat(follow("Staging"))
+          .contains("https://staging.example.com")
+          .doesNotContain("warning");
       assertEachHostServes("two");
       assertThat(follow("What happened last night")).contains("shop_web");
       reader.findsTheOrder();
