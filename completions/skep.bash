@@ -65,7 +65,7 @@ _skep() {
     command=${words[1]}
     next=2
     case $command in
-    bootstrap | certificate | compose | config | context | env | image | ingress | job | middleware | network | node | registry | route | secret | service | stack | swarm | volume)
+    bootstrap | certificate | compose | config | context | env | image | ingress | job | middleware | network | node | registry | route | secret | service | stack | swarm | user | volume)
       if ((count > 3)); then
         command+=" ${words[2]}"
         next=3
@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate compose config context env image ingress job middleware network node registry route secret service stack swarm volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stop top uninstall up version why'
+    choices='bootstrap certificate compose config context env image ingress job middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -131,6 +131,9 @@ _skep() {
     ;;
   swarm)
     choices='init join join-token leave readdress status ca unlock unlock-key update recover transfer-leader backup restore'
+    ;;
+  user)
+    choices='add ls rm'
     ;;
   volume)
     choices='backup create home inspect ls mv promote prune restore rm snapshots update verify'
@@ -635,6 +638,18 @@ _skep() {
   'swarm restore')
     flags='--advertise-addr --dry-run --key-file --listen-addr --no-service --passphrase-file --repo --snapshot --help'
     takes=' --advertise-addr --key-file --listen-addr --passphrase-file --repo --snapshot '
+    ;;
+  'user add')
+    flags='--dry-run --expires --host --image --key --network --port --role --stack --help'
+    takes=' --expires --host --image --key --network --port --role --stack '
+    ;;
+  'user ls')
+    flags='--format --quiet -q --help'
+    takes=' --format '
+    ;;
+  'user rm')
+    flags='--dry-run --key --help'
+    takes=' --key '
     ;;
   'volume backup')
     flags='--cancel --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'

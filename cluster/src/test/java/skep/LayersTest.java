@@ -92,6 +92,7 @@ class LayersTest {
     "skep.api.problems",
     "skep.api.rehearse",
     "skep.api.transfers",
+    "skep.api.users",
     "skep.libc",
     "skep.pem",
     "skep.overlay"

@@ -85,8 +85,8 @@ public record UserGrants(
   }
 
   private static boolean isImage(String grant, String image) {
-    if (grant.equals("*")) {
-      return true;
+    if (grant.equals("*") || grant.matches("docker\\.io/\\*?")) {
+      return image.startsWith(grant.replace("*", ""));
     }
     if (isPrefix(grant)) {
       // The letter makes the prefix a name, so that its registry is found as for any image.

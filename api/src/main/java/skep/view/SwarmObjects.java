@@ -17,6 +17,7 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.StoredFile;
 import skep.model.Task;
+import skep.model.User;
 import skep.model.Volume;
 
 /// The last known objects of a swarm, by kind and id.
@@ -153,6 +154,11 @@ public record SwarmObjects(
 
   public TreePMap<String, Volume> volumes() {
     return typed(Volume.KIND);
+  }
+
+  /// Only a manager's own copy has them all.
+  public TreePMap<String, User> users() {
+    return typed(User.KIND);
   }
 
   public TreePMap<String, Service> services() {

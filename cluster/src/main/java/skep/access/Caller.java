@@ -1,6 +1,7 @@
 package skep.access;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import skep.model.HistoryEntry.Author;
 import skep.model.User;
@@ -40,6 +41,13 @@ public record Caller(Optional<User> user) {
   /// The user, if it is a viewer or a deployer.
   public Optional<User> limited() {
     return user.filter(_ -> !isAdmin());
+  }
+
+  /// Whether this caller still has the role and every stack that `earlier` had.
+  public boolean covers(Caller earlier) {
+    var stacks = earlier.user.map(it -> it.grants().stacks()).orElse(List.of());
+    return role().includes(earlier.role())
+        && stacks.stream().allMatch(stack -> has(earlier.role(), stack));
   }
 
   /// Whether the caller has `needed` for this stack; see {@link User#has}.

@@ -20,6 +20,7 @@ import skep.model.ProjectVariables;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Task;
+import skep.model.User;
 import skep.model.VolumeMove;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -126,6 +127,7 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     return switch (object) {
       case Service service -> document(state, service.spec());
       case Node node -> JsonText.read(ModelJson.write(node.spec()));
+      case User user -> document(user);
       // Clients send back the defaults that they have read.
       case Cluster cluster ->
           JsonText.read(ModelJson.write(cluster.withSpec(cluster.spec().withDefaults())));
@@ -133,7 +135,17 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     };
   }
 
+  private static Value document(User user) {
+    var keys =
+        user.keys().stream()
+            .map(key -> key.fingerprint() + key.expiresAt().map(end -> " until " + end).orElse(""));
+    return JsonText.read(ModelJson.write(user)).with("Keys", Value.ofTexts(keys.toList()));
+  }
+
   private static List<String> summary(ClusterObject object) {
+    if (object instanceof User user) {
+      return SafeDifference.of(Value.noFields(), document(user));
+    }
     if (object instanceof ProjectVariables variables) {
       return variables.values().keySet().stream().map(name -> "Values." + name + " added").toList();
     }

@@ -19,7 +19,11 @@ enum HistorySeries {
   /// Nodes that went and came, updates that failed, and the ends of moves.
   EVENTS(500),
   /// Failed tasks and runs.
-  TASKS(500);
+  TASKS(500),
+  /// Commands, copies and connections of users in tasks.
+  VISITS(1_000),
+  /// Requests that exceeded their user's rights.
+  REFUSALS(300);
 
   private static final int DETAIL_CHARS_MAX = 300;
   private static final int DETAILS_CHARS_MAX = 1_000;

@@ -19,6 +19,7 @@ final class SafeDifference {
           String.join(
               "|",
               "Name|Image|Tags|Hosts|Issuer|Username|Role|Availability|User|StopSignal",
+              "Keys|Grants\\.(Stacks|Hosts|Images|Ports|Networks)",
               "Capability(Add|Drop)|Placement\\.Constraints|RestartPolicy\\.Condition",
               "(Update|Rollback)Config\\.(FailureAction|Order)|LogDriver\\.Name",
               "EndpointSpec\\.Mode|Labels\\.skep\\.schedule(\\.timezone)?",

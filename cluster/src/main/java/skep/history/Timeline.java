@@ -13,7 +13,12 @@ public record Timeline(ClusterState state) {
 
   /// Oldest first. Of one pass of the leader: changes, failed tasks, then what followed from them.
   public List<HistoryEntry> entries() {
-    return Stream.of(HistorySeries.CHANGES, HistorySeries.TASKS, HistorySeries.EVENTS)
+    return Stream.of(
+            HistorySeries.CHANGES,
+            HistorySeries.TASKS,
+            HistorySeries.EVENTS,
+            HistorySeries.VISITS,
+            HistorySeries.REFUSALS)
         .flatMap(series -> series.entries(state).values().stream())
         .sorted(Comparator.comparing(HistoryEntry::time))
         .toList();

@@ -20,9 +20,11 @@ import skep.api.http.ForwardClient;
 import skep.api.http.UnixApiServer;
 import skep.api.local.NodeApi;
 import skep.api.server.SwarmApi;
+import skep.api.users.UserEndpoints.LoginAccount;
 import skep.ca.SwarmTls;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
+import skep.node.process.AccessAccount;
 import skep.node.state.NodeSettings;
 import skep.node.state.StateDirectory;
 
@@ -40,6 +42,7 @@ public final class Daemon implements AutoCloseable {
   private final Forwarding forwarding;
   private final UnixApiServer server;
   private final SwarmApi api;
+  private final Optional<AccessAccount> account;
   private final Closeable lock;
   private final Duration startTime;
 
@@ -56,8 +59,15 @@ public final class Daemon implements AutoCloseable {
     lock = new StateDirectory(settings.state()).lock();
     node = new SwarmNode(settings, onUnstoppable);
     forwarding = new Forwarding(node);
+    account = AccessAccount.ofHost(settings.socket(), node);
     api =
-        new SwarmApi(node, forwarding, InstantSource.system(), requestThreads, settings.version());
+        new SwarmApi(
+            node,
+            forwarding,
+            InstantSource.system(),
+            requestThreads,
+            settings.version(),
+            account.<LoginAccount>map(own -> own).orElse(LoginAccount.NONE));
     try {
       // /run is empty after each boot.
       Files.createDirectories(settings.socket().toAbsolutePath().getParent());
@@ -73,6 +83,7 @@ public final class Daemon implements AutoCloseable {
       lock.close();
       throw e;
     }
+    account.ifPresent(AccessAccount::start);
     startTime = Duration.ofNanos(System.nanoTime() - begun);
   }
 
@@ -108,6 +119,7 @@ public final class Daemon implements AutoCloseable {
   /// Leaves the containers running.
   @Override
   public void close() throws IOException {
+    account.ifPresent(AccessAccount::close);
     server.close();
     node.close();
     forwarding.close();

@@ -43,6 +43,11 @@ public final class Transfers implements AutoCloseable {
   public interface Grants {
     /// @throws ApiException when it is refused
     TransferGrant ask(TransferRequest request);
+
+    /// Asks with the rights of the user who has this key.
+    default TransferGrant ask(TransferRequest request, String key) {
+      throw new ApiException(403, "this node opens no transfers for users", "FORBIDDEN", "");
+    }
   }
 
   /// Connects to the manager that a grant names; blocks.
@@ -79,10 +84,12 @@ public final class Transfers implements AutoCloseable {
   /// Opens a transfer for a client of this node's socket, and returns the receiver of the client's
   /// connection. Blocks.
   ///
+  /// @param key of a user; empty for an operator
   /// @throws ApiException when the leader refuses it
-  public Consumer<DaemonDialer.Connection> openForClient(TransferRequest request)
-      throws IOException {
-    var grant = grant(request);
+  public Consumer<DaemonDialer.Connection> openForClient(
+      TransferRequest request, Optional<String> key) throws IOException {
+    requireRoom();
+    var grant = key.isPresent() ? grants.ask(request, key.get()) : grants.ask(request);
     if (grant.target().equals(nodeId)) {
       return serveHere(grant);
     }

@@ -34,6 +34,7 @@ import skep.shell.swarm.SwarmCommands;
 import skep.shell.system.ChangesCommand;
 import skep.shell.system.EventsCommand;
 import skep.shell.system.SystemCommands;
+import skep.shell.user.UserCommands;
 import skep.shell.volume.VolumeBackupCommands;
 import skep.shell.volume.VolumeCommands;
 
@@ -105,6 +106,7 @@ public final class Commands {
     nouns.put("service", "Manage Swarm services");
     nouns.put("stack", "Manage stacks: services from Compose files");
     nouns.put("swarm", "Manage Swarm");
+    nouns.put("user", "Manage users: people and CI jobs with limited rights");
     nouns.put("volume", "Manage volumes: the data of services, on all nodes");
     return nouns;
   }
@@ -128,6 +130,7 @@ public final class Commands {
       case "service" -> ServiceCommands.all();
       case "stack" -> StackCommands.all();
       case "swarm" -> SwarmCommands.all();
+      case "user" -> UserCommands.all();
       case "volume" -> both(VolumeCommands.all(), VolumeBackupCommands.all());
       default -> throw new IllegalArgumentException(noun);
     };

@@ -22,6 +22,7 @@ import skep.shell.kit.UserError;
 import skep.shell.line.Completer;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
+import skep.shell.line.UserNames;
 import skep.shell.names.CurrentProject;
 import skep.watch.SwarmWatch;
 
@@ -168,6 +169,6 @@ final class ShellCompletion {
   /// @throws ApiException when the daemon refuses
   /// @throws UnreachableException when none answers
   static Names names(ApiClient client, SequencedMap<String, String> contexts) {
-    return LiveNames.of(SwarmWatch.objects(client), contexts);
+    return UserNames.added(LiveNames.of(SwarmWatch.objects(client), contexts), client);
   }
 }

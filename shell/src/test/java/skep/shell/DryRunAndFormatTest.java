@@ -20,6 +20,7 @@ import skep.api.CommandHandler;
 import skep.client.ApiClient;
 import skep.node.Demo;
 import skep.shell.image.SampleImages;
+import skep.shell.user.SampleKeys;
 import skep.text.JsonText;
 
 /// Runs every command that has `--dry-run` or `--format` against a swarm in this process, whose
@@ -77,6 +78,8 @@ final class DryRunAndFormatTest {
       swarm transfer-leader | node2
       swarm unlock-key | --rotate
       swarm update | --task-history-limit 3
+      user add | --role admin ann
+      user rm | ann
       volume home | --empty data node5
       volume inspect, volume rm | data
       volume mv | data node5 | 4 | has no data yet
@@ -97,6 +100,7 @@ final class DryRunAndFormatTest {
     Files.writeString(directory.resolve("stack.yml"), "services: {db: {image: registry.test/db}}");
     Files.writeString(directory.resolve("traefik.toml"), "[http.middlewares.gzip.compress]");
     Files.writeString(directory.resolve("variables"), "B=1");
+    Files.writeString(directory.resolve("ann.pub"), SampleKeys.line(1));
     SampleImages.write(directory.resolve("image.tar"), "layer");
     Files.writeString(directory.resolve("key"), "0123456789abcdef".repeat(4));
     """
@@ -109,6 +113,7 @@ final class DryRunAndFormatTest {
     middleware import DIR/traefik.toml
     image push --input DIR/image.tar app:1
     env set -p blog A=1
+    user add --role view --key DIR/ann.pub ann
     network create spare
     config create settings DIR/key
     secret create settings DIR/key

@@ -115,6 +115,8 @@ class TranscriptsTest {
           "swarm unlock",
           "uninstall",
           "up",
+          "user add",
+          "user rm",
           "volume mv",
           "volume promote");
 
@@ -147,6 +149,7 @@ class TranscriptsTest {
           "stack ls",
           "stack ps",
           "stack services",
+          "user ls",
           "version",
           "volume mv",
           "volume promote",

@@ -65,13 +65,17 @@ final class ApiHandler extends ResponseHandler {
     }
     if (from.get() instanceof Origin.Local) {
       headers.remove(AuthorHeader.NAME);
+      headers.remove(ApiRequest.KEY);
+      UserSocket.key(request).ifPresent(key -> headers.put(ApiRequest.KEY, key));
       var transport = request.getConnectionMetaData().getConnection().getEndPoint().getTransport();
       if (mayChange(request.getMethod(), path) && transport instanceof SocketChannel channel) {
         headers.put(AuthorHeader.NAME, AuthorHeader.value(SocketPeer.of(channel)));
       }
     }
     boolean isBackup =
-        from.get() instanceof Origin.Local && path.equals(MembershipEndpoints.RESTORE);
+        from.get() instanceof Origin.Local
+            && !headers.containsKey(ApiRequest.KEY)
+            && path.equals(MembershipEndpoints.RESTORE);
     var limit =
         isBackup
             ? BodyLimit.BACKUP

@@ -50,6 +50,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
           ApiClient.REGISTRY_AUTH,
           ApiClient.FOR_DOCKER,
           AuthorHeader.NAME,
+          ApiRequest.KEY,
           JsonList.STREAM,
           "Skep-Hops",
           "Content-Type");

@@ -33,13 +33,17 @@ final class SocketPeer {
 
   /// Without the node. Only root's clients get a login: any other process could set its own.
   static Author of(SocketChannel channel) {
-    String user;
-    try {
-      user = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
-    } catch (IOException | UnsupportedOperationException _) {
-      return new Author("", "", "");
-    }
+    var user = account(channel);
     return new Author(user, user.equals("root") ? login(channel).orElse("") : "", "");
+  }
+
+  /// Empty if it is unknown.
+  static String account(SocketChannel channel) {
+    try {
+      return channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
+    } catch (IOException | UnsupportedOperationException _) {
+      return "";
+    }
   }
 
   private static Optional<String> login(SocketChannel channel) {

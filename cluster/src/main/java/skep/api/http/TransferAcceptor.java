@@ -53,7 +53,7 @@ final class TransferAcceptor extends Handler.Abstract {
     return new TransferAcceptor(
         TransferRequest.PATH::equals,
         transfers,
-        (node, request) -> node.openForClient(parsed(request)),
+        (node, request) -> node.openForClient(parsed(request), UserSocket.keyOfTransfer(request)),
         responder);
   }
 

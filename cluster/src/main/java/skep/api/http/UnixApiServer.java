@@ -32,12 +32,14 @@ public final class UnixApiServer implements AutoCloseable {
 
   private final Path socket;
   private final Path socketForReading;
+  private final Path socketForUsers;
   private final Server server;
   private final Responder responder = new Responder(true);
   private final EngineTunnel tunnel;
 
   /// Listens at once, and on a second socket that containers may have: it answers the requests of
-  /// {@link NodeApi#read} only. Replaces sockets without a listener.
+  /// {@link NodeApi#read} only. A third is for the relay of users. Replaces sockets without a
+  /// listener.
   ///
   /// @param socket accessible by its owner, and by its group if root may set that
   /// @throws IOException with the reason: another daemon listens there, the directory does not
@@ -45,24 +47,31 @@ public final class UnixApiServer implements AutoCloseable {
   public UnixApiServer(Path socket, NodeApi api) throws IOException {
     this.socket = socket;
     this.socketForReading = forReading(socket);
+    this.socketForUsers = forUsers(socket);
     this.server = JettyServers.named("skep-api");
     this.tunnel = new EngineTunnel(api, responder);
     removeStale(socket);
     Files.createDirectories(socketForReading.getParent());
     removeStale(socketForReading);
-    server.addConnector(connector(server, hidden(socket)));
+    Files.createDirectories(socketForUsers.getParent());
+    removeStale(socketForUsers);
+    var operators = connector(server, hidden(socket));
     var reading = connector(server, hidden(socketForReading));
-    server.addConnector(reading);
+    var users = connector(server, hidden(socketForUsers));
+    users.addFirstConnectionFactory(new UserSocket(api.swarm()));
+    server.setConnectors(new Connector[] {operators, reading, users});
     server.setHandler(
         new Handler.Sequence(
             new OnlyFrom(reading, handler(api::read)),
-            TransferAcceptor.ofClients(api::transfers, responder),
-            tunnel,
-            handler(api::handle)));
+            new OnlyFrom(users, new Handler.Sequence(transfers(api), handler(api::handle))),
+            new OnlyFrom(
+                operators, new Handler.Sequence(transfers(api), tunnel, handler(api::handle)))));
     try {
       JettyServers.start(server);
-      publish(socketForReading);
-      publish(socket);
+      publish(socketForReading, permissions());
+      // The account may not exist yet, so the peer of each connection is checked instead.
+      publish(socketForUsers, "rw-rw-rw-");
+      publish(socket, permissions());
     } catch (IOException | RuntimeException e) {
       close();
       throw new IOException("cannot listen on " + socket + ": " + e.getMessage(), e);
@@ -73,6 +82,15 @@ public final class UnixApiServer implements AutoCloseable {
   /// another file after each start of the daemon.
   static Path forReading(Path socket) {
     return socket.resolveSibling("read/" + socket.getFileName());
+  }
+
+  /// `ssh/skep.sock` beside `skep.sock`.
+  public static Path forUsers(Path socket) {
+    return socket.resolveSibling("ssh/" + socket.getFileName());
+  }
+
+  private TransferAcceptor transfers(NodeApi api) {
+    return TransferAcceptor.ofClients(api::transfers, responder);
   }
 
   private ApiHandler handler(Function<ApiRequest, CompletableFuture<ApiResponse>> api) {
@@ -86,9 +104,9 @@ public final class UnixApiServer implements AutoCloseable {
   }
 
   /// A socket gets its name only after its permissions are set, so nobody can connect earlier.
-  private static void publish(Path socket) throws IOException {
+  private static void publish(Path socket, String permissions) throws IOException {
     var hidden = socket.resolveSibling(socket.getFileName() + ".new");
-    Files.setPosixFilePermissions(hidden, PosixFilePermissions.fromString(permissions()));
+    Files.setPosixFilePermissions(hidden, PosixFilePermissions.fromString(permissions));
     AtomicFile.renameUnsynced(hidden, socket);
   }
 
@@ -136,6 +154,7 @@ public final class UnixApiServer implements AutoCloseable {
     if (wasOurs) {
       Files.deleteIfExists(socket);
       Files.deleteIfExists(socketForReading);
+      Files.deleteIfExists(socketForUsers);
     }
   }
 

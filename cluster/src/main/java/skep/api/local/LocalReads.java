@@ -17,6 +17,7 @@ import skep.api.server.SwarmApi;
 import skep.client.ApiClient;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.User;
 import skep.model.Volume;
 import skep.view.LeaderStatus;
 import skep.view.SwarmObjects;
@@ -58,7 +59,7 @@ final class LocalReads implements ReadAccess {
               var state = manager.state();
               var objects = TreePMap.<String, TreePMap<String, ClusterObject>>empty();
               for (var kind : ObjectKind.all()) {
-                if (kind.isReadable() || kind.equals(Volume.KIND)) {
+                if (kind.isReadable() || kind.equals(Volume.KIND) || kind.equals(User.KIND)) {
                   objects = objects.plus(kind.constant(), TreePMap.fromSortedMap(state.all(kind)));
                 }
               }

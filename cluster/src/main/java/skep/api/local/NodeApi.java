@@ -20,6 +20,7 @@ import skep.api.server.SwarmApi;
 import skep.client.ApiClient;
 import skep.engine.EngineDialer;
 import skep.model.SocketAccess;
+import skep.model.User.UserRole;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.transfer.Transfers;
@@ -38,6 +39,7 @@ public final class NodeApi {
   private final EngineClient engine;
   private final HostNetworks networks;
   private final NodeEvents events;
+  private final NodeEvents swarmEvents;
   private final ImageEndpoints images;
   private final CommandHandler commands;
   private final ReadAccess reads;
@@ -58,6 +60,7 @@ public final class NodeApi {
     this.engine = new EngineClient(engine, executor);
     this.networks = new HostNetworks(swarm, this.engine);
     this.events = new NodeEvents(swarm, engine, executor);
+    this.swarmEvents = new NodeEvents(swarm, EngineDialer.NONE, executor);
     this.images =
         new ImageEndpoints(engine, executor, new PushedNames(swarm), new StoredLogins(swarm));
   }
@@ -92,6 +95,9 @@ public final class NodeApi {
         (isForSwarm ? given : given.withHeader(ApiClient.FOR_DOCKER, "1"))
             .withHeader(JsonList.STREAM, "1");
     var segments = Route.segments(ApiVersion.stripped(request.path()));
+    if (request.key().isPresent()) {
+      return ofUser(request, segments);
+    }
     if (segments.equals(ImageEndpoints.RESOLVE) && request.method().equals("POST")) {
       return images.resolve(request);
     }
@@ -120,6 +126,34 @@ public final class NodeApi {
       case "networks" -> networks.answer(request, segments.subList(1, segments.size()));
       default -> swarm.handle(request);
     };
+  }
+
+  /// A user gets the swarm's API. The engine only asks registries for them, and no command line is
+  /// run, since that would read as an operator.
+  private CompletableFuture<ApiResponse> ofUser(ApiRequest request, List<String> segments) {
+    boolean mayDeploy =
+        request
+            .key()
+            .flatMap(swarm::caller)
+            .filter(caller -> caller.role().includes(UserRole.DEPLOY))
+            .isPresent();
+    var first = segments.isEmpty() ? "" : segments.getFirst();
+    boolean isDocker = request.header(ApiClient.SCOPE).isEmpty();
+    if (mayDeploy && segments.equals(ImageEndpoints.RESOLVE) && request.method().equals("POST")) {
+      return images.resolve(request);
+    }
+    if (isDocker && mayDeploy && hasEngine() && first.equals(DISTRIBUTION)) {
+      return images.distribution(request, segments);
+    }
+    if (isDocker && mayDeploy && hasEngine() && first.equals("services")) {
+      return images.withDigest(request, segments, swarm::handle);
+    }
+    return isDocker && first.equals("events") ? swarmEvents.answer(request) : swarm.handle(request);
+  }
+
+  /// The swarm's part of this API.
+  public SwarmApi swarm() {
+    return swarm;
   }
 
   /// Answers a request of a container that may read the swarm and the node's containers.

@@ -33,6 +33,9 @@ import skep.api.tasks.ExecEndpoints;
 import skep.api.tasks.TaskEndpoints;
 import skep.api.transfers.TransferEndpoints;
 import skep.api.usage.UsageEndpoints;
+import skep.api.users.AccessLog;
+import skep.api.users.UserEndpoints;
+import skep.api.users.UserEndpoints.LoginAccount;
 import skep.api.volumes.MoveEndpoints;
 import skep.api.volumes.VolumeEndpoints;
 import skep.model.ClusterObject.Access;
@@ -48,14 +51,16 @@ final class RouteList {
       InstantSource clock,
       Executor executor,
       String version,
-      StatusEndpoints status) {
+      StatusEndpoints status,
+      LoginAccount account,
+      AccessLog accessLog) {
     var routes = new ArrayList<Route>();
     routes.addAll(BackupEndpoints.routes());
     routes.addAll(CertificateEndpoints.routes());
     routes.addAll(MiddlewareEndpoints.routes());
     routes.addAll(new EventEndpoints(clock).routes());
     routes.addAll(HistoryEndpoints.routes());
-    routes.addAll(ExecEndpoints.routes());
+    routes.addAll(ExecEndpoints.routes(accessLog));
     routes.addAll(new IngressEndpoints(clock).routes());
     routes.addAll(new LogEndpoints(clock).routes());
     routes.addAll(new MembershipEndpoints(node, version).routes());
@@ -77,7 +82,8 @@ final class RouteList {
     routes.addAll(new UsageEndpoints(clock).routes());
     routes.addAll(VolumeEndpoints.routes());
     routes.addAll(MoveEndpoints.routes());
-    routes.add(TransferEndpoints.route());
+    routes.add(TransferEndpoints.route(accessLog));
+    routes.addAll(new UserEndpoints(account, peers, executor).routes());
     for (var kind : ObjectKind.all()) {
       for (var route : generic(kind)) {
         if (routes.stream().noneMatch(route::isSame)) {

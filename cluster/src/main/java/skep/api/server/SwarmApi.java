@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import skep.access.Caller;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
@@ -33,6 +34,9 @@ import skep.api.logs.DockerLogs;
 import skep.api.swarm.ManagerChecks;
 import skep.api.swarm.ManagerReports;
 import skep.api.swarm.StatusEndpoints;
+import skep.api.users.AccessLog;
+import skep.api.users.UserEndpoints.LoginAccount;
+import skep.api.users.UserGate;
 import skep.client.ApiException.ErrorBody;
 import skep.client.DaemonInfo.Peer;
 import skep.manager.StoreException;
@@ -73,6 +77,7 @@ public final class SwarmApi {
   private final LeaderRetry retry;
   private final StatusEndpoints status;
   private final InstantSource clock;
+  private final AccessLog accessLog;
   private final List<Route> routes;
 
   /// @param version of skep, for people
@@ -80,7 +85,18 @@ public final class SwarmApi {
   ///   network threads do
   public SwarmApi(
       NodeControl node, PeerCalls peers, InstantSource clock, Executor executor, String version) {
-    this(node, peers, clock, executor, version, RequestLimits.RETRIES);
+    this(node, peers, clock, executor, version, LoginAccount.NONE);
+  }
+
+  /// @param account that users log in to on this host
+  public SwarmApi(
+      NodeControl node,
+      PeerCalls peers,
+      InstantSource clock,
+      Executor executor,
+      String version,
+      LoginAccount account) {
+    this(node, peers, clock, executor, version, account, RequestLimits.RETRIES);
   }
 
   /// @param electionTimeout how long a request waits for an election
@@ -90,6 +106,7 @@ public final class SwarmApi {
       InstantSource clock,
       Executor executor,
       String version,
+      LoginAccount account,
       Duration electionTimeout) {
     var reports = new ManagerReports(peers, clock);
     this.node = node;
@@ -98,7 +115,8 @@ public final class SwarmApi {
     this.retry = new LeaderRetry(electionTimeout);
     this.status = new StatusEndpoints(node, reports, new ManagerChecks(peers), clock);
     this.clock = clock;
-    this.routes = RouteList.all(node, peers, clock, executor, version, status);
+    this.accessLog = new AccessLog(clock);
+    this.routes = RouteList.all(node, peers, clock, executor, version, status, account, accessLog);
   }
 
   public CompletableFuture<ApiResponse> handle(ApiRequest request) {
@@ -137,10 +155,35 @@ public final class SwarmApi {
     for (var route : routes) {
       var id = route.match(request.method(), segments);
       if (id.isPresent()) {
-        return answer(route, new Call(request, id.get()));
+        var call = new Call(request, id.get());
+        return request.key().isPresent() ? answerUser(route, call) : answer(route, call);
       }
     }
     return done(ApiResponse.error(404, missing(segments)));
+  }
+
+  /// The leader has the last word on a refusal, and records it.
+  private CompletableFuture<ApiResponse> answerUser(Route route, Call call) {
+    var here = node.manager().orElseThrow(UserGate::noManager);
+    return guarded(
+            () -> {
+              Call admitted;
+              try {
+                admitted = UserGate.admit(route, call, here.state(), clock.instant());
+              } catch (ControlException refusal) {
+                if (refusal.kind() == Kind.UNAUTHENTICATED) {
+                  throw refusal;
+                }
+                return asLeaderDecides(here, call, refusal);
+              }
+              return answer(route, admitted);
+            })
+        .thenCompose(response -> accessLog.answered(here, call, response));
+  }
+
+  /// The rights of the user with this key, in this manager's state; empty on a worker.
+  public Optional<Caller> caller(String key) {
+    return node.manager().flatMap(here -> Caller.withKey(here.state(), key, clock.instant()));
   }
 
   /// Requests for an Engine come here in a demo, which has none, and from other nodes.
@@ -168,14 +211,17 @@ public final class SwarmApi {
     if (!(answerer instanceof Answerer.Status && manager.isPresent())) {
       requireMember(info);
     }
+    // A user's request goes to no manager but the leader, which is certain to know keys.
+    boolean isUser = call.request().key().isPresent();
     if (manager.isEmpty()) {
-      if (info.controlAvailable()) {
+      if (info.controlAvailable() || isUser) {
         throw new ControlException(Kind.NOT_IN_SWARM, SwarmTexts.NOT_READY);
       }
       return fromManagers(answerer, call, info);
     }
     var here = manager.get();
     if (isDamaged(here, info)
+        && !isUser
         && call.request().origin() instanceof Origin.Local
         && !(answerer instanceof Answerer.Status)
         && !call.flag("local")) {

@@ -36,10 +36,11 @@ public final class SwarmEndpoints {
             (writes, call) -> new LeaderTransfer(writes.manager()).transferLeader(call)));
   }
 
-  /// Includes the join tokens, except for workers with read access.
+  /// Includes the join tokens, except for workers with read access and users below admin.
   private static ApiResponse swarm(ClusterReads reads, Call call) {
     var state = reads.state();
-    boolean isOpen = WorkerRules.accessOf(call, state) == WorkerAccess.FULL;
+    boolean isOpen =
+        WorkerRules.accessOf(call, state) == WorkerAccess.FULL && call.caller().isAdmin();
     return state
         .cluster()
         .map(cluster -> cluster.withSpec(cluster.spec().withDefaults()))

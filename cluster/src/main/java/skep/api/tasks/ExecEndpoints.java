@@ -12,6 +12,7 @@ import skep.api.NodeRequests;
 import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
+import skep.api.users.AccessLog;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.Lookup;
@@ -30,9 +31,9 @@ public final class ExecEndpoints {
 
   private ExecEndpoints() {}
 
-  public static List<Route> routes() {
+  public static List<Route> routes(AccessLog log) {
     return List.of(
-        route("POST", "", ExecEndpoints::createExec),
+        route("POST", "", (manager, call) -> createExec(manager, call, log)),
         route("GET", "", ExecEndpoints::readExec),
         route("POST", "/input", ExecEndpoints::inputExec),
         route("POST", "/resize", ExecEndpoints::resizeExec));
@@ -44,10 +45,13 @@ public final class ExecEndpoints {
   }
 
   /// `POST /skep/tasks/{id}/exec`
-  private static CompletableFuture<ApiResponse> createExec(ManagerAccess manager, Call call) {
+  private static CompletableFuture<ApiResponse> createExec(
+      ManagerAccess manager, Call call, AccessLog log) {
     var query = new TreeMap<String, String>();
-    query.put("task", running(manager, call).id());
-    return ask(manager, call, "/local/exec", query);
+    var task = running(manager, call);
+    query.put("task", task.id());
+    return log.entering(manager, call, task)
+        .thenCompose(_ -> ask(manager, call, "/local/exec", query));
   }
 
   /// `GET /skep/tasks/{id}/exec?exec=`

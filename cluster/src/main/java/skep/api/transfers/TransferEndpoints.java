@@ -13,6 +13,7 @@ import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.api.WorkerRules;
+import skep.api.users.AccessLog;
 import skep.client.ApiException.ErrorBody;
 import skep.client.TransferGrant;
 import skep.client.TransferRequest;
@@ -36,24 +37,30 @@ public final class TransferEndpoints {
   private TransferEndpoints() {}
 
   /// Open to every worker, because {@link #grant} checks the access.
-  public static Route route() {
+  public static Route route(AccessLog log) {
     return Route.of(
         "POST",
         TransferGrant.PATH,
         WorkerAccess.NONE,
-        new Answerer.Leader(TransferEndpoints::grant));
+        new Answerer.Leader((manager, call) -> recorded(manager, call, log)));
   }
 
-  private static CompletableFuture<ApiResponse> grant(ManagerAccess manager, Call call) {
+  private static CompletableFuture<ApiResponse> recorded(
+      ManagerAccess manager, Call call, AccessLog log) {
     if (call.request().body().length() > REQUEST_CHARS_MAX) {
       throw new ControlException(
           Kind.INVALID,
           "a transfer's parameters are limited to " + REQUEST_CHARS_MAX + " characters");
     }
+    var request = call.body(TransferRequest.class);
+    return log.opening(manager, call, request).thenCompose(_ -> grant(manager, call, request));
+  }
+
+  private static CompletableFuture<ApiResponse> grant(
+      ManagerAccess manager, Call call, TransferRequest request) {
     var state = manager.state();
     var group = manager.group();
     var leader = state.manager(group.self()).orElseThrow(ControlException::noLeader);
-    var request = call.body(TransferRequest.class);
     var source = call.sender(manager);
     var access = WorkerRules.accessOf(call, state);
     if (access != WorkerAccess.FULL && !TransferRules.isOwnNeed(state, source.id(), request)) {

@@ -51,7 +51,7 @@ public final class UsedTrees {
         .anyMatch(task -> !task.state().isTerminal() && namedBy(task.spec(), true).contains(tree));
   }
 
-  private static SortedSet<String> namedBy(TaskSpec spec, boolean withSeeds) {
+  public static SortedSet<String> namedBy(TaskSpec spec, boolean withSeeds) {
     var trees = new TreeSet<String>();
     spec.containerSpec()
         .mounts()

@@ -13,6 +13,7 @@ import skep.client.ProjectChange;
 import skep.client.StackDocument;
 import skep.data.volumes.FirstHomeDelay;
 import skep.data.volumes.VolumeFacts;
+import skep.history.AccessRecorder;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.FileRules.VersionChoice;
 import skep.model.Certificate;
@@ -103,6 +104,9 @@ public final class ControlHandler {
       case ControlRequest.PutLogin(var login) -> logins().put(login);
       case ControlRequest.RemoveLogin(var registry) -> logins().remove(registry);
       case ControlRequest.PutHosts(var hosts) -> putHosts(hosts);
+      case ControlRequest.PutUser(var user) -> users().put(user);
+      case ControlRequest.RemoveUser(var name) -> new UserRules(draft, now).remove(name);
+      case ControlRequest.RecordAccess(var entry) -> AccessRecorder.record(draft, entry);
       case ControlRequest.CreateVolume create -> volumes().create(create);
       case ControlRequest.UpdateVolume update -> volumes().update(update);
       case ControlRequest.SetVolumeHome home -> volumes().setHome(home);
@@ -371,6 +375,12 @@ public final class ControlHandler {
         new HostList(
             stored.version(), now, list.cidr(), list.raftPort(), list.hosts(), list.removed()));
     return HostList.ID;
+  }
+
+  private UserRules users() {
+    cluster();
+    allManagersKnow(Feature.USERS);
+    return new UserRules(draft, now);
   }
 
   private LoginRequests logins() {

@@ -12,6 +12,7 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterSpec;
+import skep.model.HistoryEntry;
 import skep.model.HostList;
 import skep.model.Middleware;
 import skep.model.Network.NetworkSpec;
@@ -25,6 +26,7 @@ import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileSpec;
+import skep.model.User;
 import skep.model.Volume.VolumeSpec;
 
 /// A change that a user requests, or a node that joins or leaves. Objects are named by id, name or
@@ -81,6 +83,14 @@ public sealed interface ControlRequest {
 
   /// Replaces the list of hosts, if it still has the version of `hosts`.
   record PutHosts(HostList hosts) implements ControlRequest {}
+
+  /// @param user with the version that it replaces
+  record PutUser(User user) implements ControlRequest {}
+
+  record RemoveUser(String name) implements ControlRequest {}
+
+  /// Adds what a user did or was refused to the history.
+  record RecordAccess(HistoryEntry entry) implements ControlRequest {}
 
   /// Replaces one task of a service with a new one.
   record RestartTask(String task) implements ControlRequest {}

@@ -50,7 +50,7 @@ final class RoleRules {
   /// @throws ControlException when the node's version of skep cannot read the managers' log
   void mayBecomeManager(Node node) {
     int own = node.description().level();
-    int needed = draft.state().level();
+    int needed = Math.max(draft.state().level(), draft.batch().level());
     if (own < needed) {
       throw ControlException.rpc(
               Kind.PRECONDITION,

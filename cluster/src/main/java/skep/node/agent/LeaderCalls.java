@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
+import skep.api.NodeRequests;
 import skep.api.server.SwarmApi;
 import skep.client.ApiException;
 import skep.client.PushedImages;
@@ -28,6 +29,12 @@ record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {
   public TransferGrant ask(TransferRequest request) {
     return retried(
         () -> call("POST", TransferGrant.PATH, ModelJson.write(request), TransferGrant.class));
+  }
+
+  @Override
+  public TransferGrant ask(TransferRequest request, String key) {
+    var asked = NodeRequests.post(TransferGrant.PATH, new TreeMap<>(), ModelJson.write(request));
+    return retried(() -> call(asked.withHeader(ApiRequest.KEY, key), TransferGrant.class));
   }
 
   /// A busy or restarting manager may not accept a connection in time. The request was not sent
@@ -61,8 +68,12 @@ record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {
   }
 
   private <T> T call(String method, String path, String body, Class<T> type) {
-    var request =
-        new ApiRequest(method, path, new TreeMap<>(), new TreeMap<>(), body, new Origin.Local());
+    return call(
+        new ApiRequest(method, path, new TreeMap<>(), new TreeMap<>(), body, new Origin.Local()),
+        type);
+  }
+
+  private <T> T call(ApiRequest request, Class<T> type) {
     var response = api.handle(request).join();
     if (response.status() == 200) {
       return ModelJson.read(type, response.text());

@@ -23,6 +23,7 @@ import skep.api.FakeManager;
 import skep.api.FakeNode;
 import skep.api.RequestLimits;
 import skep.api.SampleSwarm;
+import skep.api.users.UserEndpoints.LoginAccount;
 import skep.client.ManagerReport;
 import skep.client.RegistryRequests;
 import skep.client.SwarmStatus;
@@ -49,7 +50,14 @@ class QuorumLossTest {
   private final SwarmApi api = api(Await.LIMIT.multipliedBy(10));
 
   private SwarmApi api(Duration timeout) {
-    return new SwarmApi(node, this::call, InstantSource.fixed(NOW), Runnable::run, "0.1", timeout);
+    return new SwarmApi(
+        node,
+        this::call,
+        InstantSource.fixed(NOW),
+        Runnable::run,
+        "0.1",
+        LoginAccount.NONE,
+        timeout);
   }
 
   private CompletableFuture<ApiResponse> call(String address, ApiRequest request, Duration limit) {

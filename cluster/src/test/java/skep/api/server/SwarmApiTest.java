@@ -28,6 +28,7 @@ import skep.api.FakeNode;
 import skep.api.NodeControl.NodeInfo;
 import skep.api.SampleSwarm;
 import skep.api.local.NodeApi;
+import skep.api.users.UserEndpoints.LoginAccount;
 import skep.client.ManagerReport;
 import skep.client.SwarmStatus;
 import skep.engine.Engine.Connection;
@@ -76,6 +77,7 @@ class SwarmApiTest {
           InstantSource.fixed(NOW),
           Runnable::run,
           "0.1",
+          LoginAccount.NONE,
           Duration.ofMillis(200));
 
   private static ManagerReport ledReport() {

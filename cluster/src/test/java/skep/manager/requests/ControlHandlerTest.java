@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import skep.SampleGroup;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.Cluster.JoinTokens;
+import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.RaftConfig;
 import skep.model.ContainerSpec;
@@ -43,6 +44,9 @@ import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
+import skep.model.User;
+import skep.model.User.UserRole;
+import skep.model.UserGrants;
 import skep.orchestrator.Capacity;
 import skep.store.Batch;
 import skep.store.ClusterState;
@@ -423,6 +427,31 @@ class ControlHandlerTest {
     var description =
         node.description().withLevel(level).withHeapBytes(Optional.of(heapMebibytes << 20));
     draft.put(node.withDescription(description));
+  }
+
+  @Test
+  void users_and_an_older_manager_exclude_each_other() {
+    swarm();
+    var ann =
+        new User("ann", Version.NONE, Instant.EPOCH, UserRole.VIEW, List.of(), UserGrants.NONE);
+    describe("m1", Feature.USERS.level() - 1, 2048);
+    describe("n1", Feature.USERS.level() - 1, 2048);
+    var manager = draft.state().node("n1").orElseThrow().spec().withRole(NodeRole.MANAGER);
+    var joining = draft.state().node("n1").orElseThrow().withId("n9").withSpec(manager);
+
+    assertThat(
+            catchThrowableOfType(
+                ControlException.class, () -> handler.handle(new ControlRequest.PutUser(ann))))
+        .hasMessageContaining("a user needs a newer version of skep on");
+
+    describe("m1", Feature.LEVEL, 2048);
+    handler.handle(new ControlRequest.PutUser(ann));
+    for (var request :
+        List.of(
+            new ControlRequest.UpdateNode("n1", 1, manager), new ControlRequest.AddNode(joining))) {
+      assertThat(catchThrowableOfType(ControlException.class, () -> handler.handle(request)))
+          .hasMessageContaining("older than this swarm needs");
+    }
   }
 
   @Test

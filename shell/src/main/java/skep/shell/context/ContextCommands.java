@@ -171,6 +171,11 @@ public final class ContextCommands {
       throw UserError.usage(
           "there is no SSH connection to " + ways.getFirst().url(), "leave --keep-connection out");
     }
+    if (saved.isKept() && ways.getFirst().isOfUser()) {
+      throw UserError.usage(
+          "a kept connection needs forwarding, which users do not have",
+          "leave --keep-connection out");
+    }
     contexts.write(saved);
     if (saved.isKept()) {
       try {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import skep.base.AtomicFile;
 import skep.bootstrap.inventory.HostEntry.Login;
+import skep.model.User;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -59,6 +60,11 @@ public record Contexts(UserDirectories places) {
       } catch (NumberFormatException _) {
         throw UserError.usage("no port in " + url, "write it as ssh://user@host:22");
       }
+    }
+
+    /// Whether it logs in to the account of the swarm's users.
+    boolean isOfUser() {
+      return url.startsWith("ssh://" + User.ACCOUNT + "@");
     }
 
     Optional<Path> configFile(Map<String, String> environment) {

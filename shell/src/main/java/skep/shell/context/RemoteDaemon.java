@@ -51,7 +51,9 @@ public final class RemoteDaemon implements DaemonDialer {
     var name = endpoint.context().isEmpty() ? endpoint.ways().getFirst().url() : endpoint.context();
     return ApiClient.over(
             name,
-            "see `skep bootstrap status`, or name another swarm: --context",
+            endpoint.ways().getFirst().isOfUser()
+                ? "an administrator sees keys with `skep user ls`, and logins with `skep doctor`"
+                : "see `skep bootstrap status`, or name another swarm: --context",
             new RemoteDaemon(endpoint, console))
         .withConnectTimeout(CONNECT_TIMEOUT);
   }
@@ -75,6 +77,18 @@ public final class RemoteDaemon implements DaemonDialer {
       @Override
       public void close() {
         host.close();
+      }
+    }
+
+    record Relay(RelayLogins logins) implements Entrance {
+      @Override
+      public Connection dial() throws IOException {
+        return logins.dial();
+      }
+
+      @Override
+      public void close() {
+        logins.close();
       }
     }
 
@@ -133,8 +147,7 @@ public final class RemoteDaemon implements DaemonDialer {
     var outsider = Optional.<Entrance>empty();
     for (var way : endpoint.ways()) {
       try {
-        var entrance =
-            way.url().startsWith(DaemonEndpoint.UNIX) ? unix(way) : new Entrance.Ssh(ssh(way));
+        var entrance = way.url().startsWith(DaemonEndpoint.UNIX) ? unix(way) : ssh(way);
         if (endpoint.ways().size() == 1 || !isOutsider(entrance)) {
           outsider.ifPresent(Entrance::close);
           if (!passed.isEmpty()) {
@@ -179,7 +192,10 @@ public final class RemoteDaemon implements DaemonDialer {
       var info =
           ApiClient.over("", "", entrance::dial).withTimeout(INFO_TIMEOUT).get("/info").body();
       return JsonText.read(info).at("Swarm.LocalNodeState").text().equals("inactive");
-    } catch (ApiException | UnreachableException _) {
+    } catch (ApiException e) {
+      // A demoted manager refuses users.
+      return e.kind().filter("NOT_A_MANAGER"::equals).isPresent();
+    } catch (UnreachableException _) {
       return false; // the command itself will say what is wrong
     }
   }
@@ -193,24 +209,35 @@ public final class RemoteDaemon implements DaemonDialer {
     }
   }
 
-  private SshHost ssh(Contexts.Way way) throws HostException {
+  private Entrance ssh(Contexts.Way way) throws HostException {
     var environment = console.environment();
     var home = UserDirectories.of(environment).home();
     var path = environment.getOrDefault("PATH", "");
     var config = SshConfig.ofSystem(home, way.configFile(environment), path);
-    return connect(way, new SshConnector(config, secrets, environment));
+    var connector = new SshConnector(config, secrets, environment);
+    var host = connect(way, connector);
+    // refused at once where no daemon answers, so that the next manager is tried
+    if (host.target().user().equals(SshHost.RELAY_ACCOUNT)) {
+      return new Entrance.Relay(new RelayLogins(host, () -> connect(way, connector)));
+    }
+    try {
+      host.requireDaemon(ApiOverSsh.SOCKET);
+      return new Entrance.Ssh(host);
+    } catch (HostException e) {
+      host.close();
+      throw e;
+    }
   }
 
   private static SshHost connect(Contexts.Way way, SshConnector connector) throws HostException {
-    var connection =
-        connector.connect(
-            way.host(), way.login(), new SshTarget.Trust(HostKeyPolicy.STRICT, way.hostKey()));
-    // refused at once where no daemon answers, so that the next manager is tried
     try {
-      connection.requireDaemon(ApiOverSsh.SOCKET);
-      return connection;
+      return connector.connect(
+          way.host(), way.login(), new SshTarget.Trust(HostKeyPolicy.STRICT, way.hostKey()));
     } catch (HostException e) {
-      connection.close();
+      if (e.reason() == HostException.Reason.AUTHENTICATION && way.isOfUser()) {
+        var why = "; the key is unknown, removed or expired, or the host is no manager";
+        throw new HostException(e.reason(), e.text() + why, e.hint());
+      }
       throw e;
     }
   }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.regex.Pattern;
+import skep.model.User.UserRole;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandTable;
@@ -103,7 +104,7 @@ public final class Completer {
     var last = words.getLast();
     var flag = command.map(known -> longName(known, last)).orElse(last);
     if (flag.startsWith("--")) {
-      return flag.endsWith("-file") || flag.equals("--file");
+      return flag.endsWith("-file") || flag.equals("--file") || flag.equals("--key");
     }
     return List.of("cd", "source").contains(words.getFirst())
         || command.filter(known -> known.positionals().usage().contains("FILE")).isPresent();
@@ -124,7 +125,7 @@ public final class Completer {
 
   private List<Candidate> candidates(List<String> words, String current, Names names) {
     if (words.isEmpty()) {
-      var first = new ArrayList<>(positions.first(current));
+      var first = new ArrayList<>(positions.first(current, names.user().role()));
       first.addAll(all(builtins, "builtins"));
       return first;
     }
@@ -144,7 +145,7 @@ public final class Completer {
       return positions.help(words.subList(1, words.size()));
     }
     if (table.isNoun(word) && words.size() == 1) {
-      return positions.verbs(word);
+      return positions.verbs(word, names.user().role());
     }
     int length = table.isNoun(word) ? 2 : 1;
     return table
@@ -185,7 +186,8 @@ public final class Completer {
     if (current.startsWith("-")) {
       return positions.flags(command, words);
     }
-    var offered = ProjectNames.offered(names, NameForm.of(command), !current.isEmpty());
+    var own = CommandRoles.isScoped(command) ? UserNames.granted(names) : names;
+    var offered = ProjectNames.offered(own, NameForm.of(command), !current.isEmpty());
     return positions.positional(command, given, words, offered);
   }
 
@@ -245,11 +247,14 @@ public final class Completer {
     }
 
     /// Nouns and commands of one word; the program's own flags once a dash is typed.
-    List<Candidate> first(String current) {
+    List<Candidate> first(String current, UserRole role) {
       var found = new ArrayList<Candidate>();
       table.nouns().forEach((noun, summary) -> found.add(Candidate.of(noun, summary, "commands")));
+      found.removeIf(noun -> role != UserRole.ADMIN && verbs(noun.value(), role).isEmpty());
       for (var command : table.single()) {
-        found.add(Candidate.of(command.path().getFirst(), command.summary(), "commands"));
+        if (role.includes(CommandRoles.of(command))) {
+          found.add(Candidate.of(command.path().getFirst(), command.summary(), "commands"));
+        }
       }
       if (current.startsWith("-")) {
         globals.forEach(option -> found.add(flag(option)));
@@ -257,8 +262,9 @@ public final class Completer {
       return found;
     }
 
-    List<Candidate> verbs(String noun) {
+    List<Candidate> verbs(String noun, UserRole role) {
       return table.under(noun).stream()
+          .filter(command -> role.includes(CommandRoles.of(command)))
           .map(command -> Candidate.of(command.path().getLast(), command.summary(), "commands"))
           .toList();
     }
@@ -266,10 +272,10 @@ public final class Completer {
     /// What help can be asked about.
     List<Candidate> help(List<String> words) {
       if (words.isEmpty()) {
-        return first("");
+        return first("", UserRole.ADMIN);
       }
       return words.size() == 1 && table.isNoun(words.getFirst())
-          ? verbs(words.getFirst())
+          ? verbs(words.getFirst(), UserRole.ADMIN)
           : List.of();
     }
 
@@ -313,6 +319,7 @@ public final class Completer {
             }
           }
           case "STACK" -> found.addAll(names(Names.Kind.STACK, names));
+          case "USER" -> found.addAll(names(Names.Kind.USER, names));
           case "TASK" -> found.addAll(names(Names.Kind.TASK, names));
           case "ROUTE" -> found.addAll(names(Names.Kind.ROUTE, names));
           case "PORT" -> {
@@ -370,6 +377,7 @@ public final class Completer {
         case "--label-rm" ->
             keys(isNode(command) ? Names.Kind.NODE_LABEL : Names.Kind.SERVICE_LABEL, "", "", names);
         case "--network", "--network-add", "--network-rm" -> plain(Names.Kind.NETWORK, "", names);
+        case "--stack" -> plain(Names.Kind.STACK, "", names);
         case "--node" -> plain(Names.Kind.NODE, "", names);
         case "--service" -> plain(Names.Kind.SERVICE, "", names);
         case "--publish-rm" -> plain(Names.Kind.PORT, "", names);

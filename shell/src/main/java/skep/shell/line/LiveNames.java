@@ -61,6 +61,7 @@ public final class LiveNames {
           labels(swarm.nodes().values().stream().map(node -> node.spec().labels()).toList());
       case SERVICE_LABEL ->
           labels(swarm.services().values().stream().map(service -> service.labels()).toList());
+      case USER -> UserNames.of(swarm.users().values());
       case CONTEXT -> new LinkedHashMap<>();
     };
   }

@@ -6,18 +6,23 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import skep.client.UserRequests;
+import skep.model.User;
 
 /// Names that exist now, each with what a person should know of it, by kind.
 ///
 /// @param source makes the names and descriptions of one kind, in the order to offer them; called
 ///   only for kinds that can stand at the cursor
 /// @param project tells the stack whose objects have short names; called only where one may stand
+/// @param user is offered only what their role and grants allow
 public record Names(
-    Function<Kind, SequencedMap<String, String>> source, Supplier<Optional<String>> project) {
+    Function<Kind, SequencedMap<String, String>> source,
+    Supplier<Optional<String>> project,
+    User user) {
   public static final Names NONE = new Names(Map.of());
 
   public Names(Function<Kind, SequencedMap<String, String>> source) {
-    this(source, Optional::empty);
+    this(source, Optional::empty, UserRequests.OPERATOR);
   }
 
   public Names(Map<Kind, SequencedMap<String, String>> byKind) {
@@ -39,6 +44,7 @@ public record Names(
     /// Published ports.
     PORT("ports"),
     CONTEXT("contexts"),
+    USER("users"),
     /// Keys of labels of nodes.
     NODE_LABEL("labels"),
     /// Keys of labels of services.
@@ -56,7 +62,11 @@ public record Names(
   }
 
   public Names withProject(Supplier<Optional<String>> stack) {
-    return new Names(source, stack);
+    return new Names(source, stack, user);
+  }
+
+  public Names withUser(User caller) {
+    return new Names(source, project, caller);
   }
 
   public SequencedMap<String, String> of(Kind kind) {

@@ -18,12 +18,19 @@ import org.jline.terminal.Terminal;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
+import skep.client.UserRequests;
+import skep.model.User;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.line.LineShell.CommandRunner;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
+import skep.shell.line.UserNames;
 import skep.shell.prompt.Repl.ReplParts;
+import skep.shell.user.UserCommands;
 import skep.view.SafeText;
 import skep.view.TerminalAlert;
 import skep.watch.SwarmView;
@@ -37,6 +44,7 @@ final class PromptScreen implements AutoCloseable {
   private static final Duration FIRST_VIEW_TIMEOUT = Duration.ofMillis(150);
   private static final Duration FIRST_NAMES = Duration.ofMillis(1500);
   private static final Duration WORTH_TELLING = Duration.ofSeconds(1);
+  private static final Duration USER_KNOWN = Duration.ofSeconds(15);
   private static final int MOST_WAITING = 200;
 
   private final Editor editor;
@@ -49,6 +57,8 @@ final class PromptScreen implements AutoCloseable {
   private SwarmConnection reach;
   private SwarmWatch watch;
   private SwarmView view;
+  private User user = UserRequests.OPERATOR;
+  private Instant userReadAt = Instant.MIN;
   private boolean isBusy;
   private boolean hasWelcomed;
   private int lastExit;
@@ -85,6 +95,8 @@ final class PromptScreen implements AutoCloseable {
       }
       before = watch;
       reach = now;
+      user = UserRequests.OPERATOR;
+      userReadAt = Instant.MIN;
       view = SwarmView.UNKNOWN;
       watch = watch(now);
       watch.start();
@@ -131,6 +143,36 @@ final class PromptScreen implements AutoCloseable {
     firstView.countDown();
     editor.show(prompt(), status());
     notified.forEach(Runnable::run);
+    if (!of.isLocal() && now.connection() instanceof DaemonConnection.Live) {
+      readUser(of);
+    }
+  }
+
+  /// Says who the user is, at first and when their rights change. An operator stays one.
+  private void readUser(SwarmConnection of) {
+    synchronized (this) {
+      if (Instant.now().isBefore(userReadAt.plus(USER_KNOWN))) {
+        return;
+      }
+    }
+    User found;
+    try {
+      found = UserRequests.self(of.client());
+    } catch (ApiException | UnreachableException _) {
+      return; // the watch reports it
+    }
+    boolean isNews;
+    synchronized (this) {
+      if (!reach.equals(of)) {
+        return;
+      }
+      isNews = !found.name().isEmpty() && !found.equals(user);
+      user = found;
+      userReadAt = found.name().isEmpty() ? Instant.MAX.minus(USER_KNOWN) : Instant.now();
+    }
+    if (isNews) {
+      tell("You are %s: %s.".formatted(found.name(), UserCommands.rights(found)));
+    }
   }
 
   /// The three ways to begin, once, where there is nothing yet.
@@ -147,6 +189,8 @@ final class PromptScreen implements AutoCloseable {
   /// Names for Tab. Of a swarm that was just connected none are known: then waits a little.
   Names names() {
     SwarmView now;
+    ApiClient client;
+    User caller;
     synchronized (this) {
       long deadline = System.nanoTime() + FIRST_NAMES.toNanos();
       long left = FIRST_NAMES.toMillis();
@@ -159,8 +203,11 @@ final class PromptScreen implements AutoCloseable {
         Thread.currentThread().interrupt();
       }
       now = view;
+      client = reach.client();
+      caller = user;
     }
-    return parts.swarms().inProject(LiveNames.of(now.objects(), parts.swarms().contexts()));
+    var live = LiveNames.of(now.objects(), parts.swarms().contexts());
+    return parts.swarms().inProject(UserNames.added(live, client).withUser(caller));
   }
 
   private static boolean isUnread(SwarmView view) {

@@ -78,7 +78,10 @@ final class ExecTransfer {
       CommandContext context, TaskTarget task, String kind) {
     try {
       return Optional.of(task.open(context, kind, Map.of()));
-    } catch (ApiException _) {
+    } catch (ApiException e) {
+      if (e.kind().filter("FORBIDDEN"::equals).isPresent()) {
+        throw e;
+      }
       // If the cause is not a version, the other way is refused too, and reports it.
       return Optional.empty();
     }

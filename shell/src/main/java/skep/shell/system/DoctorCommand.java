@@ -30,6 +30,7 @@ import skep.client.ProbeReport;
 import skep.client.SwarmStatus;
 import skep.client.TcpProbe;
 import skep.client.UnreachableException;
+import skep.client.UserRequests.LoginCheck;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -187,6 +188,7 @@ final class DoctorCommand {
     asked("sockets", () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
     var outgoing = ApiPath.of("skep", "outgoing");
     asked("outgoing", () -> OutgoingFindings.of(list(OutgoingCheck.class, outgoing)));
+    asked("users", () -> SwarmFindings.logins(logins()));
     asked("ingress", this::ingress);
     asked("dns", this::routeNames);
     asked("probes", this::probes);
@@ -245,6 +247,17 @@ final class DoctorCommand {
   private void addOnce(Finding finding) {
     if (!findings.contains(finding)) {
       findings.add(finding);
+    }
+  }
+
+  private List<LoginCheck> logins() {
+    try {
+      return list(LoginCheck.class, ApiPath.of("skep", "logins"));
+    } catch (ApiException e) {
+      if (e.status() == 404) {
+        return List.of(); // Earlier versions have no users.
+      }
+      throw e;
     }
   }
 

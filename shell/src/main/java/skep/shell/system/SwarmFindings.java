@@ -11,6 +11,7 @@ import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
 import skep.client.SwarmStatus;
+import skep.client.UserRequests.LoginCheck;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.view.NodeHealth;
@@ -246,6 +247,23 @@ public final class SwarmFindings {
     }
     return findings.isEmpty() && isServed
         ? List.of(Finding.ok("ingress", ports.size() + " published, served by every node"))
+        : findings;
+  }
+
+  /// Whether users can log in to the managers; nothing without users.
+  static List<Finding> logins(List<LoginCheck> checks) {
+    var findings = new ArrayList<Finding>();
+    for (var check : checks) {
+      var on = check.node() + ": " + check.problem();
+      if (!check.isChecked()) {
+        findings.add(Finding.unknown("users", on));
+      } else if (!check.problem().isEmpty()) {
+        var fix = "on %s: %s".formatted(check.node(), check.fix());
+        findings.add(Finding.fail("users", "cannot log in to " + on, fix));
+      }
+    }
+    return findings.isEmpty() && !checks.isEmpty()
+        ? List.of(Finding.ok("users", "every manager has their keys, and its sshd allows them"))
         : findings;
   }
 }

@@ -312,7 +312,9 @@ final class HostScripts {
 
   /// Runs after everything else was undone.
   static String forget() {
-    return "rmdir /opt/skep 2>/dev/null; rm -rf /var/lib/skep/* /var/log/skep.log /var/cache/skep;"
+    return "if [ -d /var/lib/skep-access ]; then userdel -f skep-access || deluser skep-access; fi"
+        + " >/dev/null 2>&1; rm -rf /var/lib/skep-access;"
+        + " rmdir /opt/skep 2>/dev/null; rm -rf /var/lib/skep/* /var/log/skep.log /var/cache/skep;"
         + " rmdir /var/lib/skep 2>/dev/null; true";
   }
 }

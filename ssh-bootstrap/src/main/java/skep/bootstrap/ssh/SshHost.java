@@ -28,6 +28,9 @@ public final class SshHost implements RemoteHost {
   /// after a password must wait for it: sudo-rs 0.2.5 discards whatever it reads with the password.
   private static final String READY = "skep-ssh-ready";
 
+  /// The account of the swarm's users. Its only command leads to the daemon.
+  public static final String RELAY_ACCOUNT = "skep-access";
+
   private final SshTarget target;
   private final Transport transport;
   private final Secrets secrets;
@@ -234,6 +237,11 @@ public final class SshHost implements RemoteHost {
     }
     var address = Script.quoted("SKEP_HOST=unix://" + socket);
     return started(root(), "exec env " + address + " /usr/local/bin/skep dial-stdio");
+  }
+
+  /// Connects to the daemon as {@link #RELAY_ACCOUNT}, which has no shell and no forwarding.
+  public Stream relay() throws HostException {
+    return exec("skep dial-stdio");
   }
 
   /// @throws HostException unless a daemon listens on the socket

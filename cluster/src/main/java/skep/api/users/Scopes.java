@@ -1,0 +1,165 @@
+package skep.api.users;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import skep.api.Call;
+import skep.client.MountSources;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.manager.requests.Lookup;
+import skep.model.ClusterObject;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.ContainerSpec;
+import skep.model.Limits;
+import skep.model.Network;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.User;
+import skep.model.User.UserRole;
+import skep.store.ClusterState;
+
+/// Checks that a request of a viewer or deployer is about their own stacks. Pure.
+final class Scopes {
+  static final ScopeCheck ANY = ScopeQuery::call;
+
+  private Scopes() {}
+
+  @FunctionalInterface
+  interface ScopeCheck {
+    /// The call for the handler.
+    ///
+    /// @throws ControlException when it is refused
+    Call check(ScopeQuery asked);
+  }
+
+  /// @param role that the route needs
+  record ScopeQuery(User user, UserRole role, ClusterState state, Call call) {
+    Stream<Service> ownServices() {
+      return state.services().values().stream().filter(each -> user.has(role, stackOf(each)));
+    }
+
+    Stream<ContainerSpec> ownContainers() {
+      return ownServices().map(service -> service.spec().taskTemplate().containerSpec());
+    }
+
+    void require(ClusterObject object) {
+      var stack =
+          switch (object) {
+            case Task task -> state.service(task.serviceId()).map(Scopes::stackOf).orElse("");
+            case Service service -> stackOf(service);
+            default -> object.stack();
+          };
+      if (stack.isEmpty()) {
+        throw refused(
+            "%s %s belongs to no stack, so only administrators have it"
+                .formatted(object.kind().word(), object.name()));
+      }
+      requireStack(stack);
+    }
+
+    void requireStack(String stack) {
+      if (!user.has(role, stack)) {
+        throw refused(
+            "the user %s has no grant for the stack %2$s (--stack %2$s)"
+                .formatted(user.name(), Limits.shortened(stack)));
+      }
+    }
+  }
+
+  /// The jobs of `skep run` are in no stack, and belong to that of their containers.
+  private static String stackOf(Service service) {
+    var labels = service.spec().taskTemplate().containerSpec().labels();
+    return service.stack().isEmpty() && service.spec().mode().isJob()
+        ? labels.getOrDefault(ClusterObject.STACK_LABEL, "")
+        : service.stack();
+  }
+
+  static ControlException refused(String message) {
+    return new ControlException(Kind.FORBIDDEN, message);
+  }
+
+  /// The path names a stack.
+  static Call stack(ScopeQuery asked) {
+    asked.requireStack(asked.call().id());
+    return asked.call();
+  }
+
+  /// The path names an object. A read gets its id, so that the handler finds no other. A write is
+  /// passed on even without the object: it may be the retry of a removal.
+  static ScopeCheck object(ObjectKind<?> kind) {
+    return asked -> {
+      var call = asked.call();
+      boolean isRead = call.request().method().equals("GET");
+      ClusterObject object;
+      try {
+        object =
+            kind.equals(Network.KIND)
+                ? Lookup.network(asked.state(), call.id())
+                : Lookup.find(asked.state(), kind, call.id());
+      } catch (ControlException unknown) {
+        if (isRead) {
+          throw unknown;
+        }
+        return call;
+      }
+      asked.require(object);
+      return isRead ? new Call(call.request(), object.id(), call.caller()) : call;
+    };
+  }
+
+  /// The parameter `of` names services and tasks. Without it, the user's own services are meant.
+  static Call logs(ScopeQuery asked) {
+    var call = asked.call();
+    var state = asked.state();
+    var ids = new ArrayList<String>();
+    var names = call.request().query("of").filter(text -> !text.isEmpty());
+    for (var name : names.map(text -> List.of(text.split(",", -1))).orElse(List.of())) {
+      var object =
+          state
+              .task(name)
+              .<ClusterObject>map(it -> it)
+              .orElseGet(() -> Lookup.service(state, name));
+      asked.require(object);
+      ids.add(object.id());
+    }
+    if (names.isEmpty()) {
+      asked.ownServices().forEach(service -> ids.add(service.id()));
+    }
+    if (ids.isEmpty()) {
+      throw new ControlException(
+          Kind.NOT_FOUND, "no service is in the stacks of the user " + asked.user().name());
+    }
+    var query = new TreeMap<>(call.request().query());
+    query.put("of", String.join(",", ids));
+    return new Call(call.request().withQuery(query), call.id(), call.caller());
+  }
+
+  /// Only host paths that an administrator has mounted in one of the user's stacks.
+  static Call mountSources(ScopeQuery asked) {
+    for (var path : asked.call().body(MountSources.class).paths()) {
+      if (asked
+          .ownContainers()
+          .flatMap(container -> container.mounts().stream())
+          .noneMatch(mount -> mount.type().equals("bind") && mount.source().equals(path))) {
+        throw refused(
+            "the host path %s needs the role admin; use a named volume or a path in the project"
+                .formatted(Limits.shortened(path)));
+      }
+    }
+    return asked.call();
+  }
+
+  /// The parameter `image` is granted, so the swarm's login may be used for it.
+  static Call image(ScopeQuery asked) {
+    var image = asked.call().request().query("image").orElse("");
+    if (!asked.user().grants().hasImage(image)
+        && asked.ownContainers().noneMatch(container -> container.image().equals(image))) {
+      throw refused(
+          "the user %s has no grant for the image %s (--image)"
+              .formatted(asked.user().name(), Limits.shortened(image)));
+    }
+    return asked.call();
+  }
+}

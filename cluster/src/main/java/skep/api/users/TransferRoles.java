@@ -1,0 +1,118 @@
+package skep.api.users;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import skep.api.Call;
+import skep.api.users.Scopes.ScopeQuery;
+import skep.client.MountSources;
+import skep.client.PushedImages;
+import skep.client.TaskTransfers;
+import skep.client.TransferRequest;
+import skep.client.VolumeBackups;
+import skep.data.copier.VolumeCopier;
+import skep.data.volumes.UsedTrees;
+import skep.manager.requests.ControlException;
+import skep.manager.requests.ControlException.Kind;
+import skep.model.Limits;
+import skep.model.User.UserRole;
+import skep.tree.TreeExchange;
+
+/// What a deployer may open, by kind of transfer; a viewer opens none. A kind that is not listed is
+/// for administrators, and fails `RouteRolesTest`. Pure.
+public final class TransferRoles {
+  private static final SortedMap<String, BiConsumer<ScopeQuery, TransferRequest>> RULES =
+      new TreeMap<>();
+
+  static {
+    add(
+        TransferRoles::ownTask,
+        TaskTransfers.EXEC,
+        TaskTransfers.OUTPUT,
+        TaskTransfers.CONNECT,
+        TaskTransfers.STAT,
+        TaskTransfers.READ,
+        TaskTransfers.WRITE);
+    add(TransferRoles::ownTree, TreeExchange.GET);
+    add(TransferRoles::ownVolume, TreeExchange.COMPARE);
+    // These store content under its hash, or tell an image's volumes, ports and user.
+    add(
+        (_, _) -> {},
+        TreeExchange.PUT,
+        TreeExchange.MISSING,
+        TreeExchange.REPLICATE,
+        PushedImages.RECEIVE,
+        PushedImages.CHECK,
+        MountSources.PULL,
+        MountSources.USER);
+    add(
+        TransferRoles::refuse,
+        PushedImages.SEND,
+        PushedImages.PRUNE,
+        VolumeCopier.TRANSFER,
+        VolumeBackups.EXPORT,
+        VolumeBackups.IMPORT,
+        VolumeBackups.LIST,
+        VolumeBackups.RESTORE,
+        VolumeBackups.DUMP,
+        VolumeBackups.DISCARD);
+  }
+
+  private TransferRoles() {}
+
+  private static void add(BiConsumer<ScopeQuery, TransferRequest> rule, String... kinds) {
+    List.of(kinds).forEach(kind -> RULES.put(kind, rule));
+  }
+
+  public static SortedSet<String> listed() {
+    return new TreeSet<>(RULES.keySet());
+  }
+
+  static Call check(ScopeQuery asked) {
+    var request = asked.call().body(TransferRequest.class);
+    RULES.getOrDefault(request.kind(), TransferRoles::refuse).accept(asked, request);
+    return asked.call();
+  }
+
+  private static void refuse(ScopeQuery asked, TransferRequest unused) {
+    UserGate.requireRole(asked.user(), UserRole.ADMIN);
+  }
+
+  /// By its whole id, as the node finds the container.
+  private static void ownTask(ScopeQuery asked, TransferRequest request) {
+    var id = request.param(TaskTransfers.TASK);
+    var task =
+        asked
+            .state()
+            .task(id)
+            .orElseThrow(
+                () ->
+                    new ControlException(Kind.NOT_FOUND, "no such task: " + Limits.shortened(id)));
+    asked.require(task);
+  }
+
+  private static void ownTree(ScopeQuery asked, TransferRequest request) {
+    var tree = request.param(TreeExchange.TREE);
+    if (asked
+        .ownServices()
+        .noneMatch(
+            service -> UsedTrees.namedBy(service.spec().taskTemplate(), true).contains(tree))) {
+      throw Scopes.refused("these project files belong to no stack of " + asked.user().name());
+    }
+  }
+
+  private static void ownVolume(ScopeQuery asked, TransferRequest request) {
+    var name = request.param(TreeExchange.VOLUME);
+    if (asked
+        .ownContainers()
+        .flatMap(container -> container.mounts().stream())
+        .noneMatch(mount -> mount.source().equals(name))) {
+      throw Scopes.refused(
+          "the volume %s belongs to no stack of %s"
+              .formatted(Limits.shortened(name), asked.user().name()));
+    }
+  }
+}
