@@ -719,7 +719,8 @@ _skep() {
     stops='1'
     ;;
   'dash')
-    flags='--ascii --read-only --help'
+    flags='--ascii --at --read-only --help'
+    takes=' --at '
     ;;
   'demo')
     flags='--docker --help'
@@ -790,7 +791,8 @@ _skep() {
     takes=' --timeout '
     ;;
   'top')
-    flags='--ascii --read-only --help'
+    flags='--ascii --at --read-only --help'
+    takes=' --at '
     ;;
   'uninstall')
     flags='--dry-run --prefix --purge --yes --help'

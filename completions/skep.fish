@@ -1378,6 +1378,7 @@ complete -c skep -n '__skep_typed --only completion' -a zsh
 complete -c skep -n '__skep_typed --only completion' -a fish
 complete -c skep -n '__skep_typed cp' -s L -l follow-link -d 'Copy what SOURCE points to if it is a symbolic link'
 complete -c skep -n '__skep_typed dash' -l ascii -d 'Draw with ASCII only'
+complete -c skep -n '__skep_typed dash' -l at -x -d 'Open on a past minute: 03:00, 2h (ago) or 2026-11-22T03:00'
 complete -c skep -n '__skep_typed dash' -l read-only -d 'Refuse everything that would change the swarm'
 complete -c skep -n '__skep_typed demo' -l docker -d 'Real containers of this machine\'s Docker Engine; no dashboard'
 complete -c skep -n '__skep_typed doctor' -l format -x -d 'Format output: table, wide, json, yaml, name, \'table TEMPLATE\' or \'TEMPLATE\''
@@ -1452,6 +1453,7 @@ complete -c skep -n '__skep_typed stop' -s d -l detach -d 'Exit immediately inst
 complete -c skep -n '__skep_typed stop' -l dry-run -d 'Check and show what would change, and change nothing'
 complete -c skep -n '__skep_typed stop' -l timeout -x -d 'Longest wait; then exit code 5, the work goes on (default 2m0s)'
 complete -c skep -n '__skep_typed top' -l ascii -d 'Draw with ASCII only'
+complete -c skep -n '__skep_typed top' -l at -x -d 'Open on a past minute: 03:00, 2h (ago) or 2026-11-22T03:00'
 complete -c skep -n '__skep_typed top' -l read-only -d 'Refuse everything that would change the swarm'
 complete -c skep -n '__skep_typed uninstall' -l dry-run -d 'Print what would be removed and stop'
 complete -c skep -n '__skep_typed uninstall' -l prefix -x -d 'Directory it is installed under (default: its own)'

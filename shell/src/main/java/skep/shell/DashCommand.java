@@ -9,6 +9,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.shell.context.DaemonApi;
+import skep.shell.flags.TimeFlag;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -46,6 +49,7 @@ public final class DashCommand {
 
   private static final String READ_ONLY = "--read-only";
   private static final String ASCII = "--ascii";
+  private static final String AT = "--at";
 
   private DashCommand() {}
 
@@ -54,12 +58,15 @@ public final class DashCommand {
     return Command.of(name, summary)
         .flags(
             Option.flag(ASCII, "", "Draw with ASCII only"),
+            Option.value(
+                AT, "", "TIME", "Open on a past minute: 03:00, 2h (ago) or 2026-11-22T03:00"),
             Option.flag(READ_ONLY, "", "Refuse everything that would change the swarm"))
-        .examples("skep " + name, "skep " + name + " --read-only")
+        .examples("skep " + name, "skep " + name + " --at 03:00", "skep " + name + " --read-only")
         .runs(DashCommand::run);
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
+    var at = arguments.parsed(AT, DashCommand::pastTime);
     var environment = context.console().environment();
     var terminal = environment.getOrDefault("TERM", "");
     if (!context.console().isTerminal()) {
@@ -74,12 +81,21 @@ public final class DashCommand {
           "set TERM to what your terminal is, such as xterm-256color");
     }
     try {
-      return open(context, TtyDevice.open(), arguments.isOn(ASCII), arguments.isOn(READ_ONLY));
+      return open(context, TtyDevice.open(), arguments.isOn(ASCII), arguments.isOn(READ_ONLY), at);
     } catch (IOException e) {
       throw UserError.usage(
           "the dashboard needs a terminal: " + e.getMessage(),
           "in scripts, use commands: `skep node ls`, `skep service ls`");
     }
+  }
+
+  private static Instant pastTime(String text) {
+    var now = Instant.now();
+    var time = TimeFlag.parse(text, now, ZoneId.systemDefault());
+    if (time.isAfter(now) || time.isBefore(Instant.EPOCH)) {
+      throw new IllegalArgumentException("not a past time: write it as 03:00 or 2h (ago)");
+    }
+    return time;
   }
 
   /// Shows the dashboard on a terminal until it is left; the terminal is then as it was.
@@ -88,11 +104,22 @@ public final class DashCommand {
   public static Exit open(
       CommandContext context, TerminalDevice device, boolean isPlain, boolean isReadOnly)
       throws IOException {
+    return open(context, device, isPlain, isReadOnly, Optional.empty());
+  }
+
+  /// @param at a past time to open on
+  static Exit open(
+      CommandContext context,
+      TerminalDevice device,
+      boolean isPlain,
+      boolean isReadOnly,
+      Optional<Instant> at)
+      throws IOException {
     var demo =
         context.nodeEntry() instanceof NodeEntries entries
             ? entries.demoAt(context.api())
             : Optional.<InteractiveDemo>empty();
-    show(context, device, isPlain, isReadOnly, demo);
+    show(context, device, isPlain, isReadOnly, at, demo);
     return Exit.OK;
   }
 
@@ -102,6 +129,7 @@ public final class DashCommand {
       TerminalDevice device,
       boolean isPlain,
       boolean isReadOnly,
+      Optional<Instant> at,
       Optional<InteractiveDemo> demo)
       throws IOException {
     var size = device.size();
@@ -128,6 +156,7 @@ public final class DashCommand {
             notices,
             daemon.title(),
             demo.map(running -> running),
+            at,
             () -> projects(context));
     try (var screen = DashScreen.open(device, environment)) {
       return Dashboard.run(setup, screen);

@@ -76,6 +76,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
               TtyDevice.open(),
               false,
               false,
+              Optional.empty(),
               Optional.of(running));
       if (departure == Dashboard.Departure.TO_PROMPT) {
         running.prompt(program);

@@ -66,6 +66,8 @@ final class CommonMistakesTest {
     var now = Instant.parse("2026-01-15T12:00:00Z");
 
     assertThat(TimeFlag.parse("1d", now, ZoneOffset.UTC)).isEqualTo("2026-01-14T12:00:00Z");
+    assertThat(TimeFlag.parse("3:00", now, ZoneOffset.UTC)).isEqualTo("2026-01-15T03:00:00Z");
+    assertThat(TimeFlag.parse("23:30", now, ZoneOffset.UTC)).isEqualTo("2026-01-14T23:30:00Z");
     assertThat(TimeFlag.parse("2w", now, ZoneOffset.UTC)).isEqualTo("2026-01-01T12:00:00Z");
   }
 

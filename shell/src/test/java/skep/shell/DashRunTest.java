@@ -160,6 +160,7 @@ final class DashRunTest {
 
     daemon.orElseThrow().tell("node", "n", List.of("not", "a", "node"));
 
+    terminal.type("6");
     terminal.await("lost: the daemon's API differs");
     Await.await("it follows again", () -> daemon.orElseThrow().followers() == 2);
   }

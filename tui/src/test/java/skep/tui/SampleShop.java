@@ -38,10 +38,10 @@ public final class SampleShop {
   ///
   /// @param keys separated by spaces
   public static DashModel after(Size size, String keys) {
-    var model = dashboard(size);
+    var model = SampleRecord.read(dashboard(size));
     for (var key : keys.split(" ", -1)) {
       var step = DashUpdate.update(model, new DashEvent.Pressed(new Key(key)));
-      model = step.model();
+      model = SampleRecord.read(step.model());
       for (var call : step.calls()) {
         if (call instanceof DashCall.OpenLogs(var about)) {
           model =
@@ -108,6 +108,9 @@ public final class SampleShop {
             ContainerSpec.class,
             """
             {"Image":"nginx:1.27",
+             "Mounts":[{"Source":"shop_uploads","Target":"/srv/uploads"},
+                       {"Type":"bind","Target":"/etc/nginx/mime.types","ReadOnly":true,
+                        "Source":"/var/lib/skep/files/trees/tree-0123/mime.types"}],
              "Secrets":[{"SecretID":"api_token","SecretName":"api_token","File":{"Name":"token"}}],
              "Configs":[{"ConfigID":"site_conf","ConfigName":"site_conf","SkepVersionID":"v0",
                          "File":{"Name":"/etc/nginx/conf.d/site.conf"}}]}
@@ -153,7 +156,7 @@ public final class SampleShop {
         ModelJson.readList(
             VolumeInfo.class,
             """
-            [{"Name":"uploads","Type":"shared","State":"ok","Services":["web"],"Copies":[
+            [{"Name":"shop_uploads","Type":"shared","State":"ok","Services":["web"],"Copies":[
               {"NodeID":"m3","Node":"m3","NodeState":"ready","Role":"copy","Exists":true,
                "SizeBytes":41943040}]}]
             """);

@@ -6,13 +6,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import skep.text.GoDuration;
 
 /// Points in time as Docker's `--since` and `--until` take them: how long ago (`42m`), a date, a
 /// date and time with or without a zone, or seconds since 1970. Also days and weeks ago (`1d`,
-/// `2w`).
+/// `2w`), and a time of day (`03:00`), which means the last time that it was.
 public final class TimeFlag {
   private TimeFlag() {}
 
@@ -22,6 +23,12 @@ public final class TimeFlag {
     if (text.matches("\\d{1,4}[dw]")) {
       int days = Integer.parseInt(text, 0, text.length() - 1, 10) * (text.endsWith("w") ? 7 : 1);
       return now.minus(Duration.ofDays(days));
+    }
+    if (text.matches("([01]?\\d|2[0-3])(:[0-5]\\d){1,2}")) {
+      var time = LocalTime.parse(text.indexOf(':') == 1 ? "0" + text : text);
+      var today = now.atZone(zone).toLocalDate();
+      var at = today.atTime(time).atZone(zone).toInstant();
+      return at.isAfter(now) ? today.minusDays(1).atTime(time).atZone(zone).toInstant() : at;
     }
     try {
       return now.minus(GoDuration.parse(text));

@@ -56,6 +56,11 @@ public final class Frame {
     return size;
   }
 
+  /// Whether only ASCII may be drawn.
+  public boolean isPlain() {
+    return isPlain;
+  }
+
   /// Draws text from `x` on and returns the column after it. Stops before `limit`; a wide character
   /// that would cross it is left out.
   public int put(int x, int y, int limit, String text, Style style) {
@@ -281,6 +286,7 @@ public final class Frame {
         case '✖' -> 'x';
         case '✔' -> 'v';
         case '›', '»', '▶' -> '>';
+        case '◀' -> '<';
         case '…' -> '~';
         case '·' -> '.';
         case '▲' -> '^';

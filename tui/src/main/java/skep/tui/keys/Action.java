@@ -29,6 +29,7 @@ public sealed interface Action {
     all.addAll(List.of(Move.values()));
     all.addAll(List.of(Go.values()));
     all.addAll(List.of(Inspect.values()));
+    all.addAll(List.of(Time.values()));
     all.addAll(List.of(ListAct.values()));
     all.addAll(List.of(Do.values()));
     return all;
@@ -109,6 +110,28 @@ public sealed interface Action {
     private final Label label;
 
     Inspect(String word, String help) {
+      label = new Label(word, help);
+    }
+
+    @Override
+    public Label label() {
+      return label;
+    }
+  }
+
+  /// Plots, and moving through time.
+  enum Time implements Action {
+    PLOTS("plots", "its plots on the whole screen"),
+    RANGE("plot-range", "plots of an hour, a day, two weeks"),
+    PREVIOUS("previous-incident", "back to the previous incident or change"),
+    NEXT("next-incident", "on to the next one"),
+    EARLIER("earlier", "a minute back; more in a longer range"),
+    LATER("later", "and forward again"),
+    NOW("now", "return to the present");
+
+    private final Label label;
+
+    Time(String word, String help) {
       label = new Label(word, help);
     }
 

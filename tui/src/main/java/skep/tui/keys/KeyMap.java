@@ -87,6 +87,13 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     bind(map, Action.Inspect.LOGS, "l");
     bind(map, Action.Inspect.SERVICE_LOGS, "L");
     bind(map, Action.Inspect.SHELL, "s");
+    bind(map, Action.Time.PLOTS, "%");
+    bind(map, Action.Time.RANGE, "+");
+    bind(map, Action.Time.PREVIOUS, "<");
+    bind(map, Action.Time.NEXT, ">");
+    bind(map, Action.Time.EARLIER, ",");
+    bind(map, Action.Time.LATER, ".");
+    bind(map, Action.Time.NOW, "=");
     bind(map, Action.ListAct.FILTER, "/");
     bind(map, Action.ListAct.NEXT_MATCH, "n");
     bind(map, Action.ListAct.PREVIOUS_MATCH, "N");

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
+import skep.view.PlotUnit;
 
 /// Numbers for narrow columns.
 public final class Amounts {
@@ -51,14 +52,21 @@ public final class Amounts {
     return new Cell(Math.round(value) + "%", style);
   }
 
-  /// One column for each value, `▁` to `█`.
+  /// The share of requests that failed, in per cent.
+  public static Cell errorShare(double percent) {
+    var style = percent >= 5 ? Style.BAD : percent >= 1 ? Style.WARN : Style.PLAIN;
+    return new Cell(PlotUnit.PERCENT.format(percent), style);
+  }
+
+  /// One column for each value, `▁` to `█`; a space for `NaN`.
   ///
   /// @param most the value of a full column
   public static String spark(List<Double> values, double most) {
     var text = new StringBuilder();
     for (double value : values) {
       double share = most <= 0 ? 0 : Math.clamp(value / most, 0, 1);
-      text.append(BARS.charAt((int) Math.round(share * (BARS.length() - 1))));
+      text.append(
+          Double.isNaN(value) ? ' ' : BARS.charAt((int) Math.round(share * (BARS.length() - 1))));
     }
     return text.toString();
   }

@@ -6,13 +6,20 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import skep.client.IngressPort;
+import skep.client.PastProblem;
 import skep.model.Network;
+import skep.model.Node;
+import skep.model.SeriesKind;
+import skep.model.Service;
 import skep.view.NetworkHealth;
 import skep.view.NodeData;
 import skep.view.NodeHealth;
+import skep.view.Problem;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
 import skep.view.StackHealth;
@@ -25,11 +32,19 @@ import skep.watch.SwarmView;
 /// @param clock how times are written
 /// @param lastWords the last lines that failed tasks have logged, by the tasks' ids
 public record DashRows(
-    SwarmView swarm, Clock clock, SortedMap<String, String> lastWords, Fetched fetched) {
+    SwarmView swarm,
+    Clock clock,
+    SortedMap<String, String> lastWords,
+    Fetched fetched,
+    ShownTime time) {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
   private static final DateTimeFormatter DAY_AND_TIME =
       DateTimeFormatter.ofPattern("MM-dd HH:mm:ss");
+
+  private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("HH:mm");
+  private static final DateTimeFormatter DAY_AND_MINUTE =
+      DateTimeFormatter.ofPattern("MMM d HH:mm", Locale.ROOT);
 
   /// @param zone of the user
   /// @param isAbsolute times of day instead of ages
@@ -38,6 +53,52 @@ public record DashRows(
   /// Empty when it is not known or there is none.
   public String lastWords(String taskId) {
     return lastWords.getOrDefault(taskId, "");
+  }
+
+  /// What is wrong at the time that is shown.
+  public List<Problem> problemList() {
+    return time.isPast()
+        ? time.state().stream()
+            .flatMap(minute -> minute.problems().stream())
+            .map(PastProblem::toProblem)
+            .toList()
+        : swarm.problemList(now());
+  }
+
+  /// What an empty list says.
+  String whenEmpty() {
+    return time.isPast() && time.state().isEmpty() ? "not known" : "nothing here";
+  }
+
+  /// The record knows services and nodes by name. This finds the one that has that name now.
+  public Ref current(Ref named) {
+    var found =
+        switch (named.kind()) {
+          case SERVICE -> services().stream().filter(s -> s.name().equals(named.id())).map(Ref::of);
+          case NODE -> nodes().stream().filter(node -> node.name().equals(named.id())).map(Ref::of);
+          default -> Stream.<Ref>empty();
+        };
+    return found.findFirst().orElse(named);
+  }
+
+  /// The name in the record; the reverse of [#current].
+  public String nameOf(Ref ref) {
+    return switch (ref.kind()) {
+      case SERVICE -> swarm.objects().service(ref.id()).map(Service::name).orElse(ref.id());
+      case NODE -> swarm.objects().node(ref.id()).map(Node::name).orElse(ref.id());
+      default -> ref.id();
+    };
+  }
+
+  /// Empty for something of which no numbers are recorded.
+  public Optional<SeriesKind> kindOfSeries(Ref ref) {
+    return switch (ref.kind()) {
+      case SERVICE -> Optional.of(SeriesKind.SERVICE);
+      case NODE -> Optional.of(SeriesKind.NODE);
+      case STACK -> Optional.of(SeriesKind.STACK);
+      case ROUTE -> Optional.of(SeriesKind.ROUTE);
+      default -> Optional.empty();
+    };
   }
 
   public SwarmHealth health() {
@@ -105,6 +166,13 @@ public record DashRows(
   /// `14:03:22`
   public String timeOfDay(Instant at) {
     return TIME.format(at.atZone(clock.zone()));
+  }
+
+  /// `03:00`; on another day `Dec 24 03:00`.
+  public String minute(Instant at) {
+    var local = at.atZone(clock.zone());
+    boolean isToday = local.toLocalDate().equals(now().atZone(clock.zone()).toLocalDate());
+    return (isToday ? MINUTE : DAY_AND_MINUTE).format(local);
   }
 
   /// `12s`, or a time of day when those are asked for; with the day when it is another one.

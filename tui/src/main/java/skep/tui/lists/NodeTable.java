@@ -1,5 +1,6 @@
 package skep.tui.lists;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -21,10 +22,18 @@ public final class NodeTable {
         .labelled(row -> row.node().spec().labels());
   }
 
+  /// With the few columns that fit beside the applications.
+  public static Table<NodeHealth> brief(DashRows sight) {
+    var columns = new ArrayList<>(columns(sight).subList(0, 6));
+    columns.set(0, Column.text("NAME", 4, 0, row -> Cell.of(row.name())));
+    columns.set(3, Column.number("TASKS", 5, 4, NodeTable::tasks, row -> (double) row.running()));
+    return Table.of(columns, sight.nodes(), Ref::of).labelled(row -> row.node().spec().labels());
+  }
+
   private static List<Column<NodeHealth>> columns(DashRows sight) {
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
-        Column.text("ROLE", 7, 1, NodeTable::role),
+        Column.text("ROLE", 7, 1, row -> role(row.role())),
         Column.text("STATE", 7, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
         Column.number("TASKS", 5, 0, NodeTable::tasks, row -> (double) row.running()),
         Column.number(
@@ -47,11 +56,11 @@ public final class NodeTable {
         Column.wide("NOTE", 10, 3, NodeTable::note));
   }
 
-  private static Cell role(NodeHealth row) {
-    return switch (row.role()) {
-      case "leader" -> new Cell(row.role(), Style.STRONG);
-      case "worker" -> Cell.dim(row.role());
-      default -> Cell.of(row.role());
+  static Cell role(String role) {
+    return switch (role) {
+      case "leader" -> new Cell(role, Style.STRONG);
+      case "worker" -> Cell.dim(role);
+      default -> Cell.of(role);
     };
   }
 

@@ -31,6 +31,8 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     /// An entry of the history.
     CHANGE,
     REVISION,
+    /// A row of the time line.
+    MOMENT,
     /// A row of the list of views.
     VIEW,
     /// What all logs are searched for; its id is the pattern.

@@ -6,9 +6,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.IngressPort;
 import skep.client.RouteInfo;
+import skep.model.ContainerSpec.Mount;
+import skep.model.ProjectMount;
 import skep.model.StoredFile;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
+import skep.view.Problem;
 import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
 import skep.view.StandbyText;
@@ -43,6 +46,22 @@ public final class ServiceFacts {
     return facts.lines;
   }
 
+  /// What is recorded of the service with this name in the past minute.
+  public static List<Line> ofPast(DashRows rows, String name) {
+    var minute = rows.time().state();
+    if (minute.isEmpty()) {
+      return List.of(Line.of(rows.time().gap(), Style.WARN));
+    }
+    var lines = new ArrayList<Line>();
+    for (var problem : rows.problemList()) {
+      boolean isOwn = problem.name().equals(name);
+      if (isOwn || problem.services().contains(name)) {
+        lines.add(problem(problem, isOwn));
+      }
+    }
+    return lines;
+  }
+
   /// The addresses of its routes.
   static List<String> urls(DashRows rows, ServiceHealth service) {
     return routes(rows, service).stream()
@@ -59,7 +78,7 @@ public final class ServiceFacts {
         .reduce(Double::sum);
   }
 
-  private static List<RouteInfo> routes(DashRows rows, ServiceHealth service) {
+  static List<RouteInfo> routes(DashRows rows, ServiceHealth service) {
     return rows.swarm().routes().stream()
         .filter(
             route -> route.serviceId().equals(service.service().id()) && !route.route().isEmpty())
@@ -80,12 +99,15 @@ public final class ServiceFacts {
     for (var problem : rows.swarm().problemList(rows.now())) {
       boolean isOwn = problem.id().equals(service.service().id());
       if (isOwn || problem.services().contains(service.name())) {
-        add(
-            "Problem",
-            Line.of(
-                (isOwn ? "" : problem.name() + ": ") + problem.cause(), Style.of(problem.tone())));
+        lines.add(problem(problem, isOwn));
       }
     }
+  }
+
+  private static Line problem(Problem problem, boolean isOwn) {
+    return Line.of("Problem", Style.HEADING)
+        .to(LABEL)
+        .plus((isOwn ? "" : problem.name() + ": ") + problem.cause(), Style.of(problem.tone()));
   }
 
   private void route(RouteInfo route) {
@@ -127,11 +149,14 @@ public final class ServiceFacts {
   }
 
   private void data() {
+    var mounts = service.service().spec().taskTemplate().containerSpec().mounts();
     for (var volume : rows.swarm().data().volumesOf(service.name())) {
+      var mount = mounts.stream().filter(one -> one.source().equals(volume.name())).findFirst();
       var others = VolumeText.homes(volume).isEmpty() ? "" : VolumeText.otherCopies(volume);
       add(
           "Data",
-          Line.of(volume.name() + " " + VolumeText.location(volume))
+          Line.of(mount.map(this::written).orElse(volume.name()))
+              .plus("  " + VolumeText.location(volume))
               .plus(VolumeText.sizeBytes(volume).map(size -> ", " + Amounts.bytes(size)).orElse(""))
               .plus("  " + VolumeText.state(volume), Style.of(VolumeText.tone(volume)))
               .plus(others.isEmpty() ? "" : "  also on " + others, Style.DIM));
@@ -150,11 +175,35 @@ public final class ServiceFacts {
       StandbyText.runningMove(volume)
           .ifPresent(move -> add("", Line.of(StandbyText.move(move, rows.now()), Style.WARN)));
     }
-    for (var mount : service.service().spec().taskTemplate().containerSpec().mounts()) {
-      if (mount.type().equals("bind")) {
-        add("Bind", Line.of(mount.source()).plus("  at " + mount.target(), Style.DIM));
+    for (var mount : mounts) {
+      if (ProjectMount.shippedPath(mount).isPresent()) {
+        add(
+            ProjectMount.isSecret(mount) ? "Secret" : "Files",
+            Line.of(written(mount)).plus("  a copy from the project", Style.DIM));
+      } else if (mount.type().equals("bind")) {
+        add("Bind", Line.of(written(mount)));
       }
     }
+  }
+
+  /// `SOURCE:TARGET` as in the Compose file, not with the names that the swarm has made up. Of a
+  /// read-only copy the swarm knows the file's name at most.
+  private String written(Mount mount) {
+    var prefix = service.service().stack() + "_";
+    var source = mount.source();
+    var own = ProjectMount.of(mount);
+    var shipped = ProjectMount.shippedPath(mount);
+    if (own.isPresent()) {
+      source = own.get().path() + (own.get().subpath().isEmpty() ? "" : "/" + own.get().subpath());
+    } else if (shipped.isPresent()) {
+      int slash = shipped.get().indexOf('/');
+      source = slash < 0 ? "" : shipped.get().substring(slash + 1);
+    } else if (!service.service().stack().isEmpty() && source.startsWith(prefix)) {
+      source = source.substring(prefix.length());
+    }
+    return (source.isEmpty() ? "" : source + ":")
+        + mount.target()
+        + (mount.readOnly() ? ":ro" : "");
   }
 
   private void files() {

@@ -2,6 +2,7 @@ package skep.tui.lists;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -98,15 +99,20 @@ public final class ServiceTable {
     return mode.isJob() ? "job" : mode.isReplicated() ? "repl" : "global";
   }
 
+  /// How far its update is; empty without one.
+  static Optional<String> progress(ServiceHealth row) {
+    var bar = Amounts.bar(row.updated(), row.desired(), BAR);
+    return row.state() == ServiceState.UPDATING || row.state() == ServiceState.PAUSED
+        ? Optional.of("%s %d of %d new".formatted(bar, row.updated(), row.desired()))
+        : Optional.empty();
+  }
+
   /// Why it is not as it should be comes first.
   private static Cell note(ServiceHealth row, DashRows sight) {
     var cause = CauseText.of(row);
-    if (row.state() == ServiceState.UPDATING || row.state() == ServiceState.PAUSED) {
-      var bar = Amounts.bar(row.updated(), row.desired(), BAR);
-      return new Cell(
-          "%s %d of %d new".formatted(bar, row.updated(), row.desired())
-              + (cause.isEmpty() ? "" : " " + cause),
-          Style.WARN);
+    var progress = progress(row);
+    if (progress.isPresent()) {
+      return new Cell(progress.get() + (cause.isEmpty() ? "" : " " + cause), Style.WARN);
     }
     var calm =
         row.service()

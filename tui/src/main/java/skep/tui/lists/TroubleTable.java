@@ -66,10 +66,25 @@ public final class TroubleTable {
   }
 
   private static List<Trouble> rows(DashRows sight) {
-    return sight.swarm().problemList(sight.now()).stream().map(each -> row(sight, each)).toList();
+    return sight.problemList().stream().map(each -> row(sight, each)).toList();
   }
 
   private static Trouble row(DashRows sight, Problem problem) {
+    if (sight.time().isPast()) {
+      // Counts, logs and repairs would be those of the present.
+      var none = new Repair("", List.of());
+      return new Trouble(
+          ref(problem),
+          problem.tone(),
+          problem.name(),
+          "",
+          problem.cause(),
+          "",
+          Action.Go.OPEN,
+          "",
+          problem,
+          none);
+    }
     var service =
         problem.subject() == Subject.SERVICE
             ? sight.health().service(problem.id())

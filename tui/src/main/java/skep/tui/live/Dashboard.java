@@ -29,6 +29,7 @@ import skep.tui.model.DemoKeys;
 import skep.tui.model.DemoMode;
 import skep.tui.model.LocalProjects;
 import skep.tui.model.Popup;
+import skep.tui.model.TimeKeys;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.DashScreen;
 import skep.watch.SwarmWatch;
@@ -49,6 +50,7 @@ public final class Dashboard {
   /// @param notices messages to show at the start, such as mistakes in the keymap
   /// @param context name of the swarm on this machine; empty: it has none
   /// @param demo the swarm's nodes, if it is the demo of this process
+  /// @param at a past time to open on
   /// @param projects called once, on a thread that may block
   public record Setup(
       ApiClient client,
@@ -59,6 +61,7 @@ public final class Dashboard {
       List<String> notices,
       String context,
       Optional<DemoNodes> demo,
+      Optional<Instant> at,
       Supplier<LocalProjects> projects) {
     public Setup {
       notices = List.copyOf(notices);
@@ -89,6 +92,7 @@ public final class Dashboard {
   private final LogFeed logs;
   private final DetailPoller poller;
   private final CommandWorker worker;
+  private final RecordPoller record;
   private final ExecutorService commands = workers("dash-commands", 1);
 
   /// What is only read does not wait for a command that takes long.
@@ -113,12 +117,14 @@ public final class Dashboard {
     this.worker = new CommandWorker(setup.desk(), commands, this::post);
     this.logs = new LogFeed(setup.client(), this::post);
     this.poller = new DetailPoller(setup.client(), setup.desk(), this::post);
+    this.record = new RecordPoller(setup.client(), this::post);
     var settings =
         new DashModel.Settings(setup.isReadOnly(), false, true, false, ZoneId.systemDefault())
             .of(setup.context(), setup.demo().map(DemoNodes::mode).orElse(DemoMode.NONE));
     this.model =
         DashModel.start(screen.size(), setup.keys(), settings, Instant.now())
             .remembering(setup.desk().history());
+    setup.at().ifPresent(time -> model = TimeKeys.to(model, time));
   }
 
   private ExecutorService workers(String name, int threads) {
@@ -154,6 +160,7 @@ public final class Dashboard {
     screen.watch(() -> events.offer(new DashEvent.Resized(model.size())));
     var keys = Thread.ofPlatform().daemon(true).name("dash-input").start(this::readKeys);
     watch.start();
+    record.start(TimeKeys.query(model));
     questions.execute(() -> post(new DashEvent.ProjectsFound(setup.projects().get())));
     try {
       draw();
@@ -184,6 +191,7 @@ public final class Dashboard {
     } finally {
       watch.close();
       poller.close();
+      record.close();
       logs.close();
       commands.shutdownNow();
       questions.shutdownNow();
@@ -211,7 +219,7 @@ public final class Dashboard {
           DashEvent.Noticed _ ->
           true;
       case DashEvent.Printed _ -> false;
-      case DashEvent.Polled _, DashEvent.Asked _ -> true;
+      case DashEvent.Polled _, DashEvent.Asked _, DashEvent.RecordRead _ -> true;
       case DashEvent.Explained _ -> true;
       // The watch has paced them.
       case DashEvent.SwarmChanged _ -> true;
@@ -225,6 +233,7 @@ public final class Dashboard {
         event instanceof DashEvent.Resized ? new DashEvent.Resized(screen.resize()) : event;
     var step = DashUpdate.update(model, actual);
     model = step.model();
+    record.want(TimeKeys.query(model));
     for (var call : step.calls()) {
       carryOut(call);
     }
@@ -250,9 +259,13 @@ public final class Dashboard {
       case DashCall.Alert(var text) -> screen.alert(text);
       case DashCall.Lend(var line) -> lend(line);
       case DashCall.OpenLogs(var about) -> logs.open(about);
+      case DashCall.OpenPastLogs(var about, var until) -> logs.open(about, until);
       case DashCall.CloseLogs _ -> logs.close();
       case DashCall.Poll(var request) -> request.ifPresentOrElse(poller::open, poller::close);
-      case DashCall.Refresh _ -> watch.refresh();
+      case DashCall.Refresh _ -> {
+        watch.refresh();
+        record.refresh();
+      }
       case DashCall.Save(var name, var lines) -> save(name, lines);
       case DashCall.Mouse(var isOn) -> screen.mouse(isOn);
       case DashCall.Redraw _ -> screen.forget();

@@ -31,6 +31,7 @@ final class LogFeed implements AutoCloseable {
   private static final int QUEUE = 5000;
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
   private static final int BUNCH_MS = 50;
+  private static final int SETTLE_MS = 300;
   private static final int RETRY_MS = 2000;
   private static final int NOT_FOUND = 404;
 
@@ -47,6 +48,14 @@ final class LogFeed implements AutoCloseable {
     close();
     running =
         Optional.of(Thread.ofPlatform().daemon(true).name("dash-logs").start(() -> follow(about)));
+  }
+
+  /// The lines of the minutes before `until`, once.
+  void open(Ref about, Instant until) {
+    close();
+    running =
+        Optional.of(
+            Thread.ofPlatform().daemon(true).name("dash-logs").start(() -> read(about, until)));
   }
 
   @Override
@@ -109,6 +118,27 @@ final class LogFeed implements AutoCloseable {
     }
   }
 
+  private void read(Ref about, Instant until) {
+    var path =
+        path(about)
+            .with("since", String.valueOf(until.minus(LogBook.PAST).getEpochSecond()))
+            .with("until", String.valueOf(until.getEpochSecond()));
+    var lines = new LinkedBlockingQueue<Optional<LogLine>>(QUEUE);
+    try {
+      // A key that is held down passes many minutes.
+      Thread.sleep(SETTLE_MS);
+      try (var _ = client.stream(path.toString(), new Handler(lines))) {
+        var _ = pump(about, lines);
+      }
+      var text = "the last %d minutes up to this time".formatted(LogBook.PAST.toMinutes());
+      sink.accept(new DashEvent.LogsEnded(about, text));
+    } catch (ApiException | UnreachableException e) {
+      sink.accept(new DashEvent.LogsEnded(about, String.valueOf(e.getMessage())));
+    } catch (InterruptedException _) {
+      // the log is no longer shown
+    }
+  }
+
   /// Until the stream ends; returns the time of the newest line.
   private Optional<Instant> pump(Ref about, LinkedBlockingQueue<Optional<LogLine>> lines)
       throws InterruptedException {
@@ -131,17 +161,20 @@ final class LogFeed implements AutoCloseable {
     }
   }
 
-  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private static String path(Ref about, Optional<Instant> last) {
-    boolean isSearch = about.kind() == Ref.Kind.SEARCH;
+  private static ApiPath path(Ref about) {
     var logs =
         switch (about.kind()) {
           case SEARCH -> ApiPath.of("skep", "logs").with("match", about.id());
           case TASK -> ApiPath.of("tasks", about.id(), "logs");
           default -> ApiPath.of("services", about.id(), "logs");
         };
-    var path =
-        logs.with("format", "json").with("stdout", "1").with("stderr", "1").with("follow", "1");
+    return logs.with("format", "json").with("stdout", "1").with("stderr", "1");
+  }
+
+  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
+  private static String path(Ref about, Optional<Instant> last) {
+    boolean isSearch = about.kind() == Ref.Kind.SEARCH;
+    var path = path(about).with("follow", "1");
     return last.map(
             at -> {
               var next = at.plusNanos(1);

@@ -112,6 +112,10 @@ final class CommandPrompt {
     if (view.isPresent()) {
       return DashStep.of(closed.withTrail(closed.trail().to(view.get())));
     }
+    if (model.time().isPast()) {
+      // Even a command that only reads would answer for the present.
+      return TimeKeys.refused(closed);
+    }
     if (model.settings().isReadOnly() && !isRead(line)) {
       return DashStep.of(closed.saying("read-only: `%s` was not run".formatted(line), Style.BAD));
     }

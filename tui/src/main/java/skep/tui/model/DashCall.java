@@ -1,5 +1,6 @@
 package skep.tui.model;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.tui.lists.Fetched;
@@ -25,6 +26,9 @@ public sealed interface DashCall {
 
   /// Follows the logs of a service or task, and no others; answered by [DashEvent.Logged].
   record OpenLogs(Ref about) implements DashCall {}
+
+  /// The same for the minutes before `until`, without following.
+  record OpenPastLogs(Ref about, Instant until) implements DashCall {}
 
   record CloseLogs() implements DashCall {}
 

@@ -6,6 +6,7 @@ import skep.tui.cells.Area.Size;
 import skep.tui.cells.ClickTarget;
 import skep.tui.keys.Key;
 import skep.tui.lists.Fetched;
+import skep.tui.lists.RecordedData;
 import skep.tui.lists.Ref;
 import skep.tui.model.LogBook.LogEntry;
 import skep.watch.SwarmView;
@@ -37,6 +38,9 @@ public sealed interface DashEvent {
 
   /// The response to a [DashCall.Poll].
   record Polled(Fetched fetched) implements DashEvent {}
+
+  /// The response to [TimeKeys#query].
+  record RecordRead(RecordedData data) implements DashEvent {}
 
   record ProjectsFound(LocalProjects projects) implements DashEvent {}
 

@@ -15,6 +15,7 @@ import skep.tui.keys.KeyMap;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
+import skep.tui.lists.ShownTime;
 import skep.watch.SwarmView;
 
 /// State of the dashboard.
@@ -40,6 +41,7 @@ public record DashModel(
     List<String> history,
     KeyMap keys,
     Size size,
+    ShownTime time,
     Instant now,
     Fetched fetched,
     LocalProjects projects)
@@ -139,6 +141,7 @@ public record DashModel(
         List.of(),
         keys,
         size,
+        ShownTime.NOW,
         now,
         Fetched.NOTHING,
         LocalProjects.NONE);
@@ -150,7 +153,8 @@ public record DashModel(
         held.orElse(swarm),
         new DashRows.Clock(now, settings.zone(), settings.isAbsolute()),
         lastWords,
-        fetched);
+        fetched,
+        time);
   }
 
   public Place here() {

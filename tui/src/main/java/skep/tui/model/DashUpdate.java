@@ -13,6 +13,7 @@ import skep.tui.keys.Key;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
+import skep.tui.model.LogBook.LogEntry;
 import skep.watch.SwarmView.DaemonConnection;
 
 /// Update function of the dashboard: the one place that decides what happens next. Pure.
@@ -26,7 +27,7 @@ public final class DashUpdate {
 
   /// The dashboard after an event, and what is to be done outside.
   public static DashStep update(DashModel model, DashEvent event) {
-    var step = withPoll(model, withLogs(happened(model, event)));
+    var step = withPoll(model, withLogs(model, happened(model, event)));
     var after =
         Movement.pinned(Panes.withoutTroublesOver(RepairKeys.continued(model, step.model())));
     return new DashStep(after, step.calls());
@@ -47,9 +48,13 @@ public final class DashUpdate {
       case DashEvent.LastWords(var task, var text) -> DashStep.of(withTaskLog(model, task, text));
       case DashEvent.Explained(var about, var lines) -> DashStep.of(explained(model, about, lines));
       case DashEvent.Logged(var about, var entries) ->
-          DashStep.of(isOpen(model, about) ? model.withLogs(model.logs().with(entries)) : model);
+          DashStep.of(
+              isOpen(model, about)
+                  ? model.withLogs(model.logs().with(shown(model, entries)))
+                  : model);
       case DashEvent.LogsEnded(var about, var why) ->
           DashStep.of(isOpen(model, about) ? model.withLogs(model.logs().saying(why)) : model);
+      case DashEvent.RecordRead(var data) -> DashStep.of(TimeKeys.recorded(model, data));
       case DashEvent.Polled(var fetched) -> DashStep.of(polled(model, fetched));
       case DashEvent.Ran ran -> CommandRuns.ran(model, ran);
       case DashEvent.Printed(var lines) ->
@@ -89,6 +94,14 @@ public final class DashUpdate {
 
   private static boolean isOpen(DashModel model, Ref about) {
     return model.logs().about().filter(about::equals).isPresent();
+  }
+
+  /// Lines of the present may still be on their way when the screen has gone to the past.
+  private static List<LogEntry> shown(DashModel model, List<LogEntry> entries) {
+    var end = model.time().at().map(minute -> minute.plusSeconds(60));
+    return entries.stream()
+        .filter(line -> line.task().isEmpty() || end.filter(line.time()::isAfter).isEmpty())
+        .toList();
   }
 
   /// Asks once for the last words of each task that keeps a service from running.
@@ -167,6 +180,9 @@ public final class DashUpdate {
 
   /// That of the open dialog, or else of the view.
   private static Optional<Fetched.Request> request(DashModel model) {
+    if (model.time().isPast()) {
+      return Optional.empty();
+    }
     return model.popup() instanceof Popup.Confirm(var proposal, _)
             && proposal.rehearsal().isPresent()
         ? Optional.of(proposal.rehearsal().get())
@@ -194,14 +210,23 @@ public final class DashUpdate {
   }
 
   /// Logs are open exactly while they are shown.
-  private static DashStep withLogs(DashStep step) {
+  private static DashStep withLogs(DashModel before, DashStep step) {
     var here = step.model().here();
     Optional<Ref> wanted = showsLogs(step.model()) ? here.about() : Optional.empty();
-    if (wanted.equals(step.model().logs().about())) {
+    var at = step.model().time().at();
+    if (wanted.equals(step.model().logs().about())
+        && (wanted.isEmpty() || at.equals(before.time().at()))) {
       return step;
     }
     var calls = new ArrayList<>(step.calls());
-    calls.add(wanted.<DashCall>map(DashCall.OpenLogs::new).orElseGet(DashCall.CloseLogs::new));
+    calls.add(
+        wanted
+            .<DashCall>map(
+                about ->
+                    at.isPresent()
+                        ? new DashCall.OpenPastLogs(about, at.get().plusSeconds(60))
+                        : new DashCall.OpenLogs(about))
+            .orElseGet(DashCall.CloseLogs::new));
     var book = wanted.map(LogBook::of).orElse(LogBook.CLOSED);
     return new DashStep(step.model().withLogs(book), calls);
   }
@@ -243,6 +268,7 @@ public final class DashUpdate {
     }
     var calm = model.withSettings(model.settings().leaving(false)).withEcho(model.echo().ignored());
     return switch (calm.popup()) {
+      case Popup.None _ when calm.time().isPast() -> TimeKeys.pressedInThePast(calm, key);
       case Popup.None _ ->
           Keys.pressed(calm.withTranscript(calm.transcript().withIsWatched(false)), key);
       case Popup.Repair window -> RepairKeys.pressed(calm, window, key);
@@ -278,7 +304,9 @@ public final class DashUpdate {
 
   /// Whether changes can be made from here now; used to grey out what cannot.
   public static boolean isWritable(DashModel model) {
-    return !model.settings().isReadOnly() && !model.swarm().isWithoutQuorum();
+    return !model.settings().isReadOnly()
+        && !model.swarm().isWithoutQuorum()
+        && !model.time().isPast();
   }
 
   /// Result of an event: the new model, and calls to make.

@@ -38,11 +38,12 @@ final class Keys {
     return model.keys().action(key).map(action -> act(model, action)).orElse(DashStep.of(model));
   }
 
-  private static DashStep act(DashModel model, Action action) {
+  static DashStep act(DashModel model, Action action) {
     return switch (action) {
       case Action.Move move -> DashStep.of(Movement.moved(model, move));
       case Action.Go go -> DashStep.of(went(model, go));
       case Action.Inspect inspect -> Navigation.inspect(model, inspect);
+      case Action.Time time -> DashStep.of(TimeKeys.act(model, time));
       case Action.ListAct act -> list(model, act);
       case Action.Do act -> did(model, act);
     };
@@ -166,6 +167,9 @@ final class Keys {
     if (able.isEmpty() || Verb.of(able.getFirst().kind()).isEmpty()) {
       return model.saying("nothing here to act on", Style.DIM);
     }
+    if (able.stream().anyMatch(ref -> ref.kind() != able.getFirst().kind())) {
+      return model.saying("mark things of one kind, such as only services", Style.WARN);
+    }
     var proposals = new ProposedActions(model);
     var names = String.join(" ", proposals.names(able));
     return model.withPopup(
@@ -180,7 +184,9 @@ final class Keys {
       return model.with(here.with(here.list().with(isOn ? Filter.ALL : Filter.TROUBLES)));
     }
     if (TroubleTable.isEmpty(model.sight())) {
-      return model.saying("nothing is wrong", Style.GOOD);
+      return model.saying(
+          model.time().isPast() ? "no problem is recorded" : "nothing is wrong",
+          model.time().isPast() ? Style.DIM : Style.GOOD);
     }
     boolean isOn = here.isZoomed() && here.pane() == Pane.TROUBLES;
     return model.with(isOn || !here.isZoomed() ? here.focused(0).zoomed() : here.focused(0));
@@ -297,7 +303,7 @@ final class Keys {
   }
 
   /// A capital sorts by the column that begins with it: once, the other way, then by the next one.
-  private static Optional<DashModel> sortLetter(DashModel model, Key key) {
+  static Optional<DashModel> sortLetter(DashModel model, Key key) {
     boolean isCapital = key.name().length() == 1 && Character.isUpperCase(key.name().charAt(0));
     if (!isCapital || model.keys().action(key).isPresent()) {
       return Optional.empty();
@@ -335,19 +341,27 @@ final class Keys {
     /// Enter: cluster, then node or service, then its tasks, then one task.
     static DashModel open(DashModel model) {
       var sight = model.sight();
-      return Panes.chosen(sight, model.here())
-          .flatMap(ref -> place(sight, ref))
-          .map(place -> model.withTrail(model.trail().down(place)))
+      var chosen = Panes.chosen(sight, model.here());
+      return chosen
+          .flatMap(ref -> TimeKeys.open(model, ref))
+          .or(
+              () ->
+                  chosen
+                      .flatMap(ref -> place(sight, ref))
+                      .map(place -> model.withTrail(model.trail().down(place))))
           .orElse(model);
     }
 
     static DashStep inspect(DashModel model, Action.Inspect action) {
       var sight = model.sight();
       var chosen = Panes.chosen(sight, model.here()).or(() -> model.here().about());
+      if (chosen.filter(row -> row.kind() == Ref.Kind.MOMENT).isPresent()) {
+        chosen = model.here().about();
+      }
       if (chosen.isEmpty()) {
         return DashStep.of(model);
       }
-      var ref = target(sight, chosen.get());
+      var ref = target(sight, sight.time().isPast() ? sight.current(chosen.get()) : chosen.get());
       return switch (action) {
         case DESCRIBE ->
             DashStep.of(model.withTrail(model.trail().down(Place.of(View.DESCRIBE, ref))));

@@ -1,5 +1,6 @@
 package skep.tui.model;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,9 @@ public record LogBook(
 
   /// The most tasks whose logs a service's page follows without being asked.
   public static final int TASKS_ON_PAGE = 20;
+
+  /// How much of a log the past shows.
+  public static final Duration PAST = Duration.ofMinutes(5);
 
   public static final LogBook CLOSED = new LogBook(Optional.empty(), List.of(), true, false, "");
 

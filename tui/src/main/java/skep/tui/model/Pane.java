@@ -4,14 +4,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import skep.tui.lists.AppTable;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.EventTable;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.NodeTable;
+import skep.tui.lists.PastNodeTable;
 import skep.tui.lists.Ref;
 import skep.tui.lists.ServiceTable;
 import skep.tui.lists.Table;
 import skep.tui.lists.TaskTable;
+import skep.tui.lists.TimelineTable;
 import skep.tui.lists.TroubleTable;
 import skep.view.SwarmHealth;
 import skep.view.TaskHealth;
@@ -19,28 +22,39 @@ import skep.view.TaskHealth;
 /// One part of a view: its title, and where its rows come from. Compared by identity; a pane has a
 /// constant here only if code outside of [View] refers to it.
 public final class Pane {
-  public static final Pane TROUBLES = of("Problems", TroubleTable::of);
-  public static final Pane NODES = of("Nodes", NodeTable::of);
+  public static final Pane TROUBLES = of("Problems", TroubleTable::of).alsoInThePast();
+  public static final Pane APPS = of("Applications", AppTable::of).alsoInThePast();
+  public static final Pane NODES =
+      of("Nodes", NodeTable::of).inThePast((rows, _) -> PastNodeTable.of(rows));
+  public static final Pane BRIEF_NODES =
+      of("Nodes", NodeTable::brief).inThePast((rows, _) -> PastNodeTable.of(rows));
   public static final Pane SERVICES =
-      of("Services", rows -> ServiceTable.of(rows, rows.services()));
+      of("Services", rows -> ServiceTable.of(rows, rows.services()))
+          .inThePast((rows, _) -> AppTable.of(rows, row -> !row.isProject()));
+  public static final Pane TIMELINE =
+      of("Incidents and changes", rows -> TimelineTable.of(rows, "")).alsoInThePast();
+  public static final Pane PLOTS = of("Plots", _ -> Table.NONE).alsoInThePast();
   public static final Pane EVENTS = of("Events", EventTable::of);
   public static final Pane EVENTS_OF = about("Events", EventTable::about);
   public static final Pane MAP = of("Node map", NodeTable::of);
   public static final Pane TEXT = of("Text", _ -> Table.NONE);
-  public static final Pane LOGS = of("Logs", _ -> Table.NONE);
+  public static final Pane LOGS = of("Logs", _ -> Table.NONE).alsoInThePast();
 
   private final String title;
   private final BiFunction<DashRows, Place, Table<?>> rows;
   private final Function<String, Optional<Fetched.Request>> request;
+  private final Optional<BiFunction<DashRows, Place, Table<?>>> past;
 
   private Pane(String title, BiFunction<DashRows, Place, Table<?>> rows) {
-    this(title, rows, _ -> Optional.empty());
+    this(title, rows, _ -> Optional.empty(), Optional.empty());
   }
 
   private Pane(
       String title,
       BiFunction<DashRows, Place, Table<?>> rows,
-      Function<String, Optional<Fetched.Request>> request) {
+      Function<String, Optional<Fetched.Request>> request,
+      Optional<BiFunction<DashRows, Place, Table<?>>> past) {
+    this.past = past;
     this.request = request;
     this.title = title;
     this.rows = rows;
@@ -82,7 +96,26 @@ public final class Pane {
   ///
   /// @param needed by the id of the view's object, which is empty for the whole swarm
   Pane fetching(Function<String, Fetched.Request> needed) {
-    return new Pane(title, rows, needed.andThen(Optional::of));
+    return new Pane(title, rows, needed.andThen(Optional::of), past);
+  }
+
+  /// The same pane, with other rows in the past. A pane without them says that it is not recorded.
+  Pane inThePast(BiFunction<DashRows, Place, Table<?>> then) {
+    return new Pane(title, rows, request, Optional.of(then));
+  }
+
+  /// The same pane, whose rows follow the time that is shown.
+  Pane alsoInThePast() {
+    return inThePast(rows);
+  }
+
+  /// The time line of the view's object.
+  static Table<?> timeline(DashRows rows, Place place) {
+    return TimelineTable.of(rows, place.about().map(rows::nameOf).orElse(""));
+  }
+
+  public boolean isRecorded() {
+    return past.isPresent();
   }
 
   Optional<Fetched.Request> request(Place place) {
@@ -95,6 +128,8 @@ public final class Pane {
 
   /// All rows, neither filtered nor sorted.
   Table<?> rows(DashRows all, Place place) {
-    return rows.apply(all, place);
+    return all.time().isPast()
+        ? past.<Table<?>>map(then -> then.apply(all, place)).orElse(Table.NONE)
+        : rows.apply(all, place);
   }
 }

@@ -38,7 +38,7 @@ public final class Panes {
   /// and, wherever the cursor is, one for the rollback key and one for the repair key.
   public static List<Trouble> offering(DashRows sight, Place place) {
     int index = place.view().panes().indexOf(Pane.TROUBLES);
-    if (index < 0 || (place.isZoomed() && place.pane() != Pane.TROUBLES)) {
+    if (index < 0 || sight.time().isPast() || (place.isZoomed() && place.pane() != Pane.TROUBLES)) {
       return List.of();
     }
     var rows = TroubleTable.of(sight).as(place.lists().get(index)).items();
@@ -76,9 +76,14 @@ public final class Panes {
         .findFirst();
   }
 
+  /// The rows of a pane, neither filtered nor sorted.
+  public static Table<?> all(DashRows sight, Place place, int index) {
+    return place.view().panes().get(index).rows(sight, place);
+  }
+
   /// How many rows there are without the filter.
   public static int count(DashRows sight, Place place, int index) {
-    return place.view().panes().get(index).rows(sight, place).size();
+    return all(sight, place, index).size();
   }
 
   /// Follows an object that is well again from the list of what is wrong, which is gone when
@@ -99,9 +104,10 @@ public final class Panes {
     if (!troubles.isEmpty() && kind != Ref.Kind.SERVICE && kind != Ref.Kind.NODE) {
       return model;
     }
-    var pane = kind == Ref.Kind.NODE ? Pane.NODES : Pane.SERVICES;
+    var pane = kind == Ref.Kind.NODE ? Pane.BRIEF_NODES : Pane.APPS;
     var next = (here.isZoomed() ? here.zoomed() : here).focused(here.view().panes().indexOf(pane));
     boolean isListed = kind == Ref.Kind.SERVICE || kind == Ref.Kind.NODE;
-    return model.with(isListed ? next.with(next.list().at(cursor.get(), 0)) : next);
+    return model.with(
+        isListed ? next.with(next.list().at(model.sight().current(cursor.get()), 0)) : next);
   }
 }

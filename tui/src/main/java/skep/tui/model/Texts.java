@@ -51,6 +51,6 @@ public final class Texts {
           case SEARCH -> Optional.of("of all tasks: " + ref.id());
           default -> Optional.of(ref.id());
         };
-    return name.orElse("gone");
+    return name.orElse(model.time().isPast() ? ref.id() : "gone");
   }
 }

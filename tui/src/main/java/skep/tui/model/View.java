@@ -3,6 +3,8 @@ package skep.tui.model;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import skep.tui.lists.AppTable;
+import skep.tui.lists.AppTable.AppRow;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched.Request;
 import skep.tui.lists.HistoryTable;
@@ -12,6 +14,7 @@ import skep.tui.lists.JobTable;
 import skep.tui.lists.ManagerTable;
 import skep.tui.lists.NetworkTables;
 import skep.tui.lists.OperationTable;
+import skep.tui.lists.Ref;
 import skep.tui.lists.RevisionTable;
 import skep.tui.lists.RouteTables;
 import skep.tui.lists.ServiceTable;
@@ -25,7 +28,7 @@ import skep.view.SwarmHealth;
 /// its table. Navigation, filtering, sorting, drawing and the list of views follow from the row.
 @SuppressWarnings("ImmutableEnumChecker") // the lists are unmodifiable, and panes have no state
 public enum View {
-  OVERVIEW("overview", "ov overview", Pane.TROUBLES, Pane.SERVICES, Pane.NODES, Pane.EVENTS),
+  OVERVIEW("overview", "ov overview", Pane.TROUBLES, Pane.APPS, Pane.BRIEF_NODES, Pane.TIMELINE),
   NODES("nodes", "no node nodes", Pane.NODES),
   SERVICES("services", "svc service services", Pane.SERVICES),
   TASKS("tasks", "ta task tasks ps", Pane.tasks((health, _) -> health.tasks())),
@@ -35,7 +38,11 @@ public enum View {
   OPERATIONS("operations", "ops operations", Pane.of("Operations", OperationTable::of)),
   MAP("node map", "map", Pane.MAP),
   NETWORKS("networks", "net network networks", Pane.of("Networks", NetworkTables::networks)),
-  STACKS("stacks", "stack stacks", Pane.of("Stacks", StackTable::of)),
+  STACKS(
+      "stacks",
+      "stack stacks",
+      Pane.of("Stacks", StackTable::of)
+          .inThePast((rows, _) -> AppTable.of(rows, AppRow::isProject))),
   ROUTES("routes", "route routes", Pane.of("HTTP routes", RouteTables::routes)),
   VOLUMES("volumes", "vol volume volumes", Pane.of("Volumes", VolumeTable::of)),
   SECRETS("secrets", "sec secret secrets", Pane.of("Secrets", StoredFileTable::secrets)),
@@ -50,8 +57,11 @@ public enum View {
   HISTORY(
       "history",
       "history changes",
-      Pane.of("History", HistoryTable::of).fetching(Request.Changes::new)),
-  VIEWS("views", "views", Pane.of("Views", _ -> ViewTable.of())),
+      Pane.of("History", HistoryTable::of)
+          .fetching(Request.Changes::new)
+          .inThePast(Pane::timeline)),
+  PLOTS("plots", "plots", Pane.PLOTS),
+  VIEWS("views", "views", Pane.of("Views", _ -> ViewTable.of()).alsoInThePast()),
 
   // Pages of one object, which have no words: they are opened from a list.
   NODE(
@@ -63,7 +73,9 @@ public enum View {
       "service",
       "",
       Pane.tasks(SwarmHealth::tasksOfService),
-      Pane.about("Last changes", HistoryTable::ofService).fetching(Request.Changes::new)),
+      Pane.about("Last changes", HistoryTable::ofService)
+          .fetching(Request.Changes::new)
+          .inThePast(Pane::timeline)),
   /// A service's tasks while it is updated: before and after, side by side.
   ROLLOUT(
       "rollout",
@@ -78,7 +90,9 @@ public enum View {
   STACK(
       "stack",
       "",
-      Pane.about("Services", (rows, ref) -> ServiceTable.of(rows, rows.servicesOfStack(ref.id()))),
+      Pane.about("Services", (rows, ref) -> ServiceTable.of(rows, rows.servicesOfStack(ref.id())))
+          .inThePast(
+              (rows, place) -> AppTable.ofStack(rows, place.about().map(Ref::id).orElse(""))),
       Pane.about("Revisions", RevisionTable::of).fetching(Request.Revisions::new)),
   PORT(
       "port",

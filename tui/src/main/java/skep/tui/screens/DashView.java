@@ -59,9 +59,10 @@ public final class DashView {
   private static void content(Frame frame, Area area, DashModel model, DashRows sight) {
     var here = model.here();
     boolean isOver = here.view() == View.OVERVIEW && !here.isZoomed();
+    boolean isPast = sight.time().isPast();
     if (sight.swarm().objects().isEmpty()) {
       LoadingScreen.draw(frame, area, model);
-    } else if (isOver && !RecoveryAdvice.of(sight.swarm()).isEmpty()) {
+    } else if (isOver && !isPast && !RecoveryAdvice.of(sight.swarm()).isEmpty()) {
       QuorumLostScreen.draw(frame, area, model, sight);
       return;
     } else if (isOver) {
@@ -69,7 +70,7 @@ public final class DashView {
     } else {
       ListScreen.draw(frame, area, model, sight);
     }
-    if (isStale(sight) || model.swarm().isSilent(model.now())) {
+    if (!isPast && (isStale(sight) || model.swarm().isSilent(model.now()))) {
       frame.fade(area);
     }
   }
@@ -78,7 +79,10 @@ public final class DashView {
   static void pane(Frame frame, Area area, DashModel model, DashRows sight, int index) {
     Place here = model.here();
     Pane pane = here.view().panes().get(index);
-    if (pane == Pane.TROUBLES) {
+    if (sight.time().isPast() && !pane.isRecorded()) {
+      Line.of("not recorded; the overview, stacks, services and nodes have a past", Style.DIM)
+          .draw(frame, area.x() + 2, area.y(), area.right());
+    } else if (pane == Pane.TROUBLES) {
       TroublePane.draw(frame, area, model, sight);
     } else if (pane == Pane.TEXT) {
       TextPane.draw(frame, area, model);
@@ -337,7 +341,7 @@ public final class DashView {
               Style.DIM);
       line =
           line.plus(
-              book.isFollowing()
+              book.isFollowing() && !model.time().isPast()
                   ? "following"
                   : "line %d of %d".formatted(last + 1, book.entries().size()),
               Style.DIM);
@@ -349,7 +353,10 @@ public final class DashView {
 
     private static Line head(
         LogEntry entry, int wide, Map<String, Style> styles, DashModel model, DashRows sight) {
-      var time = model.settings().isAbsolute() ? sight.timeOfDay(entry.time()) + " " : "";
+      var time =
+          model.settings().isAbsolute() || model.time().isPast()
+              ? sight.timeOfDay(entry.time()) + " "
+              : "";
       if (entry.task().isEmpty()) {
         return Line.of(time, Style.DIM);
       }

@@ -48,7 +48,10 @@ final class Footer {
     int bottom = whole.bottom() - 1;
     frame.horizontal(0, whole.right() - 1, bottom - 3);
     int limit = whole.right() - 2;
-    if (model.settings().demo() != DemoMode.NONE) {
+    if (model.time().isPast()) {
+      var whose = model.settings().demo() == DemoMode.NONE ? "THE PAST" : "THE DEMO'S MADE-UP PAST";
+      frame.put(2, bottom - 3, limit, " " + whose + ": nothing can be changed here ", Style.MATCH);
+    } else if (model.settings().demo() != DemoMode.NONE) {
       int x = frame.put(2, bottom - 3, " DEMO: containers are simulated  ", Style.WARN);
       frame.put(
           x,
@@ -181,7 +184,7 @@ final class Footer {
       case Popup.Leave _, Popup.Unlock _ ->
           List.of(new Hint("y", "yes"), new Hint("any other key", "no"));
       case Popup.Help _ -> List.of(new Hint("j k", "scroll"), new Hint("any other key", "close"));
-      case Popup.None _ -> keys(model, sight);
+      case Popup.None _ -> model.time().isPast() ? pastKeys(model) : keys(model, sight);
     };
   }
 
@@ -197,7 +200,7 @@ final class Footer {
     if (here.view() == View.OVERVIEW && !RecoveryAdvice.of(sight.swarm()).isEmpty()) {
       hints.add(new Hint("1-3", "ways out (ask first)"));
     }
-    if (!isText) {
+    if (!isText && here.view() != View.PLOTS) {
       add(hints, model, Action.Go.OPEN, "open");
     }
     if (!model.trail().isTop()) {
@@ -211,12 +214,19 @@ final class Footer {
         add(hints, model, Action.ListAct.WRAP, "wrap");
         add(hints, model, Action.ListAct.TIME, "times");
       }
+    } else if (here.view() == View.PLOTS) {
+      add(hints, model, Action.Time.RANGE, "range");
+      add(hints, model, Action.Time.PREVIOUS, "past");
     } else {
       add(hints, model, Action.Inspect.DESCRIBE, "describe");
       add(hints, model, Action.Inspect.LOGS, "logs");
       add(hints, model, Action.Inspect.SHELL, "shell");
       add(hints, model, Action.Inspect.WHY, "why");
       add(hints, model, Action.Do.ACTIONS, "actions");
+      if (List.of(View.OVERVIEW, View.STACK, View.SERVICE, View.NODE).contains(here.view())) {
+        add(hints, model, Action.Time.PREVIOUS, "past");
+        add(hints, model, Action.Time.PLOTS, "plots");
+      }
       add(hints, model, Action.ListAct.FILTER, "filter");
     }
     add(hints, model, Action.Do.COMMAND, "command");
@@ -232,6 +242,25 @@ final class Footer {
       hints.add(new Hint(help, "help", true));
     }
     add(hints, model, Action.Do.QUIT, "quit");
+    return hints;
+  }
+
+  private static List<Hint> pastKeys(DashModel model) {
+    var hints = new ArrayList<Hint>();
+    boolean isAsking = model.transcript().question().isPresent();
+    add(hints, model, Action.Time.NOW, isAsking ? "NOW, WHERE A COMMAND ASKS" : "now");
+    add(hints, model, Action.Time.PREVIOUS, "previous");
+    add(hints, model, Action.Time.NEXT, "next incident");
+    add(hints, model, Action.Time.EARLIER, "earlier");
+    add(hints, model, Action.Time.LATER, "later");
+    add(hints, model, Action.Go.OPEN, "open");
+    add(hints, model, Action.Time.PLOTS, "plots");
+    add(hints, model, Action.Inspect.LOGS, "logs");
+    add(hints, model, Action.Move.PANE, "pane");
+    var help = model.keys().key(Action.Do.HELP);
+    if (!help.isEmpty()) {
+      hints.add(new Hint(help, "help", true));
+    }
     return hints;
   }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import skep.client.SwarmStatus;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -48,9 +49,13 @@ final class Header {
     var swarm = sight.swarm();
     var parts = new ArrayList<Part>();
     parts.add(new Part(name(model, sight), Style.STRONG, 0));
+    if (sight.time().isPast()) {
+      parts.addAll(past(sight));
+      return parts;
+    }
     // A paused screen holds an old view on purpose.
     boolean isSilent = model.swarm().isSilent(model.now());
-    parts.add(isSilent ? SILENT : state(sight));
+    parts.add(isSilent ? SILENT : state(model.withHeld(Optional.empty()).sight()));
     var quorum = quorum(sight);
     if (!quorum.isEmpty()) {
       parts.add(new Part(quorum, Style.PLAIN, 1));
@@ -78,6 +83,29 @@ final class Header {
       parts.add(new Part("via %s %dms".formatted(via, latency.toMillis()), Style.DIM, 4));
     }
     parts.add(new Part(sight.timeOfDay(model.now()), Style.PLAIN, 2));
+    return parts;
+  }
+
+  /// The minute and its state, which is never green. The present is named only if it is not well.
+  private static List<Part> past(DashRows sight) {
+    var time = sight.time();
+    var minute = time.shown().orElseThrow();
+    var parts = new ArrayList<Part>();
+    var text = "◀ PAST: %s, %s ago".formatted(sight.minute(minute), sight.age(minute));
+    parts.add(new Part(text, Style.MATCH, 0));
+    var problems = sight.problemList();
+    if (time.state().isEmpty()) {
+      parts.add(new Part("state not known", Style.DIM, 2));
+    } else if (problems.isEmpty()) {
+      parts.add(new Part("no problem then", Style.PLAIN, 2));
+    } else {
+      var tone = Problem.worst(problems);
+      parts.add(new Part(tone.mark() + " " + Problem.count(problems) + " then", Style.of(tone), 2));
+    }
+    var now = sight.swarm().isSilent(sight.now()) ? SILENT : state(sight);
+    if (now.style() != Style.GOOD) {
+      parts.add(new Part("now: " + now.text(), now.style(), 1));
+    }
     return parts;
   }
 
@@ -150,8 +178,7 @@ final class Header {
   }
 
   private static String leader(SwarmStatus status) {
-    var leader = status.leader().map(id -> "leader " + status.nameOf(id)).orElse("no leader");
-    return "%s term %d idx %d".formatted(leader, status.term(), status.commitIndex());
+    return status.leader().map(id -> "leader " + status.nameOf(id)).orElse("no leader");
   }
 
   /// When the newest word of the swarm is from: what the manager that answers had confirmed, or its

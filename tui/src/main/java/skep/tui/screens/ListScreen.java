@@ -7,6 +7,7 @@ import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.lists.Amounts;
+import skep.tui.lists.AppTable;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Describe;
 import skep.tui.lists.Ref;
@@ -23,8 +24,8 @@ final class ListScreen {
   private static final int SPLIT_FROM = 90;
   private static final int BAR = 20;
 
-  /// Rows from which on plots leave enough room for a list.
-  private static final int PLOTS_FROM = 16;
+  /// Rows that plots leave for each list below them, at least.
+  private static final int LIST_ROWS = 5;
 
   private ListScreen() {}
 
@@ -35,8 +36,12 @@ final class ListScreen {
       ServicePage.draw(frame, area.below(1), model, sight);
       return;
     }
-    var rest = plots(frame, area.below(1), sight, here);
-    if (here.view() == View.NODE && !here.isZoomed()) {
+    if (here.view() == View.PLOTS) {
+      new PlotBand(model, sight, here.about()).draw(frame, area.below(1));
+      return;
+    }
+    var rest = plots(frame, area.below(1), model, sight);
+    if (here.view() == View.NODE && !here.isZoomed() && !sight.time().isPast()) {
       rest = RehearsalBand.draw(frame, rest, model);
     }
     int count = here.view().panes().size();
@@ -57,24 +62,24 @@ final class ListScreen {
     }
   }
 
-  /// How a node or service does stands above its tasks, how a task does above its description.
-  /// Returns the area below.
-  private static Area plots(Frame frame, Area area, DashRows sight, Place here) {
+  /// The plots of a node, stack or service stand above its list, those of a task above its
+  /// description. Returns the area below.
+  private static Area plots(Frame frame, Area area, DashModel model, DashRows sight) {
+    var here = model.here();
     boolean isTask = here.about().filter(ref -> ref.kind() == Ref.Kind.TASK).isPresent();
     boolean isWanted =
-        here.view() == View.NODE
-            || here.view() == View.SERVICE
+        List.of(View.NODE, View.STACK, View.SERVICE).contains(here.view())
             || (here.view() == View.DESCRIBE && isTask);
-    if (!isWanted
-        || here.isZoomed()
-        || area.height() < PLOTS_FROM
-        || here.about().filter(ref -> !PlotBand.isEmpty(sight, ref)).isEmpty()) {
+    if (!isWanted || here.isZoomed()) {
       return area;
     }
-    frame.horizontal(0, area.width() - 1, area.y());
-    var band = new Area(2, area.y() + 1, area.width() - 4, PlotBand.HEIGHT);
-    PlotBand.draw(frame, band, sight, here.about().get());
-    return area.below(PlotBand.HEIGHT + 1);
+    var plots = new PlotBand(model, sight, here.about());
+    int rows = Math.clamp(Panes.count(sight, here, 0) + 3L, LIST_ROWS, 4 * LIST_ROWS);
+    int height = plots.height(area.width(), area.height() - rows - LIST_ROWS);
+    if (height > 0) {
+      plots.draw(frame, area.top(height));
+    }
+    return area.below(height);
   }
 
   private static void sideBySide(Frame frame, Area area, DashModel model, DashRows sight) {
@@ -104,7 +109,11 @@ final class ListScreen {
   private static void single(Frame frame, Area area, DashModel model, DashRows sight) {
     frame.horizontal(0, area.width() - 1, area.y());
     var here = model.here();
-    boolean isSplit = here.isSplit() && area.width() >= SPLIT_FROM && here.pane() != Pane.TEXT;
+    boolean isSplit =
+        here.isSplit()
+            && area.width() >= SPLIT_FROM
+            && here.pane() != Pane.TEXT
+            && !sight.time().isPast();
     var list = isSplit ? area.left(area.width() * 55 / 100) : area;
     title(frame, list, model, sight, here.focus(), Style.HEADING);
     DashView.pane(
@@ -142,13 +151,14 @@ final class ListScreen {
 
   private static String count(DashRows sight, Place here, int index) {
     var pane = here.view().panes().get(index);
-    if (pane == Pane.TEXT || pane == Pane.LOGS) {
+    if (pane == Pane.TEXT || pane == Pane.LOGS || (sight.time().isPast() && !pane.isRecorded())) {
       return "";
     }
     int all = Panes.count(sight, here, index);
     var list = here.lists().get(index);
     if (list.filter().isAll()) {
-      return all + " ";
+      // Its rows are projects and services.
+      return pane == Pane.APPS ? "" : all + " ";
     }
     int shown = Panes.table(sight, here, index).size();
     return "%d of %d, filter %s ".formatted(shown, all, list.filter().text());
@@ -164,7 +174,7 @@ final class ListScreen {
       line = isLast ? line : line.plus(" › ", Style.DIM);
     }
     line.draw(frame, 2, area.y(), area.right() - 2);
-    var brief = brief(sight, model.here());
+    var brief = sight.time().isPast() ? pastBrief(sight, model.here()) : brief(sight, model.here());
     int x = area.right() - 2 - brief.width();
     if (x > 2 + line.width() + 2) {
       brief.draw(frame, x, area.y(), area.right() - 2);
@@ -183,6 +193,21 @@ final class ListScreen {
     return Line.of(Amounts.bar(row.updated(), row.desired(), BAR), Style.ACCENT)
         .plus(" %d of %d new  ".formatted(row.updated(), row.desired()))
         .plus(row.word(), Style.of(row.tone()));
+  }
+
+  private static Line pastBrief(DashRows sight, Place place) {
+    if (place.view() != View.SERVICE || sight.time().state().isEmpty()) {
+      return Line.EMPTY;
+    }
+    var name = place.about().map(sight::nameOf).orElse("");
+    return AppTable.of(sight, row -> !row.isProject() && row.name().equals(name)).items().stream()
+        .map(
+            row ->
+                Line.of("%d/%d ".formatted(row.running(), row.wanted()))
+                    .plus(row.state().text(), row.state().style())
+                    .plus("  " + row.image(), Style.DIM))
+        .findFirst()
+        .orElse(Line.of("did not exist then", Style.DIM));
   }
 
   /// What the place is of, in a few words.

@@ -1,38 +1,42 @@
 package skep.tui.screens;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import skep.client.PastMinute;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
-import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.TroubleTable;
 import skep.tui.model.DashModel;
+import skep.tui.model.Panes;
+import skep.view.NodeHealth;
 import skep.watch.SwarmUsage;
+import skep.watch.SwarmView.DaemonConnection;
 
-/// What is wrong, then services, nodes and events at one glance.
+/// What is wrong, then the applications with the nodes beside them, plots, and the time line. What
+/// finds no room is a tab of the applications' pane.
 final class OverviewScreen {
-  /// From this width on nodes and services are side by side.
-  private static final int SIDE_BY_SIDE = 96;
-
-  /// With less rows below what is wrong there is one pane only.
-  private static final int SIDE_BY_SIDE_ROWS = 14;
-
   /// Rows that are left for the other panes, however much is wrong.
   private static final int LEAST_ROWS = 5;
 
+  /// From this many rows on, a long list leaves room for plots.
+  private static final int PLOTS_FROM = 28;
+
+  private static final int PLOT_ROWS = 8;
+  private static final int TOUR_ROWS = 11;
+  private static final int TOUR_WIDTH = 60;
+  private static final int LEAST_MOMENTS = 5;
+
   /// Indexes of panes.
-  private static final int SERVICES = 1;
+  private static final int APPS = 1;
 
   private static final int NODES = 2;
-  private static final int EVENTS = 3;
-
-  private static final int SAMPLES = 8;
+  private static final int TIMELINE = 3;
 
   /// Rows of a pane that are not rows of its list: its title and the headings.
   private static final int HEAD = 2;
@@ -40,13 +44,9 @@ final class OverviewScreen {
   private OverviewScreen() {}
 
   static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
-    summary(sight, area.width() - 4).draw(frame, 2, area.y(), area.right() - 2);
-    var panes = troubles(frame, area.below(1), model, sight);
-    if (area.width() >= SIDE_BY_SIDE && panes.height() >= SIDE_BY_SIDE_ROWS) {
-      sideBySide(frame, panes, model, sight);
-    } else {
-      single(frame, panes, model, sight);
-    }
+    var summary = sight.time().isPast() ? pastSummary(sight) : summary(sight, area.width() - 4);
+    summary.draw(frame, 2, area.y(), area.right() - 2);
+    panes(frame, troubles(frame, area.below(1), model, sight), model, sight);
   }
 
   /// What is wrong comes first, and takes the room that it needs. Returns the area below.
@@ -63,12 +63,14 @@ final class OverviewScreen {
 
   /// Numbers of everything; the load goes first when there is no room.
   private static Line summary(DashRows sight, int width) {
+    if (sight.swarm().connection() instanceof DaemonConnection.Lost lost) {
+      return Line.of(lost.why(), Style.BAD);
+    }
     var counts = Line.of("NODES ", Style.HEADING).plus(sight.nodes().size() + ": " + nodes(sight));
-    long running = 0;
+    long running = sight.nodes().stream().mapToLong(NodeHealth::running).sum();
     long starting = 0;
     long failed = 0;
     for (var row : sight.services()) {
-      running += row.running();
       starting += row.starting();
       failed += row.failed();
     }
@@ -83,11 +85,34 @@ final class OverviewScreen {
         counts
             .plus("  SERVICES ", Style.HEADING)
             .plus("%d of %d ok".formatted(fine, count), fine == count ? Style.PLAIN : Style.WARN);
-    var usage = sight.swarm().usage().history(SwarmUsage.SWARM);
-    for (var load : List.of(load("  CPU ", usage.cpu()), load("  MEM ", usage.memory()))) {
-      line = line.width() + load.width() <= width ? line.plus(load) : line;
+    var usage = sight.swarm().usage();
+    if (usage.nodes().isEmpty()) {
+      return line;
     }
-    return line;
+    var all = usage.history(SwarmUsage.SWARM);
+    var loaded =
+        line.plus("  CPU ", Style.HEADING)
+            .plus(Math.round(all.cpu().getLast()) + "%")
+            .plus("  MEM ", Style.HEADING)
+            .plus(Math.round(all.memory().getLast()) + "%");
+    return loaded.width() <= width ? loaded : line;
+  }
+
+  /// What the record of the minute lacks.
+  private static Line pastSummary(DashRows sight) {
+    var time = sight.time();
+    if (time.state().isEmpty()) {
+      var begins =
+          time.recordedSince()
+              .filter(first -> time.shown().filter(first::isAfter).isPresent())
+              .map(first -> "; the record begins at " + sight.minute(first));
+      return Line.of(time.gap() + begins.orElse(""), Style.WARN);
+    }
+    PastMinute minute = time.state().get();
+    var silent = String.join(", ", minute.silentNodes());
+    return Line.of("The swarm as it was recorded in this minute.", Style.DIM)
+        .plus(minute.leader().isEmpty() ? " No leader: states are as last known." : "", Style.WARN)
+        .plus(silent.isEmpty() ? "" : " No numbers from " + silent + ".", Style.WARN);
   }
 
   /// `6 ready 1 drain`
@@ -105,72 +130,65 @@ final class OverviewScreen {
         .collect(Collectors.joining(" "));
   }
 
-  /// The last samples as bars, and the newest as a number; nothing while there are none.
-  private static Line load(String title, List<Double> samples) {
-    if (samples.isEmpty()) {
-      return Line.EMPTY;
+  /// Hands out the rows in the order of importance. Nodes stand beside the applications only if
+  /// that cuts nothing important.
+  private static void panes(Frame frame, Area area, DashModel model, DashRows sight) {
+    var here = model.here();
+    var plots = new PlotBand(model, sight, Optional.empty());
+    boolean isTour = isTour(sight);
+    int appsWidth = isTour ? TOUR_WIDTH : TablePane.width(Panes.all(sight, here, APPS));
+    int nodesWidth = TablePane.width(Panes.all(sight, here, NODES)) + 3;
+    boolean isBeside = appsWidth + 2 + nodesWidth <= area.width();
+    int nodes = HEAD + Math.max(1, Panes.count(sight, here, NODES));
+    int apps = isTour ? TOUR_ROWS : HEAD + Panes.count(sight, here, APPS) + 1;
+    int reserved = area.height() >= PLOTS_FROM ? plots.height(area.width(), PLOT_ROWS) : 0;
+    int top = Math.min(isBeside ? Math.max(apps, nodes + 1) : apps, area.height() - reserved);
+    int free = area.height() - top;
+    free -= plots.height(area.width(), Math.min(free, PLOT_ROWS));
+    int below = !isBeside && nodes <= free ? nodes : 0;
+    free -= below;
+    int moments = HEAD + Math.max(1, Panes.count(sight, here, TIMELINE));
+    int least = free > HEAD ? Math.min(free, Math.min(moments, HEAD + LEAST_MOMENTS)) : 0;
+    int band = plots.height(area.width(), area.height() - top - below - least);
+    int timeline = least == 0 ? 0 : area.height() - top - below - band;
+    top = area.height() - below - band - timeline;
+
+    frame.horizontal(0, area.width() - 1, area.y());
+    var first = new Area(0, area.y(), area.width(), top + 1);
+    if (isBeside) {
+      int middle = area.width() - nodesWidth;
+      frame.vertical(middle, area.y(), area.y() + top);
+      pane(frame, first.rightOf(middle), model, sight, NODES);
+      first = first.left(middle + 1);
     }
-    var shown = samples.subList(Math.max(0, samples.size() - SAMPLES), samples.size());
-    return Line.of(title, Style.HEADING)
-        .plus(Amounts.spark(shown, 100), Style.ACCENT)
-        .plus(" %.0f%%".formatted(samples.getLast()));
+    tabs(frame, first, model, sight, !isBeside && below == 0, timeline == 0);
+    var rest = list(frame, area.below(top), below, model, sight, NODES);
+    if (band > 0) {
+      plots.draw(frame, rest.top(band));
+    }
+    list(frame, rest.below(band), timeline, model, sight, TIMELINE);
   }
 
-  private static void sideBySide(Frame frame, Area area, DashModel model, DashRows sight) {
-    // What the lists do not need is for events, and the other way round.
-    int eventRows = sight.swarm().events().size() + HEAD;
-    int least = Math.clamp(eventRows, 4, Math.clamp(area.height() / 4, 5, 12));
-    int listed = Math.max(sight.services().size(), sight.nodes().size()) + HEAD + 1;
-    int events = Math.clamp((long) area.height() - listed, least, Math.max(least, eventRows));
-    int upper = area.height() - events;
-    int middle = area.width() * 55 / 100;
-    var services = new Area(0, area.y(), middle + 1, upper + 1);
-    var nodes = new Area(middle, area.y(), area.width() - middle, upper + 1);
-    frame.horizontal(0, area.width() - 1, area.y());
-    frame.horizontal(0, area.width() - 1, area.y() + upper);
-    frame.vertical(middle, area.y(), area.y() + upper);
-    if (sight.services().isEmpty()) {
-      ListScreen.title(frame, services, model, sight, SERVICES, Style.HEADING);
-      tour(frame, services.inset(1, 1), model);
-    } else {
-      pane(frame, services, model, sight, SERVICES);
-    }
-    pane(frame, nodes, model, sight, NODES);
-    pane(frame, new Area(0, area.y() + upper, area.width(), events + 1), model, sight, EVENTS);
+  private static boolean isTour(DashRows sight) {
+    return sight.services().isEmpty() && !sight.time().isPast();
   }
 
-  /// The pane with the focus, else the services; the names of the others stand beside its own.
-  /// Nodes stand below the services if there is room for all of both.
-  private static void single(Frame frame, Area area, DashModel model, DashRows sight) {
-    int shown = Math.max(SERVICES, model.here().focus());
-    int upper = sight.services().size() + HEAD;
-    boolean isBoth =
-        shown != EVENTS
-            && !sight.services().isEmpty()
-            && upper + sight.nodes().size() + HEAD < area.height();
-    frame.horizontal(0, area.width() - 1, area.y());
+  /// The applications, or the pane with the focus if that has no place of its own.
+  private static void tabs(
+      Frame frame, Area area, DashModel model, DashRows sight, boolean hasNodes, boolean hasTimes) {
+    int focus = model.here().focus();
+    int shown = (focus == NODES && hasNodes) || (focus == TIMELINE && hasTimes) ? focus : APPS;
     int x = 0;
-    for (int i = SERVICES; i <= EVENTS; i++) {
-      if (!isBoth || i != NODES) {
+    for (int i = APPS; i <= TIMELINE; i++) {
+      if (i == APPS || (i == NODES ? hasNodes : hasTimes)) {
         var title = new Area(x, area.y(), area.width() - x, 1);
-        boolean isShown = i == shown || (isBoth && i == SERVICES);
-        x = ListScreen.title(frame, title, model, sight, i, isShown ? Style.HEADING : Style.DIM);
+        x = ListScreen.title(frame, title, model, sight, i, i == shown ? Style.HEADING : Style.DIM);
       }
     }
-    if (isBoth) {
-      // With a row for what does not fit of the service with the cursor.
-      int y = area.y() + upper + 1;
-      var services = new Area(1, area.y() + 1, area.width() - 2, upper);
-      DashView.pane(frame, services, model, sight, SERVICES);
-      frame.horizontal(0, area.width() - 1, y);
-      pane(frame, new Area(0, y, area.width(), area.bottom() - y + 1), model, sight, NODES);
-      return;
-    }
-    var inner = new Area(0, area.y(), area.width(), area.height() + 1).inset(1, 1);
-    if (shown == SERVICES && sight.services().isEmpty()) {
-      tour(frame, inner, model);
+    if (shown == APPS && isTour(sight)) {
+      tour(frame, area.inset(1, 1), model);
     } else {
-      DashView.pane(frame, inner, model, sight, shown);
+      DashView.pane(frame, area.inset(1, 1), model, sight, shown);
     }
   }
 
@@ -179,8 +197,22 @@ final class OverviewScreen {
     frame.put(area.x() + 2, area.y() + 1, area.right(), "Nothing runs here yet.", Style.STRONG);
     int y = area.y() + 3;
     for (var line : Tour.lines(model.keys())) {
-      line.draw(frame, area.x(), y++, area.right());
+      if (y < area.bottom()) {
+        line.draw(frame, area.x(), y++, area.right());
+      }
     }
+  }
+
+  /// A list across the screen, with the line above it. Returns the area below.
+  ///
+  /// @param height with that line; 0: it is not shown
+  static Area list(Frame frame, Area area, int height, DashModel model, DashRows sight, int index) {
+    int rows = Math.min(height, area.height());
+    if (rows > 0) {
+      frame.horizontal(0, area.width() - 1, area.y());
+      pane(frame, new Area(0, area.y(), area.width(), rows + 1), model, sight, index);
+    }
+    return area.below(rows);
   }
 
   /// @param area with the lines around it

@@ -1,128 +1,251 @@
 package skep.tui.screens;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
-import skep.model.Task.TaskState;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.client.StatsHistory;
+import skep.client.StatsPoint;
+import skep.model.SeriesKind;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action;
 import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
-import skep.view.TaskHealth;
+import skep.tui.lists.ShownTime.SeriesInRange;
+import skep.tui.lists.TimelineTable;
+import skep.tui.model.DashModel;
+import skep.view.Plot;
+import skep.view.PlotUnit;
+import skep.watch.SwarmUsage;
 
-/// CPU, memory, connections and restarts of a node, service or task over the last minutes, side by
-/// side. The newest sample is at the right.
+/// The plots of the swarm or of one object, in a grid, the most important first. They are of the
+/// recorded numbers; without those, of the samples that the dashboard has taken since it opened.
 final class PlotBand {
-  /// Rows with the headings.
-  static final int HEIGHT = 5;
+  /// Rows of the lowest plot, with its heading.
+  private static final int LEAST_HEIGHT = 6;
 
-  private static final int PLOTS = 4;
+  private static final int GOOD_HEIGHT = 7;
+  private static final int MOST_HEIGHT = 14;
+  private static final int LEAST_WIDTH = 24;
+  private static final int GOOD_WIDTH = 30;
   private static final int GAP = 2;
 
-  /// Minutes whose restarts are shown.
-  private static final int MINUTES = 5;
+  private record TitledPlot(String title, Line value, Plot plot) {}
 
-  /// States of tasks that nobody stopped.
-  private static final Set<TaskState> ENDED =
-      EnumSet.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED, TaskState.ORPHANED);
+  private final DashModel model;
+  private final DashRows sight;
+  private final List<TitledPlot> plots = new ArrayList<>();
+  private final Optional<SeriesInRange> recorded;
+  private final Optional<StatsPoint> minute;
+  private final List<Instant> deploys;
 
-  /// @param most the value of a full column
-  private record Plot(String title, String now, List<Double> values, double most) {}
-
-  private PlotBand() {}
-
-  /// Whether there is anything to draw.
-  static boolean isEmpty(DashRows sight, Ref about) {
-    return sight.swarm().usage().history(about.id()).cpu().size() < 2;
-  }
-
-  static void draw(Frame frame, Area area, DashRows sight, Ref about) {
-    var history = sight.swarm().usage().history(about.id());
-    boolean isNode = about.kind() == Ref.Kind.NODE;
-    var cpu = history.cpu();
-    var memory = history.memory();
-    var connections = history.connections();
-    int width = (area.width() - GAP * (PLOTS - 1)) / PLOTS;
-    var plots =
-        List.of(
-            new Plot(
-                "CPU",
-                percent(cpu.getLast()) + (isNode ? "" : " of a core"),
-                cpu,
-                isNode ? 100 : most(cpu)),
-            new Plot(
-                "MEMORY",
-                isNode ? percent(memory.getLast()) : Amounts.bytes(memory.getLast().longValue()),
-                memory,
-                isNode ? 100 : most(memory)),
-            new Plot(
-                "CONNECTIONS",
-                String.format(Locale.ROOT, "%.0f/s", connections.getLast()),
-                connections,
-                most(connections)),
-            restarts(sight, about, width));
-    for (int i = 0; i < plots.size(); i++) {
-      var part = new Area(area.x() + i * (width + GAP), area.y(), width, area.height());
-      plot(frame, part, plots.get(i));
+  /// @param about empty: the swarm
+  PlotBand(DashModel model, DashRows sight, Optional<Ref> about) {
+    this.model = model;
+    this.sight = sight;
+    var name = about.map(sight::nameOf).orElse("");
+    this.deploys = TimelineTable.deploys(sight, name);
+    var kind = about.isEmpty() ? Optional.of(SeriesKind.SWARM) : sight.kindOfSeries(about.get());
+    this.recorded = kind.flatMap(known -> sight.time().series(known, name));
+    this.minute = kind.flatMap(known -> sight.time().numbers(known, name));
+    recorded.ifPresent(this::addRecorded);
+    if (!sight.time().isPast()) {
+      addSampled(about);
     }
   }
 
-  /// Tasks that ended by themselves and were replaced, at the time when they ended. They are rare,
-  /// so all of the last minutes fit into the columns.
-  private static Plot restarts(DashRows sight, Ref about, int columns) {
-    var counts = new ArrayList<>(Collections.nCopies(columns, 0.0));
-    var task = sight.health().task(about.id()).map(TaskHealth::task);
-    int all = 0;
-    for (var row : sight.tasks()) {
-      var one = row.task();
-      boolean isOf =
-          one.serviceId().equals(about.id())
-              || one.nodeId().filter(about.id()::equals).isPresent()
-              || task.filter(row::isInSlotOf).isPresent();
-      double age = Duration.between(one.status().timestamp(), sight.now()).toSeconds();
-      int at = columns - 1 - (int) Math.max(0, age * columns / (60 * MINUTES));
-      if (isOf && !row.isCurrent() && ENDED.contains(one.state()) && at >= 0) {
-        counts.set(at, counts.get(at) + 1);
-        all++;
-      }
+  /// The rows that it takes of `free` ones, with its title; 0 if no plot fits.
+  int height(int width, int free) {
+    if (plots.isEmpty() || free <= LEAST_HEIGHT) {
+      // The past says that it has no numbers.
+      return plots.isEmpty() && sight.time().isPast() && free > LEAST_HEIGHT ? 2 : 0;
     }
-    return new Plot("RESTARTS", "%d in %dm".formatted(all, MINUTES), counts, most(counts));
+    int rows = Math.min(rowsForAll(width), Math.max(1, (free - 1) / GOOD_HEIGHT));
+    return 1 + rows * Math.min(GOOD_HEIGHT + 2, (free - 1) / rows);
   }
 
-  private static String percent(double value) {
-    return String.format(Locale.ROOT, "%.0f%%", value);
+  private int rowsForAll(int width) {
+    return Math.ceilDiv(plots.size(), Math.max(3, width / (GOOD_WIDTH + 8)));
   }
 
-  /// The highest column takes two thirds of the height.
-  private static double most(List<Double> values) {
-    return 1.5 * values.stream().mapToDouble(value -> value).max().orElse(0);
+  /// @param area across the screen, with the line above the plots
+  void draw(Frame frame, Area area) {
+    frame.horizontal(0, area.width() - 1, area.y());
+    title().draw(frame, 2, area.y(), area.right() - 2);
+    var inner = area.below(1).inset(2, 0);
+    if (plots.isEmpty()) {
+      var gap = sight.time().data().gap();
+      Line.of(gap.isEmpty() ? "nothing is recorded in this range" : gap, Style.DIM)
+          .draw(frame, inner.x(), inner.y(), inner.right());
+      return;
+    }
+    int rows = Math.clamp(inner.height() / LEAST_HEIGHT, 1, rowsForAll(area.width()));
+    int fitting =
+        Math.max(
+            Math.min(3, (inner.width() + GAP) / (LEAST_WIDTH + GAP)), inner.width() / GOOD_WIDTH);
+    int columns = Math.min(fitting, Math.ceilDiv(plots.size(), rows));
+    int width = (inner.width() + GAP) / columns;
+    int height = Math.min(MOST_HEIGHT, inner.height() / rows);
+    for (int i = 0; i < Math.min(plots.size(), rows * columns); i++) {
+      int x = inner.x() + i % columns * width;
+      draw(frame, new Area(x, inner.y() + i / columns * height, width - GAP, height), plots.get(i));
+    }
   }
 
-  private static void plot(Frame frame, Area area, Plot plot) {
-    Line.of(plot.title() + " ", Style.HEADING)
-        .plus(plot.now())
+  private Line title() {
+    var time = sight.time();
+    if (recorded.isEmpty() && !plots.isEmpty()) {
+      return Line.of(" Last 5 minutes ", Style.HEADING);
+    }
+    var range = time.data().query().range();
+    var text = time.isPast() ? " The %s around then " : " Last %s ";
+    var line = Line.of(text.formatted(range.title()), Style.HEADING);
+    if (range != time.range()) {
+      line = line.plus("loading " + time.range().title() + " ... ", Style.DIM);
+    } else if (!model.keys().key(Action.Time.RANGE).isEmpty()) {
+      line =
+          line.plus(" " + model.keys().key(Action.Time.RANGE), Style.KEY)
+              .plus(" " + range.next().title() + " ", Style.DIM);
+    }
+    if (!time.isPast() && !model.keys().key(Action.Time.PREVIOUS).isEmpty()) {
+      line =
+          line.plus(" " + model.keys().key(Action.Time.PREVIOUS), Style.KEY)
+              .plus(" past ", Style.DIM);
+    }
+    var since = recorded.map(found -> found.history().since()).orElse(Instant.MAX);
+    var until = recorded.map(found -> found.history().until()).orElse(Instant.MIN);
+    if (deploys.stream().anyMatch(at -> !at.isBefore(since) && !at.isAfter(until))) {
+      line = line.plus(" ▲", Style.STRONG).plus(" deploy ", Style.DIM);
+    }
+    var notes = recorded.map(SeriesInRange::history).map(StatsHistory::notes).orElse(List.of());
+    return notes.isEmpty() ? line : line.plus(" " + String.join("; ", notes) + " ", Style.WARN);
+  }
+
+  private void addRecorded(SeriesInRange found) {
+    var total = found.series().total();
+    boolean isNode = found.series().kind() == SeriesKind.NODE;
+    if (!isNode) {
+      addRequests(found);
+    }
+    if (found.series().kind() == SeriesKind.ROUTE) {
+      return;
+    }
+    boolean isOfCore = !isNode && found.series().kind() != SeriesKind.SWARM;
+    add("CPU", found, PlotUnit.PERCENT, StatsPoint::cpuPercent, isOfCore ? " of a core" : "");
+    var limit = minute.orElse(total).memoryLimitBytes();
+    var of = limit.map(bytes -> " of " + Amounts.bytes(bytes)).orElse("");
+    add(
+        "MEMORY",
+        value(PlotUnit.BYTES, StatsPoint::memoryBytes, of),
+        found.plot(PlotUnit.BYTES, StatsPoint::memoryBytes).withLimit((double) limit.orElse(0L)));
+    long kills = total.memoryKills().orElse(0L);
+    add(
+        "RESTARTS",
+        Line.of(total.restarts().map(count -> count + " in all").orElse("-"))
+            .plus(kills > 0 ? ", %d out of memory".formatted(kills) : "", Style.WARN),
+        found.plot(PlotUnit.COUNT, StatsPoint::restarts));
+    if (isNode) {
+      add("DISK", found, PlotUnit.BYTES, StatsPoint::diskFreeBytes, " free");
+      addRequests(found);
+    }
+  }
+
+  private void addRequests(SeriesInRange found) {
+    if (found.series().total().requests().isEmpty()) {
+      return;
+    }
+    add("REQUESTS", found, PlotUnit.RATE, StatsPoint::requestsPerSecond, "/s");
+    // A minute without requests has no errors; it is no gap.
+    Function<StatsPoint, Optional<? extends Number>> errors =
+        point -> point.requests().map(_ -> point.errorPercent().orElse(0.0));
+    var share = minute.flatMap(errors).map(value -> Amounts.errorShare(value.doubleValue()));
+    add(
+        "ERRORS",
+        share.map(cell -> Line.of(cell.text(), cell.style())).orElse(Line.of("-")),
+        found.plot(PlotUnit.PERCENT, errors));
+    add("LATENCY", found, PlotUnit.MILLISECONDS, StatsPoint::p95Millis, " p95");
+  }
+
+  private void add(
+      String title,
+      SeriesInRange found,
+      PlotUnit unit,
+      Function<StatsPoint, Optional<? extends Number>> of,
+      String suffix) {
+    add(title, value(unit, of, suffix), found.plot(unit, of));
+  }
+
+  private void add(String title, Line value, Plot plot) {
+    var marked = plot.withMarks(deploys);
+    plots.add(
+        new TitledPlot(title, value, sight.time().shown().map(marked::withCursor).orElse(marked)));
+  }
+
+  /// In the minute that is shown.
+  private Line value(
+      PlotUnit unit, Function<StatsPoint, Optional<? extends Number>> of, String suffix) {
+    return minute
+        .flatMap(of)
+        .map(value -> Line.of(unit.format(value.doubleValue())).plus(suffix, Style.DIM))
+        .orElse(Line.of("-"));
+  }
+
+  /// Connections to published ports are only sampled, never recorded.
+  private void addSampled(Optional<Ref> about) {
+    var samples = sight.swarm().usage().history(about.map(Ref::id).orElse(SwarmUsage.SWARM));
+    if (samples.cpu().size() < 2) {
+      return;
+    }
+    if (recorded.isEmpty()) {
+      boolean isShare = about.filter(ref -> ref.kind() != Ref.Kind.NODE).isEmpty();
+      addSampled("CPU", samples.cpu(), PlotUnit.PERCENT, isShare ? "" : " of a core");
+      addSampled("MEMORY", samples.memory(), isShare ? PlotUnit.PERCENT : PlotUnit.BYTES, "");
+    }
+    if (plots.size() < 6 && samples.connections().stream().anyMatch(rate -> rate > 0)) {
+      addSampled("CONNECTIONS", samples.connections(), PlotUnit.RATE, "/s");
+    }
+  }
+
+  private void addSampled(String title, List<Double> samples, PlotUnit unit, String suffix) {
+    int missing = Math.max(0, SwarmUsage.LoadHistory.KEPT - samples.size());
+    var values = new ArrayList<>(Collections.nCopies(missing, Double.NaN));
+    values.addAll(samples);
+    var step = Duration.ofSeconds(SwarmUsage.SECONDS);
+    add(
+        title,
+        Line.of(unit.format(samples.getLast())).plus(suffix, Style.DIM),
+        Plot.of(sight.swarm().asOf().minus(step.multipliedBy(values.size())), step, values, unit));
+  }
+
+  private void draw(Frame frame, Area area, TitledPlot titled) {
+    Line.of(titled.title() + " ", Style.HEADING)
+        .plus(titled.value())
         .draw(frame, area.x(), area.y(), area.right());
-    int rows = area.height() - 1;
-    var values = plot.values();
-    int count = Math.min(area.width(), values.size());
-    for (int i = 0; i < count; i++) {
-      double share = plot.most() <= 0 ? 0 : values.get(values.size() - count + i) / plot.most();
-      double full = Math.clamp(share, 0, 1) * rows;
-      int x = area.right() - count + i;
-      for (int row = 0; row < rows; row++) {
-        double part = Math.clamp(full - row, 0, 1);
-        // The lowest row is never empty: no load is a sample as well.
-        if (part > 0 || row == 0) {
-          frame.put(x, area.bottom() - 1 - row, Amounts.spark(List.of(part), 1), Style.HEADING);
-        }
+    int y = area.y() + 1;
+    var zone = sight.clock().zone();
+    for (var row : titled.plot().draw(area.width(), area.height() - 1, zone, frame.isPlain())) {
+      int x = area.x();
+      for (var span : row) {
+        x = frame.put(x, y, area.right(), span.text(), style(span.ink()));
       }
+      y++;
     }
+  }
+
+  private static Style style(Plot.PlotInk ink) {
+    return switch (ink) {
+      case CURVE -> Style.ACCENT;
+      case AXIS -> Style.LINE;
+      case LABEL, LIMIT -> Style.DIM;
+      case MARK -> Style.STRONG;
+      case CURSOR -> Style.WARN;
+    };
   }
 }

@@ -212,6 +212,7 @@ final class Popups {
       case Action.Move _ -> "Move";
       case Action.Go _ -> "Go";
       case Action.Inspect _ -> "Look closer";
+      case Action.Time _ -> "Plots and the past";
       case Action.ListAct _ -> "Lists and texts";
       case Action.Do _ -> "Do";
     };

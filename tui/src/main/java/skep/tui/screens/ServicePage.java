@@ -24,29 +24,37 @@ final class ServicePage {
   /// With its title.
   private static final int LEAST_LOG = 3;
 
-  /// Rows from which on there is room for plots.
-  private static final int PLOTS_FROM = 26;
+  /// Rows that plots leave for the changes and the log, at least.
+  private static final int BELOW_TASKS = 10;
+
+  private static final int TASKS_BESIDE_PLOTS = 8;
 
   private ServicePage() {}
 
   static void draw(Frame frame, Area area, DashModel model, DashRows rows) {
     var about = model.here().about().orElseThrow();
+    boolean isPast = rows.time().isPast();
     var facts =
-        rows.health()
-            .service(about.id())
-            .map(service -> ServiceFacts.of(rows, service))
-            .orElse(List.of());
+        isPast
+            ? ServiceFacts.ofPast(rows, rows.nameOf(about))
+            : rows.health()
+                .service(about.id())
+                .map(service -> ServiceFacts.of(rows, service))
+                .orElse(List.of());
     var rest = facts(frame, area, facts);
-    if (rest.height() >= PLOTS_FROM && !PlotBand.isEmpty(rows, about)) {
-      frame.horizontal(0, rest.width() - 1, rest.y());
-      PlotBand.draw(
-          frame, new Area(2, rest.y() + 1, rest.width() - 4, PlotBand.HEIGHT), rows, about);
-      rest = rest.below(PlotBand.HEIGHT + 1);
+    var plots = new PlotBand(model, rows, Optional.of(about));
+    // Tasks are not recorded.
+    int tasks = isPast ? 0 : height(model, rows, 0, TASKS_BESIDE_PLOTS);
+    int band = plots.height(rest.width(), rest.height() - tasks - BELOW_TASKS + (isPast ? 2 : 0));
+    if (band > 0) {
+      plots.draw(frame, rest.top(band));
+      rest = rest.below(band);
     }
-    int changes = height(model, rows, 1, Math.clamp(rest.height() / 6, 1, CHANGES));
+    int changes = height(model, rows, 1, Math.clamp(rest.height() / (isPast ? 3 : 5), 1, CHANGES));
     int forTasks = Math.min(rest.height() - changes - LEAST_LOG, rest.height() * 3 / 5);
-    rest = list(frame, rest, height(model, rows, 0, Math.max(1, forTasks - HEAD)), model, rows, 0);
-    rest = list(frame, rest, changes, model, rows, 1);
+    tasks = isPast ? 0 : height(model, rows, 0, Math.max(1, forTasks - HEAD));
+    rest = OverviewScreen.list(frame, rest, tasks, model, rows, 0);
+    rest = OverviewScreen.list(frame, rest, changes, model, rows, 1);
     if (rest.height() > 1) {
       log(frame, rest, model, rows);
     }
@@ -77,19 +85,6 @@ final class ServicePage {
     return HEAD + Math.clamp(table.size() + extra, 1, most);
   }
 
-  /// Returns the area below.
-  private static Area list(
-      Frame frame, Area area, int height, DashModel model, DashRows rows, int pane) {
-    frame.horizontal(0, area.width() - 1, area.y());
-    OverviewScreen.pane(
-        frame,
-        new Area(0, area.y(), area.width(), Math.min(height, area.height()) + 1),
-        model,
-        rows,
-        pane);
-    return area.below(height);
-  }
-
   private static void log(Frame frame, Area area, DashModel model, DashRows rows) {
     frame.horizontal(0, area.width() - 1, area.y());
     var key = model.keys().key(Action.Inspect.SERVICE_LOGS);
@@ -100,7 +95,10 @@ final class ServicePage {
         .draw(frame, 2, area.y(), area.right() - 2);
     var inner = new Area(1, area.y() + 1, area.width() - 2, area.height() - 1);
     if (book.entries().isEmpty()) {
-      var text = book.about().isPresent() ? "no lines yet" : "not followed here";
+      var text =
+          book.about().isPresent()
+              ? (rows.time().isPast() ? "no lines" : "no lines yet")
+              : "not followed here";
       frame.put(inner.x() + 1, inner.y(), inner.right(), text, Style.DIM);
     } else {
       DashView.LogPane.entries(

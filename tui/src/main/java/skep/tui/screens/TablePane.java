@@ -24,12 +24,24 @@ final class TablePane {
   private static final int NICE = 4;
 
   /// Characters of a cause that are not cut for such a column.
-  private static final int LONG = 40;
+  private static final int LONG = 56;
 
   /// Columns left of the first one: the mark and the cursor.
   private static final int MARGIN = 2;
 
+  /// Rows that count for the width of a list.
+  private static final int MEASURED = 60;
+
   private TablePane() {}
+
+  /// The width at which no column that matters is left out or cut.
+  static int width(Table<?> table) {
+    var needed = needed(table, cells(table, 0, Math.min(table.size(), MEASURED)));
+    for (int i = 0; i < needed.length; i++) {
+      needed[i] = table.columns().get(i).rank() >= NICE ? 0 : needed[i];
+    }
+    return MARGIN + least(table, needed, LONG);
+  }
 
   static void draw(Frame frame, Area whole, DashModel model, DashRows sight, int index) {
     var here = model.here();
@@ -140,6 +152,16 @@ final class TablePane {
   /// The widths of columns: what rows on the screen need, but less where there is no room; columns
   /// of the highest rank go first. 0: not shown.
   private static int[] widths(Table<?> table, int width, List<List<Cell>> rows) {
+    var needed = needed(table, rows);
+    int room = width - MARGIN;
+    for (int rank = 9; rank > 0; rank--) {
+      // What is only nice to see goes before a cause is cut.
+      drop(table, needed, rank, room, rank >= NICE ? LONG : 0);
+    }
+    return fitted(table, needed, room);
+  }
+
+  private static int[] needed(Table<?> table, List<List<Cell>> rows) {
     int count = table.columns().size();
     var needed = new int[count];
     for (int i = 0; i < count; i++) {
@@ -149,12 +171,7 @@ final class TablePane {
         needed[i] = Math.max(needed[i], DisplayWidth.of(cells.get(i).text()));
       }
     }
-    int room = width - MARGIN;
-    for (int rank = 9; rank > 0; rank--) {
-      // What is only nice to see goes before a cause is cut.
-      drop(table, needed, rank, room, rank >= NICE ? LONG : 0);
-    }
-    return fitted(table, needed, room);
+    return needed;
   }
 
   /// What the columns take when those that can give way do.

@@ -52,9 +52,9 @@ final class TroublesTest {
   void a_healthy_swarm_has_no_such_list() {
     var model = SwarmOfSize.of200(SMALL);
 
-    assertThat(model.here().pane()).isEqualTo(Pane.SERVICES);
+    assertThat(model.here().pane()).isEqualTo(Pane.APPS);
     assertThat(rows(model)).noneMatch(row -> row.contains("Problems"));
-    assertThat(pressed(model, "Shift-Tab").here().pane()).isEqualTo(Pane.EVENTS);
+    assertThat(pressed(model, "Shift-Tab").here().pane()).isEqualTo(Pane.TIMELINE);
     assertThat(pressed(model, "!").echo().text()).isEqualTo("nothing is wrong");
   }
 
@@ -98,7 +98,7 @@ final class TroublesTest {
     var healed = SampleSwarm.changed(model, SampleSwarm.recovered("mail"));
 
     assertThat(chosen(healed)).isEqualTo(Ref.service("s-mail"));
-    assertThat(healed.here().pane()).isEqualTo(Pane.SERVICES);
+    assertThat(healed.here().pane()).isEqualTo(Pane.APPS);
   }
 
   private static Ref chosen(DashModel model) {

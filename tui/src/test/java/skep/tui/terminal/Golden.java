@@ -35,6 +35,7 @@ final class Golden {
     var unicode = DashView.draw(model, false);
     var plain = DashView.draw(model, true);
     Contrast.check(name, unicode);
+    pictures(name, unicode);
     var text =
         "== 16 colours\n"
             + rows(unicode, DARK)
@@ -50,6 +51,19 @@ final class Golden {
     assertThat(rows(plain, PLAIN).replace('蜂', '?').replace('巢', '?'))
         .matches(all -> all.chars().allMatch(point -> point < 127), "is ASCII");
     compare(DIRECTORY.resolve(name + ".txt"), text);
+  }
+
+  /// `-Dskep.pictures=DIRECTORY` writes every screen there, dark and light, to be looked at.
+  private static void pictures(String name, Frame frame) {
+    var directory = System.getProperty("skep.pictures", "");
+    try {
+      if (!directory.isEmpty()) {
+        Files.writeString(Path.of(directory, name + ".svg"), Svg.of(frame, false));
+        Files.writeString(Path.of(directory, name + "-light.svg"), Svg.of(frame, true));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static void compare(Path file, String text) {

@@ -24,7 +24,12 @@ final class ScreenshotsTest {
 
   @Test
   void the_overview() throws IOException {
-    compare("overview", SampleSwarm.dashboard(SIZE));
+    compare("overview", SampleShop.after(new Size(140, 36), "1"));
+  }
+
+  @Test
+  void the_past() throws IOException {
+    compare("past", SampleShop.after(new Size(140, 36), "< < <"));
   }
 
   @Test

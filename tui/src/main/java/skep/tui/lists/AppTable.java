@@ -1,0 +1,416 @@
+package skep.tui.lists;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import skep.client.PastMinute.PastService;
+import skep.client.RevisionInfo;
+import skep.client.RouteInfo;
+import skep.client.StatsPoint;
+import skep.model.SeriesKind;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.VolumeType;
+import skep.tui.cells.Style;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.view.NaturalOrder;
+import skep.view.PlotUnit;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
+import skep.view.Tone;
+import skep.view.VolumeText;
+
+/// The applications, now or in a past minute: each project with its services below it, then the
+/// services of no project.
+public final class AppTable {
+  private static final int SPARK = 12;
+  private static final Cell NONE = Cell.of("");
+
+  private final DashRows sight;
+  private Optional<List<String>> broken = Optional.empty();
+
+  private AppTable(DashRows sight) {
+    this.sight = sight;
+  }
+
+  /// A project or a service.
+  ///
+  /// @param stack of a project, its name
+  /// @param live its services as they are now; empty in the past
+  public record AppRow(
+      SeriesKind kind,
+      String name,
+      String stack,
+      long running,
+      long wanted,
+      Cell state,
+      String image,
+      List<ServiceHealth> live) {
+    public boolean isProject() {
+      return kind == SeriesKind.STACK;
+    }
+  }
+
+  public static Table<AppRow> of(DashRows sight) {
+    return of(sight, _ -> true);
+  }
+
+  public static Table<AppRow> ofStack(DashRows sight, String stack) {
+    return of(sight, row -> !row.isProject() && row.stack().equals(stack));
+  }
+
+  public static Table<AppRow> of(DashRows sight, Predicate<AppRow> isWanted) {
+    var table = new AppTable(sight);
+    var rows = table.rows().stream().filter(isWanted).toList();
+    return Table.of(table.columns(rows.stream().anyMatch(AppRow::isProject)), rows, table::ref)
+        .labelled(AppTable::labels)
+        .whenEmpty(sight.whenEmpty());
+  }
+
+  private Ref ref(AppRow row) {
+    if (row.isProject()) {
+      return Ref.stack(row.name());
+    }
+    return row.live().isEmpty()
+        ? sight.current(Ref.service(row.name()))
+        : Ref.of(row.live().getFirst());
+  }
+
+  private static SortedMap<String, String> labels(AppRow row) {
+    return row.isProject() || row.live().isEmpty()
+        ? Collections.emptySortedMap()
+        : row.live().getFirst().service().spec().labels();
+  }
+
+  private List<AppRow> rows() {
+    var services =
+        sight.time().isPast()
+            ? sight.time().state().stream()
+                .flatMap(minute -> minute.services().stream())
+                .sorted(Comparator.comparing(PastService::name, NaturalOrder.ORDER))
+                .map(AppTable::row)
+            : sight.services().stream().map(AppTable::row);
+    var stacks = new TreeMap<String, List<AppRow>>(NaturalOrder.ORDER);
+    services.forEach(row -> stacks.computeIfAbsent(row.stack(), _ -> new ArrayList<>()).add(row));
+    var loose = stacks.getOrDefault("", List.of());
+    stacks.remove("");
+    var rows = new ArrayList<AppRow>();
+    stacks.forEach(
+        (name, members) -> {
+          rows.add(project(name, members));
+          rows.addAll(members);
+        });
+    rows.addAll(loose);
+    return rows;
+  }
+
+  private static AppRow row(ServiceHealth service) {
+    return new AppRow(
+        SeriesKind.SERVICE,
+        service.name(),
+        service.service().stack(),
+        service.running(),
+        service.desired(),
+        new Cell(service.word(), Style.of(service.tone())),
+        service.image(),
+        List.of(service));
+  }
+
+  private static AppRow row(PastService service) {
+    var state =
+        Arrays.stream(ServiceState.values())
+            .filter(known -> known.name().equals(service.state()))
+            .map(known -> new Cell(known.word(), Style.of(known.tone())))
+            .findFirst()
+            .orElse(Cell.of(service.state().toLowerCase(Locale.ROOT)));
+    return new AppRow(
+        SeriesKind.SERVICE,
+        service.name(),
+        service.stack(),
+        service.running(),
+        service.wanted(),
+        state,
+        service.image(),
+        List.of());
+  }
+
+  /// It has the state of its worst service. Jobs that have ended do not count as replicas.
+  private static AppRow project(String name, List<AppRow> members) {
+    var order = List.of(Style.GOOD, Style.WARN, Style.BAD);
+    var active = members.stream().filter(row -> row.state().style() != Style.DIM).toList();
+    return new AppRow(
+        SeriesKind.STACK,
+        name,
+        name,
+        active.stream().mapToLong(AppRow::running).sum(),
+        active.stream().mapToLong(AppRow::wanted).sum(),
+        Collections.max(members, Comparator.comparing(row -> order.indexOf(row.state().style())))
+            .state(),
+        "",
+        members.stream().flatMap(row -> row.live().stream()).toList());
+  }
+
+  private List<Column<AppRow>> columns(boolean isTree) {
+    var columns = new ArrayList<Column<AppRow>>();
+    columns.add(
+        Column.text("NAME", 8, 0, (AppRow row) -> name(row, isTree))
+            .sortedBy(Comparator.comparing(AppRow::name, NaturalOrder.ORDER)));
+    columns.add(Column.number("REPL", 5, 0, AppTable::replicas, row -> (double) row.running()));
+    columns.add(Column.text("STATE", 8, 0, this::state));
+    columns.add(Column.text("RELEASE", 7, 3, this::release));
+    boolean hasRequests =
+        (!sight.time().isPast() && !sight.swarm().routes().isEmpty())
+            || sight.time().numbers(SeriesKind.SWARM, "").flatMap(StatsPoint::requests).isPresent();
+    if (hasRequests || (!sight.time().isPast() && !sight.swarm().ports().isEmpty())) {
+      columns.add(
+          Column.number(
+              "TRAFFIC",
+              7,
+              1,
+              row -> traffic(row).map(rate -> Cell.of(Amounts.rate(rate) + "/s")).orElse(NONE),
+              row -> traffic(row).orElse(-1.0)));
+    }
+    if (hasRequests) {
+      columns.add(Column.text("TREND", SPARK, 5, row -> new Cell(trend(row), Style.HEADING)));
+      columns.add(
+          Column.number(
+              "ERRORS",
+              6,
+              0,
+              row -> errors(row).map(Amounts::errorShare).orElse(NONE),
+              row -> errors(row).orElse(-1.0)));
+      columns.add(
+          Column.number(
+              "P95",
+              5,
+              4,
+              row -> latency(row).map(ms -> Cell.of(PlotUnit.MILLISECONDS.format(ms))).orElse(NONE),
+              row -> latency(row).orElse(-1.0)));
+    }
+    columns.add(
+        sight.time().isPast()
+            ? Column.wide("USAGE", 18, 0, this::usage)
+            : Column.wide("ADDRESS/DATA", 22, 0, this::note));
+    return columns;
+  }
+
+  private static Cell name(AppRow row, boolean isTree) {
+    return row.isProject()
+        ? new Cell(row.name(), Style.STRONG)
+        : Cell.of(isTree && !row.stack().isEmpty() ? "  " + row.name() : row.name());
+  }
+
+  private static Cell replicas(AppRow row) {
+    boolean isCalm = row.running() == row.wanted() && row.state().style() != Style.DIM;
+    return new Cell(row.running() + "/" + row.wanted(), isCalm ? Style.PLAIN : row.state().style());
+  }
+
+  /// Tasks that run are not green while their route or their data has a problem.
+  private Cell state(AppRow row) {
+    if (row.state().style() != Style.GOOD) {
+      return row.state();
+    }
+    var names =
+        sight.time().isPast()
+            ? sight.time().state().stream()
+                .flatMap(minute -> minute.services().stream())
+                .filter(one -> (row.isProject() ? one.stack() : one.name()).equals(row.name()))
+                .map(PastService::name)
+                .toList()
+            : row.live().stream().map(ServiceHealth::name).toList();
+    return names.stream().anyMatch(broken()::contains)
+        ? new Cell("PROBLEM", Style.BAD)
+        : row.state();
+  }
+
+  /// Names of the services that an error affects. Computed once, and only for rows that are drawn.
+  private List<String> broken() {
+    if (broken.isEmpty()) {
+      broken =
+          Optional.of(
+              sight.problemList().stream()
+                  .filter(problem -> problem.isError())
+                  .flatMap(problem -> problem.services().stream())
+                  .toList());
+    }
+    return broken.get();
+  }
+
+  /// Of a project its commit or revision, of a service its image without the registry.
+  private Cell release(AppRow row) {
+    if (!row.isProject()) {
+      return Cell.dim(row.image().substring(row.image().lastIndexOf('/') + 1));
+    }
+    var time = sight.time().shown().map(minute -> minute.plusSeconds(60));
+    return sight.time().data().revisions().getOrDefault(row.name(), List.of()).reversed().stream()
+        .filter(revision -> time.filter(revision.createdAt()::isAfter).isEmpty())
+        .findFirst()
+        .map(revision -> Cell.of(release(revision)))
+        .orElse(NONE);
+  }
+
+  private String release(RevisionInfo revision) {
+    var commit = revision.source().shortCommit();
+    var name = commit.isEmpty() ? "no. " + revision.number() : commit;
+    return sight.time().isPast() ? name : name + ", " + sight.age(revision.createdAt());
+  }
+
+  private Optional<StatsPoint> recorded(AppRow row) {
+    return sight.time().numbers(row.kind(), row.name());
+  }
+
+  private List<RouteInfo> routes(AppRow row) {
+    return row.live().stream()
+        .flatMap(service -> ServiceFacts.routes(sight, service).stream())
+        .toList();
+  }
+
+  private Optional<Double> traffic(AppRow row) {
+    return sight.time().isPast()
+        ? recorded(row).flatMap(StatsPoint::requestsPerSecond)
+        : row.live().stream()
+            .flatMap(service -> ServiceFacts.traffic(sight, service).stream())
+            .reduce(Double::sum);
+  }
+
+  /// The higher of the shares of the last seconds and of the last recorded minute: the first shows
+  /// a burst at once, and the second does not fall to zero between two failures.
+  private Optional<Double> errors(AppRow row) {
+    var minute = recorded(row).flatMap(StatsPoint::errorPercent);
+    var routes = routes(row);
+    double requests = routes.stream().mapToDouble(RouteInfo::requestsPerSecond).sum();
+    double errors = routes.stream().mapToDouble(RouteInfo::errorsPerSecond).sum();
+    if (requests == 0 && errors == 0) {
+      return minute;
+    }
+    return Optional.of(Math.max(minute.orElse(0.0), 100 * errors / Math.max(errors, requests)));
+  }
+
+  private Optional<Double> latency(AppRow row) {
+    return recorded(row)
+        .flatMap(StatsPoint::p95Millis)
+        .map(Long::doubleValue)
+        .or(
+            () ->
+                routes(row).stream()
+                    .map(route -> (double) route.p95Millis())
+                    .filter(millis -> millis > 0)
+                    .max(Double::compare));
+  }
+
+  /// Requests over the range of the plots.
+  private String trend(AppRow row) {
+    return sight
+        .time()
+        .series(row.kind(), row.name())
+        .filter(found -> found.series().total().requests().isPresent())
+        .map(found -> found.plot(PlotUnit.RATE, StatsPoint::requestsPerSecond).peaks(SPARK))
+        .map(
+            peaks ->
+                Amounts.spark(
+                    Arrays.stream(peaks).boxed().toList(),
+                    2 * Arrays.stream(peaks).filter(Double::isFinite).max().orElse(0)))
+        .orElse("");
+  }
+
+  private Cell usage(AppRow row) {
+    var point = recorded(row);
+    long kills = point.flatMap(StatsPoint::memoryKills).orElse(0L);
+    long restarts = point.flatMap(StatsPoint::restarts).orElse(0L);
+    var parts = new ArrayList<String>();
+    if (kills > 0) {
+      parts.add(kills + " out of memory");
+    } else if (restarts > 0) {
+      parts.add(restarts + " failed");
+    }
+    var limit = point.flatMap(StatsPoint::memoryLimitBytes).map(all -> " of " + Amounts.bytes(all));
+    point
+        .flatMap(StatsPoint::memoryBytes)
+        .ifPresent(bytes -> parts.add("memory " + Amounts.bytes(bytes) + limit.orElse("")));
+    point
+        .flatMap(StatsPoint::cpuPercent)
+        .ifPresent(cpu -> parts.add("CPU " + Math.round(cpu) + "%"));
+    return new Cell(String.join(", ", parts), kills + restarts > 0 ? Style.BAD : Style.DIM);
+  }
+
+  /// Causes are in the list of problems, so they do not displace the address here.
+  private Cell note(AppRow row) {
+    var urls = urls(row.live());
+    var address = urls.isEmpty() ? "" : urls.getFirst();
+    address += urls.size() > 1 ? " +" + (urls.size() - 1) : "";
+    if (row.isProject()) {
+      return new Cell(address, Style.ACCENT);
+    }
+    var service = row.live().getFirst();
+    var progress = ServiceTable.progress(service);
+    if (progress.isPresent()) {
+      return new Cell(progress.get(), Style.WARN);
+    }
+    // The project's row has its only URL.
+    boolean isAbove = !row.stack().isEmpty() && urls(sight.servicesOfStack(row.stack())).size() < 2;
+    var data = data(service);
+    var text =
+        List.of(isAbove ? "" : address, service.ports(), data.text(), nextRun(service)).stream()
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining("  "));
+    return new Cell(text, data.style());
+  }
+
+  private String nextRun(ServiceHealth service) {
+    return service
+        .service()
+        .scheduleStatus()
+        .map(
+            status ->
+                status
+                    .nextRun()
+                    .map(time -> "next run " + sight.relative(time))
+                    .orElse("schedule stopped"))
+        .orElse("");
+  }
+
+  private List<String> urls(List<ServiceHealth> services) {
+    return services.stream().flatMap(one -> ServiceFacts.urls(sight, one).stream()).toList();
+  }
+
+  /// Where the data is and how it is protected; of several volumes, the worst off.
+  private Cell data(ServiceHealth service) {
+    return sight.swarm().data().volumesOf(service.name()).stream()
+        .filter(volume -> volume.type() != VolumeType.SCRATCH)
+        .max(
+            Comparator.comparing((VolumeInfo volume) -> data(volume).style() == Style.BAD)
+                .thenComparing(volume -> data(volume).style() == Style.WARN)
+                .thenComparing(volume -> volume.backup().isEmpty()))
+        .map(this::data)
+        .orElse(NONE);
+  }
+
+  private Cell data(VolumeInfo volume) {
+    var tone = VolumeText.tone(volume);
+    var parts = new ArrayList<Cell>();
+    parts.add(Cell.of("data " + VolumeText.location(volume)));
+    if (tone != Tone.GOOD) {
+      parts.add(new Cell(VolumeText.state(volume), Style.of(tone)));
+    }
+    if (volume.standby().isPresent()) {
+      var standby = VolumeTable.standby(volume, sight);
+      parts.add(new Cell("standby " + standby.text(), standby.style()));
+    }
+    var backup = VolumeTable.backup(volume, sight);
+    parts.add(
+        new Cell(
+            volume.backup().isEmpty() ? "no backup" : "backup " + backup.text(), backup.style()));
+    boolean isWarning = parts.stream().anyMatch(part -> part.style() == Style.WARN);
+    return new Cell(
+        parts.stream().map(Cell::text).collect(Collectors.joining(", ")),
+        tone == Tone.BAD ? Style.BAD : isWarning ? Style.WARN : Style.PLAIN);
+  }
+}

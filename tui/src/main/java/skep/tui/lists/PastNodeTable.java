@@ -1,0 +1,69 @@
+package skep.tui.lists;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import skep.client.PastMinute.PastNode;
+import skep.client.StatsPoint;
+import skep.model.SeriesKind;
+import skep.tui.cells.Style;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.view.NaturalOrder;
+
+/// The nodes of a past minute.
+public final class PastNodeTable {
+  private PastNodeTable() {}
+
+  public static Table<PastNode> of(DashRows sight) {
+    var nodes =
+        sight.time().state().stream()
+            .flatMap(minute -> minute.nodes().stream())
+            .sorted(Comparator.comparing(PastNode::name, NaturalOrder.ORDER))
+            .toList();
+    List<Column<PastNode>> columns =
+        List.of(
+            Column.text("NAME", 4, 0, node -> Cell.of(node.name())),
+            Column.text("ROLE", 7, 1, node -> NodeTable.role(node.role())),
+            Column.text("STATE", 5, 0, PastNodeTable::state),
+            Column.number("TASKS", 5, 4, node -> Cell.of(node.tasks()), n -> (double) n.tasks()),
+            Column.number("CPU", 4, 1, node -> cell(cpu(sight, node)), node -> cpu(sight, node)),
+            Column.number(
+                "MEM", 4, 1, node -> cell(memory(sight, node)), node -> memory(sight, node)));
+    return Table.of(columns, nodes, node -> sight.current(Ref.node(node.name())))
+        .whenEmpty(sight.whenEmpty());
+  }
+
+  private static Cell state(PastNode node) {
+    if (!node.state().equals("ready")) {
+      return new Cell(
+          node.state().toUpperCase(Locale.ROOT),
+          node.state().equals("down") ? Style.BAD : Style.WARN);
+    }
+    return node.availability().equals("active")
+        ? new Cell(node.state(), Style.GOOD)
+        : new Cell(node.availability().toUpperCase(Locale.ROOT), Style.WARN);
+  }
+
+  /// Negative if it was not recorded.
+  private static double cpu(DashRows sight, PastNode node) {
+    return sight
+        .time()
+        .numbers(SeriesKind.NODE, node.name())
+        .flatMap(StatsPoint::cpuPercent)
+        .orElse(-1.0);
+  }
+
+  private static double memory(DashRows sight, PastNode node) {
+    var point = sight.time().numbers(SeriesKind.NODE, node.name());
+    return point
+        .flatMap(StatsPoint::memoryLimitBytes)
+        .filter(all -> all > 0)
+        .flatMap(all -> point.flatMap(StatsPoint::memoryBytes).map(used -> 100.0 * used / all))
+        .orElse(-1.0);
+  }
+
+  private static Cell cell(double percent) {
+    return percent < 0 ? Cell.dim("-") : Amounts.percent(percent);
+  }
+}

@@ -1,0 +1,184 @@
+package skep.tui.lists;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Stream;
+import skep.client.Incident;
+import skep.client.PastMinute;
+import skep.model.HistoryEntry;
+import skep.model.HistoryEntry.EntryType;
+import skep.model.Service;
+import skep.tui.cells.Style;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.view.QuorumText;
+import skep.view.Tone;
+
+/// Incidents, failures and changes on one time line, newest first. Each row leads to its minute.
+public final class TimelineTable {
+  /// Actions of the history that give a service another spec.
+  private static final List<String> DEPLOYS = List.of("create", "update", "roll back");
+
+  private TimelineTable() {}
+
+  /// @param since start of its first minute
+  /// @param length zero for a change or a single failure
+  /// @param subjects names of the stacks, services and nodes that it concerns
+  public record Moment(
+      Instant since, Duration length, Tone tone, String name, String text, List<String> subjects) {
+
+    /// Its id begins with the minute, in seconds.
+    Ref ref() {
+      return new Ref(Ref.Kind.MOMENT, since.getEpochSecond() + " " + name + " " + text);
+    }
+
+    boolean covers(Instant minute) {
+      return minute.equals(since) || (minute.isAfter(since) && minute.isBefore(since.plus(length)));
+    }
+  }
+
+  /// The minute of a row.
+  public static Instant minuteOf(Ref moment) {
+    return Instant.ofEpochSecond(Long.parseLong(moment.id(), 0, moment.id().indexOf(' '), 10));
+  }
+
+  /// @param subject name of a stack, service or node; empty: everything
+  public static Table<Moment> of(DashRows rows, String subject) {
+    var shown = rows.time().shown();
+    // What has ended is not red.
+    var latest = rows.time().data().minute().map(PastMinute::time).orElse(rows.now());
+    List<Column<Moment>> columns =
+        List.of(
+            Column.text("WHEN", 5, 0, (Moment row) -> Cell.dim(rows.minute(row.since())))
+                .sortedBy(Comparator.comparing(Moment::since).reversed()),
+            Column.number(
+                "FOR",
+                3,
+                1,
+                row -> Cell.dim(row.length().isZero() ? "" : QuorumText.age(row.length())),
+                row -> (double) row.length().toMinutes()),
+            Column.text(
+                "NAME",
+                8,
+                0,
+                row ->
+                    new Cell(
+                        (row.tone() == Tone.PLAIN ? "▲" : row.tone().mark()) + " " + row.name(),
+                        row.covers(shown.orElse(latest)) ? Style.of(row.tone()) : Style.PLAIN)),
+            Column.wide(
+                "WHAT",
+                12,
+                0,
+                row ->
+                    shown.filter(row::covers).isPresent()
+                        ? new Cell("▶ " + row.text(), Style.STRONG)
+                        : Cell.of(row.text())));
+    var gap = rows.time().data().isSupported() ? rows.time().data().gap() : "";
+    return Table.of(columns, moments(rows, subject), Moment::ref)
+        .whenEmpty(gap.isEmpty() ? "none" : gap);
+  }
+
+  /// Newest first.
+  public static List<Moment> moments(DashRows rows, String subject) {
+    var data = rows.time().data();
+    var incidents = data.incidents().stream().map(each -> moment(rows, each)).toList();
+    var moments = new ArrayList<>(incidents);
+    var changes = new LinkedHashMap<List<Object>, List<HistoryEntry>>();
+    for (var entry : data.changes()) {
+      if (entry.type() == EntryType.CHANGE) {
+        // One deploy changes many objects of a stack.
+        var owner = entry.stack().isEmpty() ? entry.name() : entry.stack();
+        changes
+            .computeIfAbsent(List.of(minute(entry.time()), owner), _ -> new ArrayList<>())
+            .add(entry);
+      } else if (entry.type() == EntryType.FAILURE
+          && incidents.stream().noneMatch(incident -> explains(incident, entry))) {
+        moments.add(failure(entry));
+      }
+    }
+    changes.values().forEach(entries -> moments.add(change(entries)));
+    moments.removeIf(moment -> !subject.isEmpty() && !moment.subjects().contains(subject));
+    moments.sort(Comparator.comparing(Moment::since).reversed());
+    return moments;
+  }
+
+  /// When services of the subject were deployed; empty names everything.
+  public static List<Instant> deploys(DashRows rows, String subject) {
+    return rows.time().data().changes().stream()
+        .filter(entry -> isDeploy(entry) && (subject.isEmpty() || entry.isAbout(subject)))
+        .map(HistoryEntry::time)
+        .toList();
+  }
+
+  private static boolean isDeploy(HistoryEntry entry) {
+    return entry.type() == EntryType.CHANGE
+        && entry.objectKind().equals(Service.KIND.word())
+        && DEPLOYS.contains(entry.action());
+  }
+
+  private static boolean explains(Moment incident, HistoryEntry failure) {
+    return incident.name().equals(failure.name()) && incident.covers(minute(failure.time()));
+  }
+
+  private static Moment moment(DashRows rows, Incident incident) {
+    var problem = incident.problem();
+    var names = Stream.concat(Stream.of(problem.name()), problem.services().stream()).toList();
+    var stacks =
+        rows.services().stream()
+            .filter(service -> names.contains(service.name()))
+            .map(service -> service.service().stack());
+    return new Moment(
+        incident.since(),
+        Duration.between(incident.since(), incident.until()),
+        problem.isError() ? Tone.BAD : Tone.WARNING,
+        problem.name(),
+        problem.cause(),
+        Stream.concat(names.stream(), stacks).toList());
+  }
+
+  private static Moment failure(HistoryEntry entry) {
+    return new Moment(
+        minute(entry.time()),
+        Duration.between(minute(entry.time()), minute(entry.lastTime())),
+        Tone.BAD,
+        entry.name(),
+        text(entry) + (entry.count() > 1 ? ", %d times".formatted(entry.count()) : ""),
+        subjects(List.of(entry)));
+  }
+
+  private static Moment change(List<HistoryEntry> entries) {
+    var deploys = entries.stream().filter(TimelineTable::isDeploy).toList();
+    var first = deploys.isEmpty() ? entries.getFirst() : deploys.getFirst();
+    long services = deploys.stream().map(HistoryEntry::name).distinct().count();
+    var text =
+        services > 1
+            ? "deploy of %d services".formatted(services)
+            : text(first) + (entries.size() > 1 ? " and " + (entries.size() - 1) + " more" : "");
+    return new Moment(
+        minute(first.time()),
+        Duration.ZERO,
+        Tone.PLAIN,
+        services > 1 ? first.stack() : first.name(),
+        text + (first.who().isEmpty() ? "" : ", by " + first.who()),
+        subjects(entries));
+  }
+
+  private static String text(HistoryEntry entry) {
+    return entry.action() + (entry.details().isEmpty() ? "" : ": " + entry.details().getFirst());
+  }
+
+  private static List<String> subjects(List<HistoryEntry> entries) {
+    return entries.stream()
+        .flatMap(one -> Stream.concat(Stream.of(one.name(), one.stack()), one.nodes().stream()))
+        .toList();
+  }
+
+  private static Instant minute(Instant time) {
+    return time.truncatedTo(ChronoUnit.MINUTES);
+  }
+}

@@ -1,0 +1,210 @@
+package skep.tui.live;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.ChangeHistory;
+import skep.client.Incident;
+import skep.client.PastMinute;
+import skep.client.RevisionInfo;
+import skep.client.StatsHistory;
+import skep.client.UnreachableException;
+import skep.model.HistoryEntry;
+import skep.model.ModelJson;
+import skep.tui.lists.PlotRange;
+import skep.tui.lists.RecordedData;
+import skep.tui.lists.RecordedData.RecordQuery;
+import skep.tui.model.DashEvent;
+
+/// Reads what the managers have recorded, on a thread of its own. Responses are kept for a while,
+/// so a step through time costs one small request.
+final class RecordPoller implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /// The time line covers at least this, so that last night is always on it.
+  private static final Duration TIMELINE = Duration.ofDays(2);
+
+  private static final Duration REVISIONS_KEPT = Duration.ofMinutes(10);
+  private static final int STACKS_MAX = 100;
+  private static final int NOT_FOUND = 404;
+
+  private final ApiClient client;
+  private final Consumer<DashEvent> sink;
+  private final Semaphore wake = new Semaphore(0);
+  private final AtomicBoolean isStale = new AtomicBoolean();
+  private final Thread thread = Thread.ofPlatform().daemon(true).unstarted(this::poll);
+  private volatile RecordQuery wanted = RecordedData.NOTHING.query();
+
+  // On the thread only.
+  private final ResponseCache<StatsHistory> histories = new ResponseCache<>();
+  private final ResponseCache<List<Incident>> incidents = new ResponseCache<>();
+  private final ResponseCache<List<HistoryEntry>> changes = new ResponseCache<>();
+  private final ResponseCache<List<RevisionInfo>> revisions = new ResponseCache<>();
+
+  RecordPoller(ApiClient client, Consumer<DashEvent> sink) {
+    this.client = client.withTimeout(TIMEOUT);
+    this.sink = sink;
+  }
+
+  void start(RecordQuery query) {
+    wanted = query;
+    thread.setName("dash-record");
+    thread.start();
+  }
+
+  void want(RecordQuery query) {
+    if (!query.equals(wanted)) {
+      wanted = query;
+      wake.release();
+    }
+  }
+
+  /// Reads everything again.
+  void refresh() {
+    isStale.set(true);
+    wake.release();
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+
+  private void poll() {
+    try {
+      while (!Thread.currentThread().isInterrupted()) {
+        if (isStale.getAndSet(false)) {
+          List.of(histories, incidents, changes, revisions).forEach(ResponseCache::clear);
+        }
+        var query = wanted;
+        sink.accept(new DashEvent.RecordRead(read(query, Instant.now())));
+        if (!readRevisions(query)) {
+          var _ = wake.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        wake.drainPermits();
+      }
+    } catch (InterruptedException _) {
+      // the dashboard has ended
+    }
+  }
+
+  private RecordedData read(RecordQuery query, Instant now) {
+    var range = query.range();
+    // Long ranges cost the manager more, and change less.
+    var kept = range.length().dividedBy(range == PlotRange.HOUR ? 240 : 720);
+    var end = query.at().flatMap(at -> PlotRange.windowEnd(range.length(), at, now));
+    var span = range.length().compareTo(TIMELINE) > 0 ? range.length() : TIMELINE;
+    var spanEnd = query.at().flatMap(at -> PlotRange.windowEnd(span, at, now));
+    var since = spanEnd.orElse(now).minus(span);
+    var found = new ArrayList<StatsHistory>();
+    Optional<PastMinute> minute = Optional.empty();
+    List<Incident> listed = List.of();
+    var gap = "";
+    boolean isSupported = true;
+    try {
+      var until = end.orElse(now);
+      var from = until.minus(range.length());
+      found.add(
+          histories.get(
+              List.of(range, end, query.subject()),
+              kept,
+              () -> StatsHistory.read(client, query.subject(), from, until, range.points())));
+      histories.peek(List.of(range, end, "")).ifPresent(found::add);
+      var at = query.at().orElse(found.getFirst().until().minusSeconds(1));
+      minute = Optional.of(PastMinute.read(client, at));
+      listed =
+          incidents.get(
+              List.of(span, spanEnd),
+              span.dividedBy(2880),
+              () -> Incident.read(client, since, spanEnd.orElse(now)));
+    } catch (ApiException e) {
+      isSupported = e.status() != NOT_FOUND || !e.kind().isEmpty();
+      gap = isSupported ? "cannot be read now: " + e.getMessage() : RecordedData.UNSUPPORTED;
+    } catch (UnreachableException | IllegalArgumentException e) {
+      gap = "cannot be read now: " + e.getMessage();
+    }
+    var entries =
+        changes.get(
+            List.of(span, spanEnd, query.stacks()),
+            INTERVAL,
+            () -> orNone(() -> ChangeHistory.read(client, "", Optional.of(since), 0).entries()));
+    var releases = new TreeMap<String, List<RevisionInfo>>();
+    for (var stack : query.stacks().entrySet()) {
+      revisions.peek(key(stack)).ifPresent(known -> releases.put(stack.getKey(), known));
+    }
+    return new RecordedData(query, found, minute, listed, entries, releases, isSupported, gap);
+  }
+
+  /// They take a request for each stack, so nothing waits for them. Returns whether any was read.
+  private boolean readRevisions(RecordQuery query) {
+    boolean isRead = false;
+    for (var stack : query.stacks().entrySet().stream().limit(STACKS_MAX).toList()) {
+      if (wanted.equals(query) && !revisions.isFresh(key(stack))) {
+        var path = ApiPath.of("skep", "stacks", stack.getKey(), "revisions").toString();
+        var read = orNone(() -> ModelJson.readList(RevisionInfo.class, client.get(path).bytes()));
+        revisions.put(key(stack), read.isEmpty() ? Duration.ofMinutes(1) : REVISIONS_KEPT, read);
+        isRead = true;
+      }
+    }
+    return isRead;
+  }
+
+  private static List<?> key(Map.Entry<String, Long> stack) {
+    return List.of(stack.getKey(), stack.getValue());
+  }
+
+  /// Changes and revisions only add marks and names, and some users and versions have neither.
+  private static <T> List<T> orNone(Supplier<List<T>> request) {
+    try {
+      return request.get();
+    } catch (ApiException | UnreachableException | IllegalArgumentException _) {
+      return List.of();
+    }
+  }
+
+  /// Responses by the parameters of their requests.
+  private static final class ResponseCache<T> {
+    private record Kept<T>(T response, Instant until) {}
+
+    private final Map<List<?>, Kept<T>> kept = new HashMap<>();
+
+    T get(List<?> key, Duration keptFor, Supplier<T> request) {
+      return peek(key).filter(_ -> isFresh(key)).orElseGet(() -> put(key, keptFor, request.get()));
+    }
+
+    /// Also one that is due to be read again.
+    Optional<T> peek(List<?> key) {
+      return Optional.ofNullable(kept.get(key)).map(Kept::response);
+    }
+
+    boolean isFresh(List<?> key) {
+      var one = kept.get(key);
+      return one != null && Instant.now().isBefore(one.until());
+    }
+
+    T put(List<?> key, Duration keptFor, T response) {
+      var now = Instant.now();
+      kept.values().removeIf(one -> one.until().plusSeconds(60).isBefore(now));
+      kept.put(key, new Kept<>(response, now.plus(keptFor)));
+      return response;
+    }
+
+    void clear() {
+      kept.clear();
+    }
+  }
+}
