@@ -103,6 +103,13 @@ final class RepairOffersTest {
     REMEDIES.put(
         "bind mount was left behind",
         new ByHand("skep does not own the files of a bind mount", "copy the files"));
+    for (var fault :
+        List.of(
+            "task is killed for memory",
+            "task was killed for memory, and runs again",
+            "child is killed for memory")) {
+      keys(fault, "i1y", "service update --detach --limit-memory 32M web", "to 32MiB");
+    }
 
     var exit = "task: non-zero exit (1)";
     add("crash loop", () -> new FaultySwarm().restartedAfter(exit, exit).view(), BUG);

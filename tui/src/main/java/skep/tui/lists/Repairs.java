@@ -4,6 +4,7 @@ import static skep.text.ShellWords.quoted;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.RouteInfo;
 import skep.model.Certificate.CertificateSource;
@@ -17,6 +18,7 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.tui.lists.RepairStep.Start;
 import skep.view.NodeHealth;
+import skep.view.OomText;
 import skep.view.Problem;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
@@ -180,6 +182,13 @@ public final class Repairs {
           "`skep service why` lists the copies of its data",
           data(rows.swarm().data().volumesOf(row.name()).stream()));
     }
+    var killed =
+        row.trouble()
+            .map(task -> Optional.of(task).filter(it -> OomText.isFatal(it.task())))
+            .orElseGet(() -> OomText.recent(row, rows.now()));
+    if (killed.isPresent()) {
+      return memory(row, killed.get().task().spec().resources().limits().memoryBytes());
+    }
     if (row.state() == ServiceState.PENDING) {
       var steps = new ArrayList<RepairStep>();
       rows.nodes().stream()
@@ -214,6 +223,23 @@ public final class Repairs {
               Start.CONFIRM));
     }
     return new Repair("fix the error that it logs, and deploy again", steps);
+  }
+
+  private static Repair memory(ServiceHealth row, long limit) {
+    if (limit == 0) {
+      return new Repair("give the node more memory, or its services limits");
+    }
+    long doubled = Math.ceilDiv(limit, 1L << 19);
+    return new Repair(
+        "if it leaks memory, a higher limit only delays the next kill",
+        List.of(
+            change(
+                row,
+                "raise the memory limit of %s to %dMiB".formatted(row.name(), doubled),
+                "Its tasks are replaced. If the Compose file sets the limit, raise it there too.",
+                "service update --detach --limit-memory %dM %s"
+                    .formatted(doubled, quoted(row.name())),
+                Start.CONFIRM)));
   }
 
   /// For each constraint that no ready node meets.
