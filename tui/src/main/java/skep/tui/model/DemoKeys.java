@@ -48,6 +48,8 @@ public final class DemoKeys {
     var source = rows.swarm().status().map(SwarmStatus::source).orElse("");
     return Stream.concat(Panes.chosen(rows, model.here()).stream(), model.here().about().stream())
         .flatMap(ref -> rows.health().node(ref.id()).stream())
+        // The map opens with the cursor on the node that cannot be killed.
+        .filter(node -> model.here().view() != View.MAP || !node.name().equals(source))
         .findFirst()
         .or(
             () ->

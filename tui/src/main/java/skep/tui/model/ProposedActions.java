@@ -50,6 +50,11 @@ public final class ProposedActions {
   private boolean fits(Verb verb, List<Ref> targets) {
     return switch (verb) {
       case RUN_JOB -> isJobs(targets);
+      case STOP ->
+          services(targets).stream().anyMatch(row -> row.desired() > 0 && isReplicated(row));
+      case START ->
+          services(targets).stream().anyMatch(row -> row.desired() == 0 && isReplicated(row));
+      case RUN_ONCE -> targets.size() == 1;
       case DIFF_STACK, DEPLOY_STACK -> targets.stream().noneMatch(this::isProject);
       case PREVIEW_UP, UP -> targets.stream().anyMatch(this::isProject);
       default -> true;
@@ -91,7 +96,8 @@ public final class ProposedActions {
       return general;
     }
     return switch (verb) {
-      case SCALE -> services(targets).stream().allMatch(this::isReplicated) ? "" : "global";
+      case SCALE, STOP, START ->
+          services(targets).stream().allMatch(this::isReplicated) ? "" : "global";
       case PROMOTE -> all(targets, NodeRole.MANAGER) ? "is a manager" : "";
       case DEMOTE -> all(targets, NodeRole.WORKER) ? "is a worker" : "";
       case DRAIN -> all(targets, Availability.DRAIN) ? "is drained" : "";
@@ -121,6 +127,8 @@ public final class ProposedActions {
       case LABEL,
           REMOVE_NODE,
           IMAGE,
+          VARIABLE,
+          RUN_ONCE,
           RESTART,
           REMOVE_SERVICE,
           DIFF_STACK,
@@ -165,6 +173,33 @@ public final class ProposedActions {
               names.stream()
                   .map(name -> "service update --detach --image %s %s".formatted(typed, name))
                   .toList());
+      case VARIABLE ->
+          plain(
+              "update " + list,
+              replace(targets, "with " + typed),
+              names.stream()
+                  .map(
+                      name ->
+                          "service update --detach --env-add "
+                              + ShellWords.quoted(typed)
+                              + " "
+                              + name)
+                  .toList());
+      case STOP ->
+          plain(
+              "stop " + list,
+              List.of("all tasks stop; `start` brings back as many as there were"),
+              List.of("service stop --detach " + list));
+      case START ->
+          plain(
+              "start " + list,
+              List.of("as many tasks start as there were before it was stopped"),
+              List.of("service start --detach " + list));
+      case RUN_ONCE ->
+          plain(
+              "run a command as " + list,
+              List.of("a new task with its image, settings and data runs it once"),
+              List.of("run " + list + " " + typed));
       case ROLL_BACK ->
           plain(
               "roll back " + list,

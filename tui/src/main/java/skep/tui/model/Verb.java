@@ -17,6 +17,10 @@ public enum Verb {
   IMAGE('i', "change the image ...", Ref.Kind.SERVICE),
   ROLL_BACK('b', "roll back to the version before", Ref.Kind.SERVICE),
   RESTART('f', "replace every task (update --force)", Ref.Kind.SERVICE),
+  VARIABLE('v', "set a variable ...", Ref.Kind.SERVICE),
+  STOP('p', "stop", Ref.Kind.SERVICE),
+  START('t', "start", Ref.Kind.SERVICE),
+  RUN_ONCE('c', "run a command in a new task ...", Ref.Kind.SERVICE),
   RUN_JOB('n', "run the job now", Ref.Kind.SERVICE),
   REMOVE_SERVICE('r', "remove", Ref.Kind.SERVICE),
   DIFF_STACK('d', "show what a deploy would change ...", Ref.Kind.STACK),
@@ -62,6 +66,8 @@ public enum Verb {
     return switch (this) {
       case SCALE -> "replicas";
       case IMAGE -> "image";
+      case VARIABLE -> "NAME=value (not for secrets)";
+      case RUN_ONCE -> "command";
       case HOME_VOLUME -> "node with the right copy";
       case LABEL -> "label key=value";
       case DIFF_STACK, DEPLOY_STACK -> "compose files";
@@ -75,6 +81,8 @@ public enum Verb {
       case SCALE -> typed.matches("\\d{1,6}") ? "" : "a number, please";
       case IMAGE -> typed.matches("\\S+") ? "" : "type an image";
       case HOME_VOLUME -> typed.matches("\\w[\\w.-]*") ? "" : "type the name of a node";
+      case VARIABLE -> typed.matches("[^\\s=]+=.*") ? "" : "type NAME=value";
+      case RUN_ONCE -> typed.isEmpty() ? "type a command" : "";
       case LABEL -> typed.matches("[^\\s=]+=\\S*") ? "" : "type key=value";
       case DIFF_STACK, DEPLOY_STACK -> typed.isEmpty() ? "a file, please" : "";
       default -> "";

@@ -103,6 +103,18 @@ final class NothingWritesByAccidentTest {
   }
 
   @Test
+  void a_service_is_stopped_and_gets_a_variable_or_a_command() {
+    var menu = pressed(SampleSwarm.dashboard(SIZE), "3", "a").model();
+
+    assertThat(pressed(menu, "p", "y").calls())
+        .containsExactly(new DashCall.Run("service stop --detach api"));
+    assertThat(pressed(menu, "v", "A", "=", "1", ";", "x", "Enter", "y").calls())
+        .containsExactly(new DashCall.Run("service update --detach --env-add 'A=1;x' api"));
+    assertThat(pressed(menu, "c", "l", "s", "Enter", "y").calls())
+        .containsExactly(new DashCall.Run("run api ls"));
+  }
+
+  @Test
   void enter_alone_cancels_a_confirmation() {
     var step = pressed(SampleSwarm.dashboard(SIZE), "2", "j", "a", "d", "Enter");
 
