@@ -274,7 +274,9 @@ final class ProblemsEverywhereTest {
         .contains(fault.tone().mark() + " 1 PROBLEM ", fault.cause())
         .doesNotContain("HEALTHY");
     assertThat(screen.contains("b roll back")).isEqualTo(fault.fix().equals(ROLLBACK));
-    assertThat(PromptText.of(swarm.view(), "prod", NOW, false).tone()).isEqualTo(fault.tone());
+    assertThat(PromptText.of(swarm.view(), "prod", NOW, false))
+        .isEqualTo(
+            new PromptText("prod 3/3 " + fault.tone().mark() + " 1 problem ›", fault.tone()));
     assertThat(StatusLine.of(swarm.view(), "prod", NOW, ZoneOffset.UTC, 80))
         .contains("1 problem (");
     assertThat(Run.of(swarm.api(), "doctor").exits(isError ? 1 : 0).out())

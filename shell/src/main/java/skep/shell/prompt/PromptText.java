@@ -56,7 +56,10 @@ public record PromptText(String text, Tone tone) {
     var mark = isAscii ? "" : tone.mark();
     var text =
         switch (state) {
-          case HEALTHY -> mark + count;
+          case HEALTHY ->
+              problems.isEmpty()
+                  ? mark + count
+                  : count + " " + (isAscii ? "" : mark + " ") + Problem.count(problems);
           case DEGRADED ->
               mark + count + (isAscii ? " DEGRADED" : " tolerates " + status.tolerance());
           case STALLED -> mark + count + " STALLED";
