@@ -85,6 +85,9 @@ final class KeptChangesTest {
   void the_file_overrules_and_reset_drops() throws IOException {
     write("two", "environment: [A=1, B=1], scale: 2");
     up("");
+    assertThat(skep("service update --dry-run --env-add C=hunter2 two_web").exits(0).out())
+        .containsPattern("update +service +two_web +Env.C added")
+        .doesNotContain("hunter2");
     skep("service update -d --env-add A=2 --env-add C=3 --replicas 4 --image registry.test/x two_web")
         .exits(0);
     skep("scale -d two_api=3").exits(0);

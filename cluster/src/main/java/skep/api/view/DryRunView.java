@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import skep.client.DryRun;
+import skep.history.ChangeRecorder;
 import skep.manager.LeaderLoop.Preview;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
 import skep.model.Node;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.store.ClusterState;
@@ -46,6 +48,9 @@ public final class DryRunView {
       Preview preview, Optional<? extends ClusterObject> before, ClusterObject now) {
     return switch (now) {
       case Node node when before.orElse(null) instanceof Node then -> detail(then, node);
+      case Service service when before.orElse(null) instanceof Service then ->
+          String.join(
+              "; ", ChangeRecorder.difference(preview.before(), then.spec(), service.spec()));
       case Task task when before.orElse(null) instanceof Task then -> detail(then, task);
       case Task task -> placed(preview.before(), task);
       default -> "";

@@ -14,6 +14,7 @@ import skep.text.Value;
 /// @param hint empty: nothing to say
 /// @param fromDaemon whether the text is the daemon's own
 public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
+  private static final String DRY_RUN_LOST = "a dry run changes nothing; try again";
 
   public static Failure of(UserError error) {
     return new Failure(error.exit(), message(error), error.hint(), false);
@@ -36,6 +37,19 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
 
   public static Failure of(ApiException error) {
     return new Failure(exit(error), message(error), error.hint().orElse(""), true);
+  }
+
+  /// A dry run has changed nothing, even if its response was lost.
+  static Failure ofDryRun(UnreachableException error) {
+    return error.isOutcomeUnknown()
+        ? new Failure(Exit.TIMED_OUT, message(error), DRY_RUN_LOST, false)
+        : of(error);
+  }
+
+  static Failure ofDryRun(ApiException error) {
+    return error.kind().filter("OUTCOME_UNKNOWN"::equals).isPresent()
+        ? new Failure(exit(error), message(error), DRY_RUN_LOST, true)
+        : of(error);
   }
 
   /// With this hint in place of its own, if something was not found and the hint is not empty.

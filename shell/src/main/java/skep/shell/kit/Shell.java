@@ -108,6 +108,7 @@ public final class Shell {
             ? new Arguments(command, Map.of(), rest)
             : CommandLineReader.read(command, rest);
     var resolved = names.resolve(context, arguments);
+    boolean isDry = command.option(DryRunFlag.NAME).isPresent() && arguments.isOn(DryRunFlag.NAME);
     try {
       int exit = execute(resolved.arguments());
       boolean mayMiss = exit == Exit.NOT_FOUND.code() || exit == Exit.PARTLY_FAILED.code();
@@ -119,7 +120,13 @@ public final class Shell {
     } catch (UserError e) {
       return show(words, Failure.of(e).ifNotFound(resolved.hint()));
     } catch (ApiException e) {
-      return show(words, Failure.of(e).ifNotFound(resolved.hint()));
+      var failure = isDry ? Failure.ofDryRun(e) : Failure.of(e);
+      return show(words, failure.ifNotFound(resolved.hint()));
+    } catch (UnreachableException e) {
+      if (!isDry || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      return show(words, Failure.ofDryRun(e));
     }
   }
 

@@ -141,6 +141,16 @@ class SwarmStatusTest {
     exits(5, "OUTCOME_UNKNOWN");
   }
 
+  @Test
+  void a_dry_run_whose_response_is_lost_has_changed_nothing() {
+    var api =
+        new FakeApi().refuse("DELETE /services/web", 500, "lost", "OUTCOME_UNKNOWN", "not known");
+
+    assertThat(Run.of(api, "service rm --dry-run web").exits(5).err())
+        .contains("a dry run changes nothing")
+        .doesNotContain("not known");
+  }
+
   private static void exits(int code, String kind) {
     var api = new FakeApi().refuse("DELETE /services/web", 500, "rpc error: ...", kind);
     Run.of(api, "service rm web").exits(code);
