@@ -3,11 +3,11 @@ package skep.shell;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
-import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
-import org.apache.commons.io.output.TeeOutputStream;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
@@ -19,7 +19,7 @@ import skep.tui.live.Dashboard.CommandRunner.Dialog;
 /// order in which a terminal would show them.
 final class DashConsole implements Keyboard {
   private final Dialog dialog;
-  private final Lines lines = new Lines();
+  private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
 
   private DashConsole(Dialog dialog) {
     this.dialog = dialog;
@@ -29,30 +29,30 @@ final class DashConsole implements Keyboard {
       ToIntFunction<Console> command, Map<String, String> environment, Dialog dialog) {
     var console = new DashConsole(dialog);
     try {
-      return captured(command, environment, console, console.lines);
+      return captured(command, environment, console, console::printed);
     } finally {
-      console.lines.send();
+      console.send();
     }
   }
 
   /// Nobody can be asked.
   static Dashboard.CommandRunner.Outcome run(
       ToIntFunction<Console> command, Map<String, String> environment) {
-    return captured(command, environment, Keyboard.NOBODY, OutputStream.nullOutputStream());
+    return captured(command, environment, Keyboard.NOBODY, _ -> {});
   }
 
   private static Dashboard.CommandRunner.Outcome captured(
       ToIntFunction<Console> command,
       Map<String, String> environment,
       Keyboard keyboard,
-      OutputStream both) {
-    var out = new ByteArrayOutputStream();
-    var err = new ByteArrayOutputStream();
+      Consumer<byte[]> both) {
+    var out = new Kept(both);
+    var err = new Kept(both);
     int exit =
         command.applyAsInt(
             new Console(
-                new PrintStream(new TeeOutputStream(out, both), false, UTF_8),
-                new PrintStream(new TeeOutputStream(err, both), false, UTF_8),
+                new PrintStream(out, false, UTF_8),
+                new PrintStream(err, false, UTF_8),
                 false,
                 environment,
                 keyboard));
@@ -75,39 +75,49 @@ final class DashConsole implements Keyboard {
   }
 
   private String ask(String prompt, boolean isSecret) {
-    lines.send();
+    send();
     return dialog
         .ask(prompt, isSecret)
         .orElseThrow(() -> new UserError(Exit.INTERRUPTED, "interrupted", ""));
   }
 
   /// Passes on whole lines, so that no character is split.
-  private final class Lines extends OutputStream {
-    private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+  private synchronized void printed(byte[] bytes) {
+    int whole = bytes.length;
+    while (whole > 0 && bytes[whole - 1] != '\n') {
+      whole--;
+    }
+    if (whole > 0) {
+      pending.write(bytes, 0, whole);
+      send();
+    }
+    pending.write(bytes, whole, bytes.length - whole);
+  }
+
+  private synchronized void send() {
+    if (pending.size() > 0) {
+      dialog.printed(pending.toString(UTF_8).lines().toList());
+      pending.reset();
+    }
+  }
+
+  /// Keeps what is written, and passes it on.
+  private static final class Kept extends ByteArrayOutputStream {
+    private final Consumer<byte[]> next;
+
+    Kept(Consumer<byte[]> next) {
+      this.next = next;
+    }
 
     @Override
-    public void write(int octet) {
+    public synchronized void write(int octet) {
       write(new byte[] {(byte) octet}, 0, 1);
     }
 
     @Override
     public synchronized void write(byte[] bytes, int from, int length) {
-      int whole = length;
-      while (whole > 0 && bytes[from + whole - 1] != '\n') {
-        whole--;
-      }
-      if (whole > 0) {
-        pending.write(bytes, from, whole);
-        send();
-      }
-      pending.write(bytes, from + whole, length - whole);
-    }
-
-    synchronized void send() {
-      if (pending.size() > 0) {
-        dialog.printed(pending.toString(UTF_8).lines().toList());
-        pending.reset();
-      }
+      super.write(bytes, from, length);
+      next.accept(Arrays.copyOfRange(bytes, from, from + length));
     }
   }
 }

@@ -50,7 +50,7 @@ final class CommandWorker {
     try {
       var outcome = runner.run(line, command);
       return new DashEvent.Ran(line, outcome.exit(), outcome.out(), outcome.err());
-    } catch (RuntimeException bug) {
+    } catch (RuntimeException | LinkageError | StackOverflowError bug) {
       // Its stack trace is not shown on the screen.
       return new DashEvent.Ran(line, 1, "", "error: this is a bug in skep: " + bug);
     } finally {
