@@ -29,6 +29,10 @@ public record SshdRules(String node, List<String> settings) {
     require(problems, "AuthorizedKeysFile", ".ssh/authorized_keys", "%h/.ssh/authorized_keys");
     require(problems, "ForceCommand", "none");
     require(problems, "ChrootDirectory", "none");
+    if (values("MaxSessions").stream().anyMatch(count -> count.matches("[0-7]"))) {
+      problems.add(
+          problem("MaxSessions", "set `MaxSessions 10` under `Match User " + ACCOUNT + "`"));
+    }
     return problems;
   }
 

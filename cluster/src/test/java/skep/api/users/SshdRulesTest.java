@@ -30,6 +30,7 @@ class SshdRulesTest {
     "allowusers root;allowusers ops, add skep-access to AllowUsers",
     "allowgroups ssh, add skep-access to AllowGroups",
     "denyusers skep-??????, out of DenyUsers",
+    "maxsessions 2, MaxSessions 10",
     "pubkeyauthentication no, PubkeyAuthentication yes",
     "'authenticationmethods publickey,password', AuthenticationMethods publickey",
     "authorizedkeysfile /etc/ssh/keys/%u, AuthorizedKeysFile .ssh/authorized_keys",

@@ -186,7 +186,7 @@ public final class RemoteDaemon implements DaemonDialer {
         .map(context -> new KeptConnection(context, environment));
   }
 
-  /// Whether the host's daemon says that it is in no swarm.
+  /// Whether the host's daemon says that it is in no swarm, or serves users no more.
   private static boolean isOutsider(Entrance entrance) {
     try {
       var info =
@@ -195,8 +195,9 @@ public final class RemoteDaemon implements DaemonDialer {
     } catch (ApiException e) {
       // A demoted manager refuses users.
       return e.kind().filter("NOT_A_MANAGER"::equals).isPresent();
-    } catch (UnreachableException _) {
-      return false; // the command itself will say what is wrong
+    } catch (UnreachableException e) {
+      // A relay starts even without a daemon. Otherwise the command itself will say what is wrong.
+      return entrance instanceof Entrance.Relay && !e.isSlow();
     }
   }
 
