@@ -38,6 +38,13 @@ public final class PushedImages {
   /// Parameter: a pinned reference.
   public static final String IMAGE = "image";
 
+  /// Parameter of {@link #RECEIVE}: the digest of the config that is sent. The target takes no
+  /// other.
+  public static final String CONFIG = "config";
+
+  /// Parameter of {@link #RECEIVE}: those of all the image's variants, separated by commas.
+  public static final String CONFIGS = "configs";
+
   /// Parameter of {@link #PRUNE}: not empty to remove nothing.
   public static final String DRY_RUN = "dryRun";
 

@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import skep.model.NodeDescription.Platform;
 import skep.text.ImageName;
 import skep.text.Sha256;
@@ -91,8 +90,16 @@ public record PushedImage(
   }
 
   private static String hash(List<ImageVariant> variants) {
-    var configs = variants.stream().map(ImageVariant::config).collect(Collectors.joining("\n"));
-    return Sha256.hex(configs.getBytes(UTF_8));
+    return hashOf(variants.stream().map(ImageVariant::config).toList());
+  }
+
+  private static String hashOf(List<String> configs) {
+    return Sha256.hex(String.join("\n", configs).getBytes(UTF_8));
+  }
+
+  /// Whether a reference pins the image whose variants have these configs, in this order.
+  public static boolean consistsOf(String reference, List<String> configs) {
+    return idIn(reference).filter(hashOf(configs)::startsWith).isPresent();
   }
 
   /// Depends only on the variants' configs, which include the digests of their layers.

@@ -32,6 +32,9 @@ import skep.store.StoreAction;
 ///
 /// Each method returns the refusal for people; empty if all is allowed.
 public final class AccessRules {
+  /// The only files of a host that a deployer may mount, to read.
+  public static final List<String> TIME_ZONE = List.of("/etc/localtime", "/etc/timezone");
+
   private final Holdings held;
   private final Refusals refusals;
 
@@ -114,6 +117,11 @@ public final class AccessRules {
       }
     }
     return rules.refusals.text();
+  }
+
+  /// The sentence with the command that grants `value` of this flag of `skep user add`.
+  public static String advice(User user, String flag, String value) {
+    return Refusals.advice(user, List.of(new Need.Grant(flag, value)));
   }
 
   private static String subject(ClusterObject object) {
@@ -348,11 +356,11 @@ public final class AccessRules {
 
   /// A pushed name hides the registry's image from every service.
   private void tag(String name) {
-    var repository = Holdings.repository(name);
+    var repository = Owners.repository(name);
     var users =
         held.before.services().values().stream()
             .filter(
-                service -> Holdings.repository(Holdings.imageOf(service.spec())).equals(repository))
+                service -> Owners.repository(Holdings.imageOf(service.spec())).equals(repository))
             .toList();
     var other = users.stream().filter(service -> !held.mayChange(service)).findFirst();
     boolean isNamesake = held.namesake(repository, "-_").isPresent();

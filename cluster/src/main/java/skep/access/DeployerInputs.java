@@ -59,7 +59,7 @@ public final class DeployerInputs {
       }
       // Any other name could as well mean a registry's image.
       boolean isMeant =
-          held.namesake(Holdings.repository(name), "-_").isPresent()
+          held.namesake(Owners.repository(name), "-_").isPresent()
               || before
                   .object(User.KIND, pusher)
                   .filter(it -> it.grants().hasStack(stack))

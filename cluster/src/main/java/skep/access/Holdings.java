@@ -18,7 +18,6 @@ import skep.model.VolumeBackup;
 import skep.revisions.Revisions;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
-import skep.text.ImageName;
 
 /// What one deployer has before a request. Answers are cached; not thread-safe.
 final class Holdings {
@@ -162,10 +161,5 @@ final class Holdings {
 
   static String imageOf(ServiceSpec spec) {
     return spec.taskTemplate().containerSpec().image();
-  }
-
-  /// Without tag and digest.
-  static String repository(String image) {
-    return ImageName.complete(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
   }
 }

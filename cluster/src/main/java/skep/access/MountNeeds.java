@@ -16,8 +16,6 @@ import skep.spec.SelinuxRelabel;
 
 /// The part of {@link ServiceNeeds} about mounts.
 record MountNeeds(Holdings held, ServiceSpec spec) {
-  private static final List<String> TIME_ZONE = List.of("/etc/localtime", "/etc/timezone");
-
   private List<Mount> mounts() {
     return spec.taskTemplate().containerSpec().mounts();
   }
@@ -56,7 +54,7 @@ record MountNeeds(Holdings held, ServiceSpec spec) {
     var labels = spec.taskTemplate().containerSpec().labels();
     return ProjectMount.shippedTree(bind).isPresent()
         ? isInside(bind.source())
-        : TIME_ZONE.contains(bind.source())
+        : AccessRules.TIME_ZONE.contains(bind.source())
             && bind.readOnly()
             && !labels.containsKey(SelinuxRelabel.label(bind.target()));
   }

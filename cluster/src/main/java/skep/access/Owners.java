@@ -28,6 +28,7 @@ import skep.revisions.Revisions;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
+import skep.text.ImageName;
 
 /// The stacks that own the services and volumes of one state. The empty name stands for the
 /// administrators. Not thread-safe.
@@ -77,6 +78,11 @@ public final class Owners {
                     .map(
                         it -> new ImageVariant(it.platform(), "", List.of(), it.size(), it.nodes()))
                     .toList());
+  }
+
+  /// An image's name without tag and digest.
+  public static String repository(String image) {
+    return ImageName.complete(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
   }
 
   private static Stream<String> sources(ServiceSpec spec) {

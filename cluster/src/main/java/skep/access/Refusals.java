@@ -1,13 +1,13 @@
 package skep.access;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.model.User;
 import skep.text.ShellWords;
 
@@ -17,7 +17,7 @@ final class Refusals {
 
   private final User user;
   private final Set<String> lines = new LinkedHashSet<>();
-  private final SortedMap<String, Set<String>> grants = new TreeMap<>();
+  private final Set<Need.Grant> grants = new LinkedHashSet<>();
 
   Refusals(User user) {
     this.user = user;
@@ -39,16 +39,24 @@ final class Refusals {
   /// @param need has the grant that would lift the refusal
   void addLine(String line, Need need) {
     add(line);
-    need.grant()
-        .ifPresent(
-            grant ->
-                grants
-                    .computeIfAbsent(grant.flag(), flag -> new TreeSet<>(granted(flag)))
-                    .add(grant.value()));
+    need.grant().ifPresent(grants::add);
   }
 
   /// A flag replaces its list, so the command repeats what the user has.
-  private List<String> granted(String flag) {
+  static String advice(User user, Collection<Need.Grant> wanted) {
+    var kept =
+        wanted.stream()
+            .map(Need.Grant::flag)
+            .flatMap(flag -> granted(user, flag).stream().map(it -> new Need.Grant(flag, it)));
+    return Stream.concat(wanted.stream(), kept)
+        .distinct()
+        .map(grant -> grant.flag() + " " + ShellWords.quoted(grant.value()))
+        .collect(
+            Collectors.joining(
+                " ", "an administrator grants it with `skep user add " + user.name() + " ", "`"));
+  }
+
+  private static List<String> granted(User user, String flag) {
     return switch (flag) {
       case "--stack" -> user.grants().stacks();
       case "--host" -> user.grants().hosts();
@@ -65,11 +73,7 @@ final class Refusals {
       all.add("and %d more".formatted(lines.size() - LINES_MAX));
     }
     if (!grants.isEmpty()) {
-      var command = new StringBuilder("skep user add " + user.name());
-      grants.forEach(
-          (flag, values) ->
-              command.append(" " + flag + " " + ShellWords.quoted(String.join(",", values))));
-      all.add("an administrator grants it with `%s`".formatted(command));
+      all.add(advice(user, grants));
     }
     return Optional.of(String.join("\n", all)).filter(_ -> !lines.isEmpty());
   }

@@ -126,7 +126,7 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
   }
 
   Optional<Need> image(String image) {
-    var repository = Holdings.repository(image);
+    var repository = Owners.repository(image);
     var id = PushedImage.idIn(image);
     var pushed =
         id.isPresent() ? held.before.object(PushedImage.KIND, id.get()) : held.tagged(image);

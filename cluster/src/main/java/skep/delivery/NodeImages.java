@@ -141,7 +141,8 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
             var _ = exchange.readOffer();
             exchange.want(List.of());
           } else {
-            store.receive(reference, Optional.empty(), exchange, _ -> {});
+            var config = Optional.of(grant.param(PushedImages.CONFIG)).filter(it -> !it.isEmpty());
+            store.receive(reference, config, exchange, _ -> {});
           }
           sweeper.received(id);
         });

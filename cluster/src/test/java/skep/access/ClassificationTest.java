@@ -67,7 +67,7 @@ class ClassificationTest {
       """
       Cluster RootKey Node Certificate AcmeAccount AcmeBinding WebAuthority Middleware Webhook
       NodeVolumes SlotNodes SlotHostnames VolumeMove Standby RetiredCopy VolumeBackup RegistryLogin
-      ServiceRevision HistoryEntry User
+      ServiceRevision HistoryEntry User HostList
       """;
 
   /// Labels that skep sets itself, labels of nodes, and names of files that look like labels.

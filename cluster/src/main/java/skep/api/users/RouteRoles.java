@@ -100,6 +100,7 @@ public final class RouteRoles {
         Scopes::stack,
         """
         POST /skep/stacks/{id}
+        POST /skep/stacks/{id}/access
         GET /skep/stacks/{id}/rollback
         POST /skep/stacks/{id}/rollback
         GET /skep/stacks/{id}/sources
@@ -118,6 +119,7 @@ public final class RouteRoles {
     add(DEPLOY, Scopes.object(Secret.KIND), "DELETE /secrets/{id}\nPOST /secrets/{id}/update");
     add(DEPLOY, Scopes.object(Network.KIND), "DELETE /networks/{id}");
     add(DEPLOY, Scopes.object(Task.KIND), "POST /skep/tasks/{id}/restart");
+    add(DEPLOY, Scopes::wholeVolume, "DELETE /skep/volumes/{id}");
     add(DEPLOY, Scopes::mountSources, "POST /skep/mount-sources");
     add(DEPLOY, Scopes::image, "POST /skep/registry-pull");
     add(DEPLOY, TransferRoles::check, "POST /skep/transfers");
@@ -184,7 +186,6 @@ public final class RouteRoles {
         POST /skep/volume-backups/{id}/verify-plan
         POST /skep/web-authority
         POST /skep/volume-moves/install
-        DELETE /skep/volumes/{id}
         POST /skep/volumes/{id}/cancel-move
         POST /skep/volumes/{id}/home
         POST /skep/volumes/{id}/move

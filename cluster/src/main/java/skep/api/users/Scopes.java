@@ -2,8 +2,11 @@ package skep.api.users;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.access.AccessRules;
+import skep.access.Owners;
 import skep.api.Call;
 import skep.client.MountSources;
 import skep.manager.requests.ControlException;
@@ -12,8 +15,11 @@ import skep.manager.requests.Lookup;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ContainerSpec;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Limits;
 import skep.model.Network;
+import skep.model.ProjectMount;
+import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.User;
@@ -37,7 +43,8 @@ final class Scopes {
   /// @param role that the route needs
   record ScopeQuery(User user, UserRole role, ClusterState state, Call call) {
     Stream<Service> ownServices() {
-      return state.services().values().stream().filter(each -> user.has(role, stackOf(each)));
+      return state.services().values().stream()
+          .filter(each -> user.has(role, Owners.stackOf(each.spec())));
     }
 
     Stream<ContainerSpec> ownContainers() {
@@ -47,8 +54,9 @@ final class Scopes {
     void require(ClusterObject object) {
       var stack =
           switch (object) {
-            case Task task -> state.service(task.serviceId()).map(Scopes::stackOf).orElse("");
-            case Service service -> stackOf(service);
+            case Task task ->
+                state.service(task.serviceId()).map(it -> Owners.stackOf(it.spec())).orElse("");
+            case Service service -> Owners.stackOf(service.spec());
             default -> object.stack();
           };
       if (stack.isEmpty()) {
@@ -62,18 +70,13 @@ final class Scopes {
     void requireStack(String stack) {
       if (!user.has(role, stack)) {
         throw refused(
-            "the user %s has no grant for the stack %2$s (--stack %2$s)"
-                .formatted(user.name(), Limits.shortened(stack)));
+            "the user %s has no grant for the stack %s; %s"
+                .formatted(
+                    user.name(),
+                    Limits.shortened(stack),
+                    AccessRules.advice(user, "--stack", Limits.shortened(stack))));
       }
     }
-  }
-
-  /// The jobs of `skep run` are in no stack, and belong to that of their containers.
-  private static String stackOf(Service service) {
-    var labels = service.spec().taskTemplate().containerSpec().labels();
-    return service.stack().isEmpty() && service.spec().mode().isJob()
-        ? labels.getOrDefault(ClusterObject.STACK_LABEL, "")
-        : service.stack();
   }
 
   static ControlException refused(String message) {
@@ -139,10 +142,11 @@ final class Scopes {
   /// Only host paths that an administrator has mounted in one of the user's stacks.
   static Call mountSources(ScopeQuery asked) {
     for (var path : asked.call().body(MountSources.class).paths()) {
-      if (asked
-          .ownContainers()
-          .flatMap(container -> container.mounts().stream())
-          .noneMatch(mount -> mount.type().equals("bind") && mount.source().equals(path))) {
+      if (!AccessRules.TIME_ZONE.contains(path)
+          && asked
+              .ownContainers()
+              .flatMap(container -> container.mounts().stream())
+              .noneMatch(mount -> hostPath(mount).equals(Optional.of(path)))) {
         throw refused(
             "the host path %s needs the role admin; use a named volume or a path in the project"
                 .formatted(Limits.shortened(path)));
@@ -151,11 +155,33 @@ final class Scopes {
     return asked.call();
   }
 
+  private static Optional<String> hostPath(Mount mount) {
+    return mount.type().equals("bind")
+        ? Optional.of(mount.source())
+        : ProjectMount.of(mount)
+            .filter(ProjectMount::isHostDirectory)
+            .map(it -> it.subpath().isEmpty() ? it.path() : it.path() + "/" + it.subpath());
+  }
+
+  /// A single copy is deleted without a request to the leader's loop, which decides about volumes.
+  static Call wholeVolume(ScopeQuery asked) {
+    var call = asked.call();
+    if (call.request().query("node").isPresent() || call.flag("setAside")) {
+      UserGate.requireRole(asked.user(), UserRole.ADMIN);
+    }
+    return call;
+  }
+
   /// The parameter `image` is granted, so the swarm's login may be used for it.
   static Call image(ScopeQuery asked) {
     var image = asked.call().request().query("image").orElse("");
     if (!asked.user().grants().hasImage(image)
-        && asked.ownContainers().noneMatch(container -> container.image().equals(image))) {
+        && asked
+            .ownContainers()
+            .noneMatch(
+                it ->
+                    Owners.repository(it.image()).equals(Owners.repository(image))
+                        && PushedImage.idIn(it.image()).isEmpty())) {
       throw refused(
           "the user %s has no grant for the image %s (--image)"
               .formatted(asked.user().name(), Limits.shortened(image)));

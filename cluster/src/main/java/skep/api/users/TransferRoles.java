@@ -6,6 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import skep.access.AccessRules;
 import skep.api.Call;
 import skep.api.users.Scopes.ScopeQuery;
 import skep.client.MountSources;
@@ -17,7 +18,9 @@ import skep.data.copier.VolumeCopier;
 import skep.data.volumes.UsedTrees;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
+import skep.model.Feature;
 import skep.model.Limits;
+import skep.model.PushedImage;
 import skep.model.User.UserRole;
 import skep.tree.TreeExchange;
 
@@ -36,6 +39,7 @@ public final class TransferRoles {
         TaskTransfers.STAT,
         TaskTransfers.READ,
         TaskTransfers.WRITE);
+    add(TransferRoles::genuineImage, PushedImages.RECEIVE);
     add(TransferRoles::ownTree, TreeExchange.GET);
     add(TransferRoles::ownVolume, TreeExchange.COMPARE);
     // These store content under its hash, or tell an image's volumes, ports and user.
@@ -44,7 +48,6 @@ public final class TransferRoles {
         TreeExchange.PUT,
         TreeExchange.MISSING,
         TreeExchange.REPLICATE,
-        PushedImages.RECEIVE,
         PushedImages.CHECK,
         MountSources.PULL,
         MountSources.USER);
@@ -92,6 +95,25 @@ public final class TransferRoles {
                 () ->
                     new ControlException(Kind.NOT_FOUND, "no such task: " + Limits.shortened(id)));
     asked.require(task);
+    var service = asked.state().service(task.serviceId()).orElseThrow();
+    var refusal = AccessRules.checkEntry(asked.user(), asked.state(), service);
+    if (refusal.isPresent()) {
+      throw Scopes.refused(refusal.get());
+    }
+  }
+
+  /// A node runs what it has received under an image's id, so the content must belong to that id.
+  private static void genuineImage(ScopeQuery asked, TransferRequest request) {
+    var configs = List.of(request.param(PushedImages.CONFIGS).split(",", -1));
+    if (!PushedImage.consistsOf(request.param(PushedImages.IMAGE), configs)
+        || !configs.contains(request.param(PushedImages.CONFIG))) {
+      throw Scopes.refused("the image's digest is not that of its content");
+    }
+    var node = asked.state().node(request.node());
+    if (node.filter(it -> it.description().level() >= Feature.USERS.level()).isEmpty()) {
+      throw new ControlException(
+          Kind.PRECONDITION, "a deployer's image needs a newer version of skep on its node");
+    }
   }
 
   private static void ownTree(ScopeQuery asked, TransferRequest request) {

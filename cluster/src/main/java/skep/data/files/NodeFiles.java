@@ -275,7 +275,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   }
 
   /// The Engine follows a symbolic link in the source of a bind mount on the host.
-  private static void requireInside(Path directory, String path) throws IOException {
+  static void requireInside(Path directory, String path) throws IOException {
     var source = directory;
     for (var name : Utf8Paths.of(path)) {
       source = source.resolve(name);

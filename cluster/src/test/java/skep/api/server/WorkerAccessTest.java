@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,28 @@ class WorkerAccessTest {
     return lines.stream()
         .filter(line -> asked(line, "w1", NodeRole.WORKER).text().contains("NOT_A_MANAGER"))
         .toList();
+  }
+
+  @Test
+  void a_reading_worker_gets_no_value_of_a_variable_but_the_labels_of_proxies() {
+    var web = SampleSwarm.service("s9", "db", 1);
+    var template = web.spec().taskTemplate();
+    var container =
+        template
+            .containerSpec()
+            .withEnv(List.of("PASSWORD=hush", "VIRTUAL_HOST=a.test"))
+            .withArgs(List.of("hush"))
+            .withLabels(new TreeMap<>(Map.of("traefik.port", "80", "skep.backup.command", "hush")));
+    manager.write(
+        draft ->
+            draft.put(
+                web.withSpec(web.spec().withTaskTemplate(template.withContainerSpec(container)))));
+    allow(WorkerAccess.READ);
+
+    assertThat(asked("GET /services", "w1", NodeRole.WORKER).text())
+        .contains("\"PASSWORD=\"", "VIRTUAL_HOST=a.test", "traefik.port")
+        .doesNotContain("hush");
+    assertThat(asked("GET /services", "n2", NodeRole.MANAGER).text()).contains("PASSWORD=hush");
   }
 
   @Test

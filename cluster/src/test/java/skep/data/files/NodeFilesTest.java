@@ -1,9 +1,11 @@
 package skep.data.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static skep.Await.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +63,22 @@ final class NodeFilesTest {
 
       state.set(Optional.of(unused));
       await("it is over", () -> problems(files).isEmpty());
+    }
+  }
+
+  @Test
+  void the_source_of_a_mount_may_not_lead_out_of_its_files() throws IOException {
+    var tree = Files.createDirectories(directory.resolve("tree/a")).resolve("..").normalize();
+    Files.createSymbolicLink(tree.resolve("in"), Path.of("a"));
+    Files.createSymbolicLink(tree.resolve("a/out"), directory);
+    Files.createSymbolicLink(tree.resolve("later"), directory.resolve("missing"));
+
+    for (var path : List.of("", "a", "in", "in/new")) {
+      NodeFiles.requireInside(tree, path);
+    }
+    for (var path : List.of("a/out", "in/out/new", "later")) {
+      assertThatThrownBy(() -> NodeFiles.requireInside(tree, path))
+          .hasMessage(path + " is a link that leaves the project's files");
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -89,6 +90,16 @@ class DockerVolumesTest {
     host.docker(
         "run --name %1$s -v %1$s:/data %2$s busybox dd if=/dev/zero of=/data/file count=2"
             .formatted(volume, DockerHost.IMAGE));
+  }
+
+  @Test
+  void a_volume_without_its_claimants_label_is_found() throws Exception {
+    host.docker("volume create by-hand");
+    host.docker("volume create --label skep.claimed-by=ci of-ci");
+    var claimants = new TreeMap<>(Map.of("by-hand", "ci", "of-ci", "ci", "absent", "ci"));
+
+    assertThat(get(engine.volumes().unclaimed(claimants))).containsExactly("by-hand");
+    host.docker("volume rm by-hand of-ci");
   }
 
   @ParameterizedTest

@@ -273,35 +273,35 @@ class DeployerRightsTest {
         mount("'Source':'shop_old'") + " -> --label-add skep.owner=shop shop_old",
         mount("'Source':'blog_new'") + " -> volume blog_new",
         BACKUP + " -> backup settings",
-        "C.Secrets=[{'SecretName':'blog_key','File':{'Name':'k'}}] -> `skep user add ci --stack 'blog,blog_db,shop,shop-pr-*'`",
+        "C.Secrets=[{'SecretName':'blog_key','File':{'Name':'k'}}] -> `skep user add ci --stack blog --stack blog_db --stack shop --stack 'shop-pr-*'`",
         "C.Secrets=[{'SecretName':'external','File':{'Name':'k'}}] -> secret external",
         "C.Configs=[{'ConfigName':'blog_conf','File':{'Name':'k'}}] -> config blog_conf",
         "T.Networks=[{'Target':'host'}] -> network host",
-        "T.Networks=[{'Target':'blog_net'}] -> --network blog_net,shared",
+        "T.Networks=[{'Target':'blog_net'}] -> --network blog_net",
         "T.Networks=[{'Target':'other'}] -> --network other",
         "T.Networks=[{'Target':'shared','Aliases':['SITE']}] -> alias site",
         "T.Networks=[{'Target':'shared','Aliases':['blog_web']}] -> alias blog_web",
         "T.Networks=[{'Target':'shop_net','Aliases':['sso']}] -> alias sso",
-        "T.Networks=[{'Target':'shared','Aliases':['api.bank.test']}] -> ,api.bank.test'`",
+        "T.Networks=[{'Target':'shared','Aliases':['api.bank.test']}] -> --host api.bank.test",
         "T.Networks=[{'Target':'shared'}] && C.Hostname='site' -> Hostname site",
         "T.Networks=[{'Target':'none'}] && C.Labels={'skep.network-of':'blog_web'} -> service blog_web",
-        "C.Image='private.test/x:1' -> `skep user add ci --image app,private.test/x`",
+        "C.Image='private.test/x:1' -> `skep user add ci --image private.test/x --image app`",
         "C.Image='blog-web' -> which somebody else has pushed",
         "C.Image='app:1@" + push("x", 'b').image().digest() + "' -> somebody else has pushed",
         "C.Image='skep.local/blog-web:0123456789ab-012345' -> somebody else has pushed",
-        "EndpointSpec={'Ports':[{'TargetPort':1,'PublishedPort':22}]} -> `skep user add ci --port 22,8080`",
+        "EndpointSpec={'Ports':[{'TargetPort':1,'PublishedPort':22}]} -> `skep user add ci --port 22 --port 8080`",
         "Labels={'skep.route.bank.test':'80'} -> route bank.test",
         "Labels={'skep.route.blog.all.test/login':'80'} -> overlaps a route of blog_web",
         "Labels={'skep.route.*.all.test':'80'} -> overlaps a route of blog_web",
         "Labels={'skep.route.a.shop.test':'80,forward-auth=http://127.0.0.1:2375'} -> forward-auth",
         "Labels={'skep.route.a.shop.test':'80,forward-auth=http://blog_web:80'} -> forward-auth",
-        traefik("Host(`bank.test`)", "") + " -> ,bank.test'`",
+        traefik("Host(`bank.test`)", "") + " -> --host bank.test",
         traefik("PathPrefix(`/`)", "") + " -> route *",
         traefik("HostRegexp(`.+b.+`)", "") + " -> label traefik.http.routers.r.rule",
         traefik(own, ",'traefik.http.routers.r.service':'api@internal'") + " -> routers.r.service",
         traefik(own, ",'traefik.http.routers.r.middlewares':'shop-auth'")
             + " -> middleware shop-auth",
-        "C.Labels={'Traefik.frontend.rule':'Host:bank.test'} -> ,bank.test'`",
+        "C.Labels={'Traefik.frontend.rule':'Host:bank.test'} -> --host bank.test",
         "Labels={'traefik.tcp.routers.r.rule':'HostSNI(`*`)'} -> label traefik.tcp",
         "Labels={'traefik.http.middlewares.SHOP-auth.basicauth.users':'c:d'} -> middleware shop-auth",
         "Labels={'traefik.http.middlewares.sso.compress':'true'} -> middleware sso",
@@ -373,7 +373,7 @@ class DeployerRightsTest {
   @Test
   void other_stacks_are_out_of_reach_also_by_labels_and_names() {
     world.settle();
-    refused(DEPLOYER, down("blog"), "ci may not deploy to stack blog", "--stack 'blog,");
+    refused(DEPLOYER, down("blog"), "ci may not deploy to stack blog", "--stack blog");
     refused(DEPLOYER, new Remove(Service.KIND, "blog_web"), "blog");
     refused(DEPLOYER, new Remove(Secret.KIND, "external"), "in no stack");
     refused(DEPLOYER, update(spec("shop_web").withName("blog_web")), "stack blog");
@@ -418,8 +418,8 @@ class DeployerRightsTest {
 
     for (var change :
         List.of(
-            "EndpointSpec={'Ports':[{'TargetPort':1,'PublishedPort':99}]} -> --port 8080,99",
-            "Labels={'skep.route.example.test':'80'} -> ,example.test'`",
+            "EndpointSpec={'Ports':[{'TargetPort':1,'PublishedPort':99}]} -> --port 99",
+            "Labels={'skep.route.example.test':'80'} -> --host example.test",
             BACKUP.replace("/mnt/b", "/etc/cron.d") + " -> backup settings",
             "C.Mounts=[{'Source':'shop_data','Target':'/d'}] -> backup settings",
             "C.Secrets=[{'SecretName':'shop_restic','File':{'Name':'k'}}] -> backups use")) {
@@ -433,8 +433,7 @@ class DeployerRightsTest {
         DEPLOYER,
         new UpdateFile(Secret.KIND, "shop_restic", password.version().index(), other, false),
         "backups use");
-    refused(
-        DEPLOYER, deploy(spec("shop-pr-1_db", "C.Image='postgres:17'")), "--image app,postgres");
+    refused(DEPLOYER, deploy(spec("shop-pr-1_db", "C.Image='postgres:17'")), "--image postgres");
   }
 
   @Test
@@ -454,7 +453,7 @@ class DeployerRightsTest {
     refused(DEPLOYER, down("shop"), "remove it");
     refused(DEPLOYER, new CreateService(job(agent)), "SkepOptions.Privileged");
     refused(DEPLOYER, update(spec("shop_web", state)), "which service shop_agent mounts");
-    refused(DEPLOYER, update(spec("shop_web", "C.Image='agent:1'")), "--image agent,app");
+    refused(DEPLOYER, update(spec("shop_web", "C.Image='agent:1'")), "--image agent");
     var changed = List.of(file("shop", "shop_script", "Yg=="));
     refused(
         DEPLOYER,
@@ -500,7 +499,7 @@ class DeployerRightsTest {
   @Test
   void pushed_names_have_owners() {
     refused(DEPLOYER, push("blog-web", 'c'), "which service blog_web runs");
-    refused(DEPLOYER, push("postgres:16", 'c'), "--image app,postgres");
+    refused(DEPLOYER, push("postgres:16", 'c'), "--image postgres");
     ask(ADMIN, push("shop-tool", 'd'));
     refused(DEPLOYER, push("shop-tool", 'c'), "somebody else");
     refused(DEPLOYER, new ControlRequest.UntagImage("shop-tool", true), "somebody else");

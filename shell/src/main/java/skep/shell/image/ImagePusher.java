@@ -172,7 +172,15 @@ final class ImagePusher {
     for (var node : swarm.receivers(variant, entrance)) {
       var request =
           new TransferRequest(
-              node.id(), PushedImages.RECEIVE, Map.of(PushedImages.IMAGE, image.reference()));
+              node.id(),
+              PushedImages.RECEIVE,
+              Map.of(
+                  PushedImages.IMAGE,
+                  image.reference(),
+                  PushedImages.CONFIG,
+                  variant.config(),
+                  PushedImages.CONFIGS,
+                  String.join(",", image.variants().stream().map(ImageVariant::config).toList())));
       try (var stream = context.api().transfer(request)) {
         send(stream, node, local.content().get());
         return variant.withNodes(List.of(node.id()));

@@ -22,7 +22,7 @@ final class CommandRoles {
           compose, config create, config rm, config update, cp, down, env, exec, forward,
           image push, image rm, job, network create, network rm, restart, run, scale,
           secret create, secret rm, secret update, service, stack, start, stop, up, volume create,
-          volume update
+          volume rm, volume update
           """);
 
   /// They read what only administrators may.

@@ -76,10 +76,10 @@ class BuildLineTest {
   }
 
   @Test
-  void no_stored_variable_reaches_the_environment_of_docker() throws ComposeException {
+  void only_stored_credentials_reach_the_environment_of_docker() throws ComposeException {
     var file =
         """
-        services: {web: {build: {args: [GIT_SSH_COMMAND, 'BASH_ENV=${KEY}'], secrets: [key]}}}
+        services: {web: {build: {args: [GIT_SSH_COMMAND, 'BASH_ENV=${KEY}', 'NPM_TOKEN=${KEY}'], secrets: [key]}}}
         secrets: {key: {environment: KEY}}
         """
             .getBytes(UTF_8);
@@ -99,8 +99,11 @@ class BuildLineTest {
 
     var line = BuildLine.of(build, "", "", Map.of(), Map.of(), Map.of("key", "/tmp/key"));
 
-    assertThat(line.variables()).isEmpty();
+    assertThat(line.variables()).containsOnlyKeys("NPM_TOKEN");
     assertThat(line.arguments())
-        .contains("--build-arg=GIT_SSH_COMMAND=x", "--secret=id=key,src=/tmp/key");
+        .contains(
+            "--build-arg=NPM_TOKEN",
+            "--build-arg=GIT_SSH_COMMAND=x",
+            "--secret=id=key,src=/tmp/key");
   }
 }

@@ -42,7 +42,7 @@ final class RoleCompletionTest {
     assertThat(offered(UserRole.DEPLOY, ""))
         .contains("up", "exec", "env")
         .doesNotContain("bootstrap");
-    assertThat(offered(UserRole.DEPLOY, "volume ")).contains("ls").doesNotContain("rm", "promote");
+    assertThat(offered(UserRole.DEPLOY, "volume ")).contains("ls").doesNotContain("mv", "promote");
     assertThat(offered(UserRole.DEPLOY, "user ")).containsExactly("ls");
     assertThat(offered(UserRole.ADMIN, "user rm ")).containsExactly("ann");
   }
