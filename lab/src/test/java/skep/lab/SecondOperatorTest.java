@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,7 @@ final class SecondOperatorTest {
               """);
       skep(ann, "bootstrap apply --yes --allow-even -f " + file).ok();
       var bob = bob(ann, bare.host(1));
+      withoutQuorum(bob, bare);
       skep(bob, "node demote docker-node02").ok();
       assertThat(skep(bob, "bootstrap status").ok())
           .contains("m2", "docker-node02", "2 of 2 nodes ready");
@@ -83,6 +85,21 @@ final class SecondOperatorTest {
       skep(ann, "bootstrap rm --yes docker-node03").ok();
       assertThat(skep(bob, "bootstrap status").ok()).doesNotContain("n3").contains("1 of 1 nodes");
     }
+  }
+
+  private static void withoutQuorum(Operator bob, BareHosts bare) {
+    var limit = Duration.ofSeconds(60);
+    bare.host(2).cut();
+    try {
+      Await.within(
+          limit, "no quorum", () -> bob.skep("swarm", "status").stdout().contains("NO QUORUM"));
+      assertThat(skep(bob, "bootstrap status").stdout()).contains("docker-node02", "quorum 1/2");
+      var line = "bootstrap replace --yes docker-node02 root@" + bare.host(3).address();
+      assertThat(skep(bob, line).exit()).isEqualTo(6);
+    } finally {
+      bare.host(2).heal();
+    }
+    Await.within(limit, "a quorum", () -> bob.skep("swarm", "status").stdout().contains("HEALTHY"));
   }
 
   /// The first attempt is killed once the reinstalled host has joined.

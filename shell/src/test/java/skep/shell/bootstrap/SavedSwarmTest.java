@@ -86,6 +86,37 @@ class SavedSwarmTest {
     assertThat(run("other", "status --cluster skep").out()).contains("skep-m1");
   }
 
+  private Run withStoredHost(String address, String line) throws IOException {
+    saveContext("other", "127.0.0.2", "");
+    var hosts =
+        """
+        {"Hosts":[{"Name":"far","NodeName":"node9","Role":"manager","SSH":{"Address":"%s","Port":1}}]}
+        """;
+    var api =
+        new FakeApi()
+            .inContext("other")
+            .on("GET /skep/hosts", hosts.formatted(address))
+            .on("GET /nodes", "[]");
+    return Run.in(environment, api, "bootstrap " + line + " --jar " + jar);
+  }
+
+  @Test
+  void a_context_without_an_inventory_uses_the_hosts_of_its_swarm() throws IOException {
+    for (var line : List.of("status", "apply", "add 127.0.0.1:4", "replace node9 127.0.0.1:4")) {
+      assertThat(withStoredHost("127.0.0.2", line).out())
+          .as(line)
+          .contains("far")
+          .doesNotContain("skep-m1");
+    }
+    assertThat(withStoredHost("127.0.0.2", "replace node8 127.0.0.1:4").exits(3).err())
+        .contains("far (node9, 127.0.0.2)");
+  }
+
+  @Test
+  void a_stored_address_that_looks_like_an_option_is_refused() throws IOException {
+    assertThat(withStoredHost("-v", "status").exits(1).err()).contains("cannot be used");
+  }
+
   @Test
   void a_second_context_for_the_same_hosts_selects_their_swarm() throws IOException {
     saveContext("alias", "127.0.0.1", "");
