@@ -36,7 +36,8 @@ public record RouteInfo(
   /// Nodes answer the route.
   public static final String SERVING = "serving";
 
-  /// Most of the latest requests got a status of 500 or more. The notes say how many.
+  /// Most of the latest requests got a status of 500 or more, or a lasting share of them. The notes
+  /// say how many.
   public static final String FAILING = "failing";
 
   /// The proxy process of some nodes does not run.

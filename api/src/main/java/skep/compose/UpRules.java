@@ -9,11 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import skep.compose.ComposeMounts.VolumesFrom;
@@ -21,6 +23,7 @@ import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
 import skep.model.ComposeLabels;
+import skep.model.ErrorThreshold;
 import skep.model.RouteLabels;
 import skep.spec.StartTimeout;
 
@@ -56,7 +59,10 @@ final class UpRules {
             named,
             (name, service) -> {
               var changed = withVolumesFrom(name, service, all, new TreeSet<>());
-              changed = withStartTimeout(name, withImage(name, changed));
+              changed = withImage(name, changed);
+              changed = withServiceLabel(name, changed, StartTimeout.LABEL, StartTimeout::problem);
+              changed =
+                  withServiceLabel(name, changed, ErrorThreshold.LABEL, ErrorThreshold::problem);
               changed = withRouteLabels(name, withMark(withRestartPolicy(changed)));
               changed = RolloutRules.withLabels(changed);
               return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));
@@ -209,18 +215,23 @@ final class UpRules {
   }
 
   /// Makes the label one of the service. On the container, a change would replace the task.
-  private Mapping withStartTimeout(String name, Mapping service) {
+  private Mapping withServiceLabel(
+      String name,
+      Mapping service,
+      String label,
+      Function<Map<String, String>, Optional<String>> check) {
     var own = new LinkedHashMap<>(service.fields("labels"));
     var deploy = deploy(service);
     var labels = new LinkedHashMap<>(deploy.fields("labels"));
-    var moved = own.remove(StartTimeout.LABEL);
-    var given = labels.getOrDefault(StartTimeout.LABEL, moved);
+    var moved = own.remove(label);
+    var given = labels.getOrDefault(label, moved);
     if (given == null) {
       return service;
     }
-    StartTimeout.problem(Collections.singletonMap(StartTimeout.LABEL, given.toValue().text()))
+    check
+        .apply(Collections.singletonMap(label, given.toValue().text()))
         .ifPresent(problem -> faults.fault(given.place(), "services." + name, problem));
-    labels.put(StartTimeout.LABEL, given);
+    labels.put(label, given);
     return service
         .with("labels", new Mapping(own, given.place()))
         .with("deploy", deploy.with("labels", new Mapping(labels, given.place())));

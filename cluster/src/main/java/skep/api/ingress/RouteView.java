@@ -20,6 +20,7 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
+import skep.model.ErrorThreshold;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.RouteGuards.RateLimit;
@@ -113,7 +114,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     }
     var nodes = isServed ? nodes(spec) : List.<RequestsOfNode>of();
     if (state.equals(RouteInfo.SERVING) && owner != null) {
-      var failure = failure(owner, now);
+      var failure = failure(owner, ErrorThreshold.percent(service.labels()), now);
       failure.ifPresent(
           sum ->
               notes.addFirst(
@@ -131,7 +132,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
         state,
         notes,
         recent.stream().mapToDouble(one -> one.perSecond(one.answered())).sum(),
-        recent.stream().mapToDouble(one -> one.perSecond(one.errors())).sum(),
+        recent.stream().mapToDouble(one -> one.perSecond(one.counters().errors())).sum(),
         p95(recent),
         recent.stream().mapToLong(one -> one.counters().active()).sum(),
         isServed && owner != null ? tasks(owner) : List.of(),
@@ -139,14 +140,17 @@ public record RouteView(ClusterState state, IngressFacts facts) {
   }
 
   /// Requests from before the route's newest task started say nothing about its tasks.
-  private Optional<RouteOutcomes.Outcome> failure(HttpRoute route, Instant now) {
+  private Optional<RouteOutcomes.Outcome> failure(HttpRoute route, double threshold, Instant now) {
     var since =
         route.backends().stream()
             .flatMap(backend -> state.task(backend.taskId()).stream())
             .map(task -> task.updatedAt().plus(SETTLING))
             .max(Comparator.naturalOrder())
             .orElse(Instant.MIN);
-    return facts.outcomes().getOrDefault(route.match(), RouteOutcomes.NONE).failure(since, now);
+    return facts
+        .outcomes()
+        .getOrDefault(route.match(), RouteOutcomes.NONE)
+        .failure(since, now, threshold);
   }
 
   private static String stateOfProxies(List<RequestsOfNode> nodes) {
@@ -285,12 +289,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
   /// Counters of one node for the seconds between its last reports.
   private record Recent(double seconds, RouteCounters counters) {
     long answered() {
-      return counters.answers().stream().mapToLong(count -> count).sum();
-    }
-
-    long errors() {
-      return counters.unanswered()
-          + (counters.answers().size() < 5 ? 0 : counters.answers().get(4));
+      return counters.requests() - counters.unanswered();
     }
 
     double perSecond(long count) {

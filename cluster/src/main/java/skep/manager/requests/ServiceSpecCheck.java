@@ -16,6 +16,7 @@ import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.HealthConfig;
 import skep.model.DiscoveryRole;
+import skep.model.ErrorThreshold;
 import skep.model.GenericResource;
 import skep.model.Limits;
 import skep.model.ModelJson;
@@ -92,6 +93,7 @@ final class ServiceSpecCheck {
         .or(() -> ClientAddress.problem(spec))
         .or(() -> DiscoveryRole.problem(spec.labels()))
         .or(() -> SoftMemoryLimit.problem(spec.labels()))
+        .or(() -> ErrorThreshold.problem(spec.labels()))
         .or(() -> SharedNetwork.problem(spec))
         .or(() -> StartTimeout.problem(spec.labels()))
         .or(() -> ComposeOrder.problem(spec))

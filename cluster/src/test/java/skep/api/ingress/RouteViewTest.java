@@ -104,7 +104,23 @@ class RouteViewTest {
         routeWith(new IngressFacts(1, facts().nodes(), new TreeMap<>(Map.of(MATCH, outcomes))));
 
     assertThat(route.state()).isEqualTo(RouteInfo.FAILING);
-    assertThat(route.notes()).first().isEqualTo("18 of the last 20 requests failed");
+    assertThat(route.notes()).first().isEqualTo("21 of the last 23 requests failed");
+  }
+
+  @Test
+  void a_lasting_share_of_errors_is_judged_by_the_label_of_the_service() {
+    var outcomes = RouteOutcomes.NONE;
+    for (int second = -60; second < 0; second += 20) {
+      var time = Instant.ofEpochSecond(second);
+      outcomes = outcomes.with(RouteOutcomes.Outcome.of(time, counters(60, 30, 10)));
+    }
+    var facts = new IngressFacts(1, facts().nodes(), new TreeMap<>(Map.of(MATCH, outcomes)));
+
+    assertThat(routeWith(facts).notes()).first().isEqualTo("120 of the last 300 requests failed");
+
+    service("web", Map.of("skep.route.a.test", "80/http", "skep.error-threshold", "40%"));
+    var tolerant = new RouteView(draft.state(), facts).routes(Instant.EPOCH).getFirst();
+    assertThat(tolerant.state()).isEqualTo(RouteInfo.SERVING);
   }
 
   @Test

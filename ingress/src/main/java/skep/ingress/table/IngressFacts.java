@@ -101,10 +101,20 @@ public record IngressFacts(
       return new RouteCounters(route.match, 0, List.of(), 0, 0, 0, List.of(), Optional.empty());
     }
 
+    /// Those that have ended, with or without a task's response.
+    public long requests() {
+      return unanswered + answers.stream().mapToLong(count -> count).sum();
+    }
+
+    /// Requests with a status of 500 or more, or without a task's response.
+    public long errors() {
+      return unanswered + (answers.size() < 5 ? 0 : answers.get(4));
+    }
+
     /// What was counted since `before`; everything when the counters began again.
     public RouteCounters since(RouteCounters before) {
       var answered = less(answers, before.answers);
-      return answered.stream().anyMatch(count -> count < 0)
+      return answered.stream().anyMatch(count -> count < 0) || unanswered < before.unanswered
           ? this
           : new RouteCounters(
               match,

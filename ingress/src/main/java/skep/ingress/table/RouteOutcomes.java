@@ -9,8 +9,10 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 
 /// How the latest requests of one route ended on all nodes, newest first. A few seconds of a busy
 /// route are enough to judge it; a quiet one takes up to a minute.
-public record RouteOutcomes(List<Outcome> reports) {
-  public static final RouteOutcomes NONE = new RouteOutcomes(List.of());
+///
+/// @param windows the same requests over a longer time
+public record RouteOutcomes(List<Outcome> reports, ErrorWindows windows) {
+  public static final RouteOutcomes NONE = new RouteOutcomes(List.of(), ErrorWindows.NONE);
 
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
@@ -25,10 +27,15 @@ public record RouteOutcomes(List<Outcome> reports) {
 
     /// @param counted since the node's previous report
     public static Outcome of(Instant time, RouteCounters counted) {
-      var answers = counted.answers();
-      long failed = Math.max(counted.unanswered(), answers.size() < 5 ? 0 : answers.get(4));
-      long answered = answers.stream().mapToLong(count -> count).sum();
-      return new Outcome(time, Math.max(answered, failed), failed);
+      return new Outcome(time, counted.requests(), counted.errors());
+    }
+
+    Outcome plus(Outcome other) {
+      return new Outcome(time, requests + other.requests, failed + other.failed);
+    }
+
+    boolean isAbove(double percent) {
+      return failed * 100.0 > requests * percent;
     }
   }
 
@@ -47,25 +54,26 @@ public record RouteOutcomes(List<Outcome> reports) {
       kept.add(report);
       requests += report.requests();
     }
-    return new RouteOutcomes(kept);
+    return new RouteOutcomes(kept, windows.with(newest));
   }
 
   public boolean isExpired(Instant now) {
     return reports.isEmpty() || reports.getFirst().time().plus(MAX_AGE).isBefore(now);
   }
 
-  /// The sum of the requests after `since`, if most of them failed.
-  public Optional<Outcome> failure(Instant since, Instant now) {
-    long requests = 0;
-    long failed = 0;
-    for (var report : reports) {
-      if (report.time().isAfter(since) && !report.time().plus(MAX_AGE).isBefore(now)) {
-        requests += report.requests();
-        failed += report.failed();
-      }
-    }
-    return failed >= MIN_FAILURES && failed * 2 > requests
-        ? Optional.of(new Outcome(now, requests, failed))
-        : Optional.empty();
+  /// The sum of the requests that make the route a problem: most of the latest failed, or a share
+  /// above the threshold has for about a minute.
+  ///
+  /// @param since earlier requests alone make no problem
+  public Optional<Outcome> failure(Instant since, Instant now, double thresholdPercent) {
+    var latest =
+        reports.stream()
+            .filter(report -> report.time().isAfter(since))
+            .filter(report -> !report.time().plus(MAX_AGE).isBefore(now))
+            .reduce(Outcome::plus);
+    return latest
+        .filter(sum -> sum.isAbove(Math.max(50, thresholdPercent)) && sum.failed() >= MIN_FAILURES)
+        .or(() -> windows.failure(since, now, thresholdPercent).filter(_ -> !isExpired(now)))
+        .filter(sum -> sum.failed() >= MIN_FAILURES);
   }
 }
