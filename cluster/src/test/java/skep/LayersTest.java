@@ -90,6 +90,8 @@ class LayersTest {
     "skep.oci",
     "skep.api.images",
     "skep.api.problems",
+    "skep.api.stats",
+    "skep.stats..",
     "skep.api.rehearse",
     "skep.api.transfers",
     "skep.api.users",

@@ -51,13 +51,17 @@ public record StatsHistory(
   /// @throws ApiException with status 404 from a version that records no numbers
   public static StatsHistory read(
       ApiClient client, String name, Instant since, Instant until, int points) {
-    var path =
-        ApiPath.of("skep", "stats", "history")
-            .with("name", name)
-            .with("since", "" + Math.max(0, since.getEpochSecond()))
-            .with("until", "" + Math.max(0, until.getEpochSecond()))
-            .with("points", "" + points);
+    var path = path(name, since, until, points);
     return ModelJson.read(StatsHistory.class, client.get(path.toString()).bytes());
+  }
+
+  /// Path and query of the request of [#read].
+  public static ApiPath path(String name, Instant since, Instant until, int points) {
+    return ApiPath.of("skep", "stats", "history")
+        .with("name", name)
+        .with("since", "" + Math.max(0, since.getEpochSecond()))
+        .with("until", "" + Math.max(0, until.getEpochSecond()))
+        .with("points", "" + points);
   }
 
   public Optional<StatsSeries> find(SeriesKind kind, String name) {

@@ -70,9 +70,10 @@ public record Feature(String name, int level) {
   public static final Feature USERS = new Feature("a user", 39);
   public static final Feature OOM_KILLS = new Feature("a task's kills for lack of memory", 40);
   public static final Feature STORED_HOSTS = new Feature("the list of hosts", 41);
+  public static final Feature STATS = new Feature("recorded numbers", 42);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 41;
+  public static final int LEVEL = 42;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -83,6 +82,12 @@ public final class Agent {
   private boolean isStarted;
   private boolean isStopped;
   private boolean isCleared;
+  private volatile Optional<LastManager> lastManager = Optional.empty();
+
+  /// The manager of the latest session.
+  ///
+  /// @param level its feature level
+  public record LastManager(String address, int level) {}
 
   /// The agent's ports to the engine, the managers, the ingress and the overlay networks.
   ///
@@ -156,10 +161,14 @@ public final class Agent {
     return CompletableFuture.completedFuture(volumes).thenComposeAsync(VolumeTracker::scan, loop);
   }
 
-  /// How many processes of each task were killed for lack of memory since the task began, by task
-  /// id. Tasks without kills are absent.
-  public CompletableFuture<SortedMap<String, Integer>> oomKills() {
-    return CompletableFuture.supplyAsync(runner::oomKills, loop);
+  /// The node's tasks, and what has happened to them since the last call.
+  public CompletableFuture<TaskTally.TallyReading> takeTally() {
+    return CompletableFuture.supplyAsync(runner::takeTally, loop);
+  }
+
+  /// Empty before the first session.
+  public Optional<LastManager> lastManager() {
+    return lastManager;
   }
 
   /// What the node itself adds to the engine's description has changed.
@@ -335,6 +344,7 @@ public final class Agent {
     @Override
     public void connected(String address, String managerId, int level) {
       isSearching = false;
+      lastManager = Optional.of(new LastManager(address, level));
       fileData.clear();
       reports.restart();
       ingress.connected();

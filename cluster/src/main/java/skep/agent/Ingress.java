@@ -122,6 +122,11 @@ public interface Ingress {
     return List.of();
   }
 
+  /// The table that is served. Callable from any thread; never blocks.
+  default IngressTable servedTable() {
+    return IngressTable.EMPTY;
+  }
+
   /// The last requests for routes.
   default RequestSource requestLog() {
     return new RequestLog();

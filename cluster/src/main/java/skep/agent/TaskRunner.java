@@ -62,6 +62,7 @@ final class TaskRunner {
   private final CallLimit pulls = new CallLimit(CallLimit.MAX_PULLS);
   private final CallLimit stops = new CallLimit(CallLimit.MAX_STOPS);
   private final CallLimit others = new CallLimit(CallLimit.MAX_OTHERS);
+  private final TaskTally tally = new TaskTally();
   private int starts;
   private boolean isListed;
   private boolean isListing;
@@ -288,12 +289,8 @@ final class TaskRunner {
     }
   }
 
-  SortedMap<String, Integer> oomKills() {
-    var counts = new TreeMap<String, Integer>();
-    tasks.forEach(
-        (id, task) ->
-            OomRules.kills(task.seen()).ifPresent(kills -> counts.put(id, kills.count())));
-    return counts;
+  TaskTally.TallyReading takeTally() {
+    return tally.take(tasks.values());
   }
 
   /// Whether the engine is starting a container now.
@@ -397,6 +394,7 @@ final class TaskRunner {
           status.err().isEmpty() ? Level.DEBUG : Level.INFO,
           () -> "task %s %s -> %s %s".formatted(task.title(), from, status.state(), status.err()));
     }
+    task.assigned().ifPresent(assigned -> tally.reported(assigned, task.seen().status(), status));
     task.see(task.seen().withStatus(status).withReportedAt(loop.now()));
     outcome.observed(task.id(), status);
   }

@@ -12,6 +12,7 @@ import skep.manager.requests.ControlRequest;
 import skep.model.Cluster.JoinTokens;
 import skep.model.Epoch;
 import skep.model.HistoryEntry.Author;
+import skep.stats.StatsStore;
 import skep.store.ClusterState;
 import skep.view.GroupView;
 
@@ -82,6 +83,11 @@ public interface ManagerAccess {
 
   /// Sends requests to nodes; for the leader only.
   NodeCalls nodeCalls();
+
+  /// This manager's recorded numbers. Unlike this port, the store blocks.
+  default Optional<StatsStore> stats() {
+    return Optional.empty();
+  }
 
   /// Creates two new tokens for this swarm; not stored yet.
   JoinTokens newJoinTokens();

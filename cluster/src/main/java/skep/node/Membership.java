@@ -18,6 +18,7 @@ import skep.agent.AgentSession.SessionState;
 import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.api.SwarmTexts;
 import skep.api.server.SwarmApi;
+import skep.base.Directories;
 import skep.ca.NodeIdentity;
 import skep.ca.SwarmTls;
 import skep.data.files.NodeFiles;
@@ -402,6 +403,7 @@ final class Membership {
             settings.hostname(),
             saved,
             this::dialled,
+            () -> parts.map(Parts::saved).orElse(saved).managersForAgent(),
             epochs().newest(),
             messages,
             cause -> failed(agentPause, cause));
@@ -827,6 +829,7 @@ final class Membership {
     setCondition(LocalState.ACTIVE, "");
     saved.save(directory.path());
     dropLog();
+    Directories.deleteTreeQuietly(directory.stats());
     now.trust().becameWorker();
     now.renewal().keep(next);
     LOG.log(Level.INFO, "this node is a worker now");

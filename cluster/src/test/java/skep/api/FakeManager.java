@@ -16,6 +16,7 @@ import skep.manager.StoreException;
 import skep.manager.requests.ControlRequest;
 import skep.model.Cluster.JoinTokens;
 import skep.model.HistoryEntry.Author;
+import skep.stats.StatsStore;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -43,6 +44,7 @@ public final class FakeManager implements ManagerAccess {
       (node, _, _) ->
           CompletableFuture.failedFuture(new IllegalStateException("nobody answers for " + node));
   public volatile Duration leaderless = Duration.ofSeconds(41);
+  public volatile Optional<StatsStore> stats = Optional.empty();
 
   public FakeManager(GroupView group) {
     this.group = group;
@@ -171,6 +173,11 @@ public final class FakeManager implements ManagerAccess {
   @Override
   public NodeCalls nodeCalls() {
     return (node, request, limit) -> nodes.call(node, request, limit);
+  }
+
+  @Override
+  public Optional<StatsStore> stats() {
+    return stats;
   }
 
   @Override

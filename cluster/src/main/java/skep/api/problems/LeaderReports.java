@@ -10,6 +10,9 @@ import skep.api.ingress.RouteView;
 import skep.api.networks.NetworkEndpoints;
 import skep.api.view.VolumeView;
 import skep.api.volumes.DataWarnings;
+import skep.client.NetworkProblem;
+import skep.ingress.table.IngressFacts;
+import skep.store.ClusterState;
 import skep.watch.SwarmData;
 import skep.watch.SwarmReports;
 
@@ -23,17 +26,27 @@ public final class LeaderReports {
         .ingress()
         .thenCombine(
             NetworkEndpoints.reported(manager),
-            (facts, networks) -> {
-              var state = manager.state();
-              return new SwarmReports(
-                  List.of(),
-                  new IngressView(state, facts).ports(),
-                  new RouteView(state, facts).routes(now),
-                  networks,
-                  new SwarmData(
-                      new VolumeView(state).all(),
-                      DataWarnings.ofSwarm(state, now),
-                      PushedImageEndpoints.uses(state)));
-            });
+            (facts, networks) -> of(manager.state(), facts, networks, now));
+  }
+
+  /// Computes on the caller's thread; [#read] may do so on the manager's loop.
+  ///
+  /// @throws java.util.concurrent.CompletionException if that loop does not answer
+  public static SwarmReports readBlocking(ManagerAccess manager, Instant now) {
+    var networks = NetworkEndpoints.reported(manager).join();
+    return of(manager.state(), manager.ingress().join(), networks, now);
+  }
+
+  private static SwarmReports of(
+      ClusterState state, IngressFacts facts, List<NetworkProblem> networks, Instant now) {
+    return new SwarmReports(
+        List.of(),
+        new IngressView(state, facts).ports(),
+        new RouteView(state, facts).routes(now),
+        networks,
+        new SwarmData(
+            new VolumeView(state).all(),
+            DataWarnings.ofSwarm(state, now),
+            PushedImageEndpoints.uses(state)));
   }
 }

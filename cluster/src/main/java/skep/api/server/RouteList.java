@@ -25,6 +25,8 @@ import skep.api.secrets.SecretEndpoints;
 import skep.api.services.RevisionEndpoints;
 import skep.api.services.ServiceEndpoints;
 import skep.api.services.StackEndpoints;
+import skep.api.stats.PastEndpoints;
+import skep.api.stats.StatsEndpoints;
 import skep.api.swarm.EventEndpoints;
 import skep.api.swarm.HistoryEndpoints;
 import skep.api.swarm.StatusEndpoints;
@@ -76,6 +78,8 @@ final class RouteList {
     routes.addAll(SecretEndpoints.routes());
     routes.addAll(ServiceEndpoints.routes());
     routes.addAll(StackEndpoints.routes());
+    routes.addAll(new StatsEndpoints(clock).routes());
+    routes.addAll(new PastEndpoints(clock).routes());
     routes.addAll(status.routes());
     routes.addAll(SwarmEndpoints.routes());
     routes.addAll(TaskEndpoints.routes());

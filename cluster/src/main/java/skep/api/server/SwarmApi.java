@@ -72,6 +72,7 @@ public final class SwarmApi {
   private final Semaphore readsAtWork = new Semaphore(READS_AT_WORK_MAX);
 
   private final NodeControl node;
+  private final PeerCalls peers;
   private final Executor executor;
   private final RequestForwarder forwarder;
   private final LeaderRetry retry;
@@ -110,6 +111,7 @@ public final class SwarmApi {
       Duration electionTimeout) {
     var reports = new ManagerReports(peers, clock);
     this.node = node;
+    this.peers = peers;
     this.executor = executor;
     this.forwarder = new RequestForwarder(peers, reports);
     this.retry = new LeaderRetry(electionTimeout);
@@ -129,6 +131,11 @@ public final class SwarmApi {
   /// This node's transfers; empty outside a swarm.
   public Optional<Transfers> transfers() {
     return node.transfers();
+  }
+
+  /// Sends requests to managers under this node's certificate.
+  public PeerCalls peers() {
+    return peers;
   }
 
   /// Empty on a worker.

@@ -67,6 +67,9 @@ public final class RouteRoles {
         GET /skep/services/{id}/last-nodes
         GET /skep/stack-origins
         GET /skep/stats
+        GET /skep/stats/history
+        GET /skep/stats/incidents
+        GET /skep/stats/minute
         GET /skep/status
         GET /skep/users
         GET /skep/volume-homes
@@ -165,6 +168,11 @@ public final class RouteRoles {
         DELETE /skep/replaced-data/{id}
         POST /skep/restore
         GET /skep/routes/logs
+        POST /skep/stats/copies
+        POST /skep/stats/frame
+        GET /skep/stats/hours
+        GET /skep/stats/hours/{id}
+        GET /skep/stats/receivers
         GET /skep/survey
         GET /skep/tasks/{id}/exec
         POST /skep/tasks/{id}/exec

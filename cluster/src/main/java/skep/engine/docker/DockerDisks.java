@@ -73,6 +73,13 @@ final class DockerDisks implements EngineDisks {
   }
 
   @Override
+  public List<DiskSpace> spaces() {
+    return Stream.of(root, state)
+        .flatMap(path -> path.flatMap(DockerDisks::space).stream())
+        .toList();
+  }
+
+  @Override
   public NodeDisks measure() {
     var usage = Optional.<EngineUsage>empty();
     var error = "";

@@ -56,6 +56,9 @@ import skep.node.state.SavedNode;
 import skep.overlay.Overlay;
 import skep.overlay.linux.NetworkNamespace;
 import skep.session.AgentMessage;
+import skep.stats.node.FrameSender;
+import skep.stats.node.NodeRecorder;
+import skep.stats.node.NodeRecorder.RecorderSources;
 import skep.transfer.Transfers;
 import skep.transport.WebSocketConnector;
 
@@ -78,6 +81,7 @@ public final class AgentRuntime implements AutoCloseable {
   private final VolumeCopier copier;
   private final NodeBackups backups;
   private final Optional<NodeImages> images;
+  private final NodeRecorder recorder;
 
   /// Tools of the agent on its node; closed with it, if it can be.
   public record Means(
@@ -102,6 +106,7 @@ public final class AgentRuntime implements AutoCloseable {
   }
 
   /// @param dialled where to dial the manager with a given address
+  /// @param managers their current addresses
   /// @param epoch newest epoch of the swarm that this node has seen
   /// @param listener hears what managers say, on the agent's loop
   /// @param onFailure called when a bug has stopped a loop; then call `close`
@@ -115,6 +120,7 @@ public final class AgentRuntime implements AutoCloseable {
       String hostname,
       SavedNode saved,
       UnaryOperator<String> dialled,
+      Supplier<List<String>> managers,
       Epoch epoch,
       AgentListener listener,
       Consumer<Throwable> onFailure) {
@@ -200,6 +206,17 @@ public final class AgentRuntime implements AutoCloseable {
                 Optional.of(Runtime.getRuntime().maxMemory())),
             new Random(new SecureRandom().nextLong()),
             listener);
+    this.recorder =
+        new NodeRecorder(
+            new RecorderSources(
+                agent::takeTally, means.engine(), new ProcLoad(Path.of("/proc")), means.ingress()),
+            new FrameSender(
+                (to, request, limit) -> api.peers().call(dialled.apply(to), request, limit),
+                managers,
+                agent::lastManager,
+                InstantSource.system(),
+                FrameSender.delayOf(identity.nodeId())),
+            InstantSource.system());
   }
 
   private VolumeCopier copier(String nodeId) {
@@ -219,6 +236,9 @@ public final class AgentRuntime implements AutoCloseable {
     agent.start();
     files.start();
     backups.start();
+    if (!"off".equals(System.getenv("SKEP_STATS"))) {
+      recorder.start();
+    }
   }
 
   private void leave(Runnable onLeft) {
@@ -317,6 +337,7 @@ public final class AgentRuntime implements AutoCloseable {
   /// Leaves the containers running.
   @Override
   public void close() {
+    recorder.close();
     agent.stop();
     backups.close();
     images.ifPresent(NodeImages::close);

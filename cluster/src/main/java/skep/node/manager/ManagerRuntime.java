@@ -38,6 +38,7 @@ import skep.api.http.PeerRoles;
 import skep.api.http.ReverseCalls;
 import skep.api.problems.LeaderReports;
 import skep.api.server.SwarmApi;
+import skep.api.stats.ManagerStats;
 import skep.ca.JoinToken;
 import skep.ca.RandomIds;
 import skep.ca.SwarmTls;
@@ -74,6 +75,7 @@ import skep.raft.RaftGroupConfig;
 import skep.raft.RaftGroupConfig.RaftPorts;
 import skep.raft.RaftLog;
 import skep.seal.KeyFile;
+import skep.stats.StatsStore;
 import skep.store.ClusterState;
 import skep.transport.WebSocketSessions;
 import skep.view.GroupView;
@@ -118,6 +120,8 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   private final QuorumWatch quorum;
   private final SwarmTls tls;
   private final GroupReports reports;
+  private final StatsStore stats;
+  private final ManagerStats statsJobs;
   private final Epoch epoch;
   private final boolean isReadOnly;
   private volatile boolean isListening;
@@ -229,9 +233,12 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       new QuorumNotifier(managerLoop, store, webhook).start();
       reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);
       opened.add(reports);
+      stats = new StatsStore(directory.stats(), InstantSource.system());
+      statsJobs = new ManagerStats(this, stats, wiring.api().peers(), InstantSource.system());
       server = listen(wiring, dispatcher);
       isListening = true;
       reports.watch(managerLoop);
+      statsJobs.start();
     } catch (IOException | RuntimeException e) {
       opened.reversed().forEach(ManagerRuntime::closeQuietly);
       throw e;
@@ -346,6 +353,11 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   @Override
+  public Optional<StatsStore> stats() {
+    return Optional.of(stats);
+  }
+
+  @Override
   public JoinTokens newJoinTokens() {
     var digest = SwarmAdmission.rootCa(state()).digest();
     return new JoinTokens(
@@ -457,6 +469,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
 
   @Override
   public void close() {
+    statsJobs.close();
     reports.close();
     server.close();
     if (!raftLoop.hasFailed()) {

@@ -77,6 +77,8 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   /// The firewall's state when the last table was served.
   private volatile FirewallState servedFirewall = FirewallState.NONE;
 
+  private volatile IngressTable served = IngressTable.EMPTY;
+
   // On the loop only.
   private final TaskPortGuard guard = new TaskPortGuard();
   private final GatewayMask mask = new GatewayMask(loop);
@@ -84,7 +86,6 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private Optional<String> guardProblem = Optional.empty();
   private Optional<EventLoop.Timer> guardTimer = Optional.empty();
   private boolean isBegun;
-  private IngressTable served = IngressTable.EMPTY;
 
   private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
     this.settings =
@@ -286,6 +287,11 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   @Override
   public List<RouteCounters> routes() {
     return path.map(DataPath::routes).orElse(List.of());
+  }
+
+  @Override
+  public IngressTable servedTable() {
+    return served;
   }
 
   @Override

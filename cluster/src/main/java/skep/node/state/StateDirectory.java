@@ -74,6 +74,7 @@ public record StateDirectory(Path path) {
     for (var part : parts()) {
       Directories.deleteTree(part);
     }
+    Directories.deleteTree(stats());
     AtomicFile.sync(path);
   }
 
@@ -92,6 +93,7 @@ public record StateDirectory(Path path) {
   ///
   /// @return that directory
   public Path setAside(Instant now) throws IOException {
+    Directories.deleteTree(stats());
     var aside = made(ASIDE, now);
     for (var part : parts()) {
       if (Files.exists(part)) {
@@ -227,6 +229,11 @@ public record StateDirectory(Path path) {
 
   public Path certificates() {
     return path.resolve("certificates");
+  }
+
+  /// A manager's recorded numbers. They are never copied or set aside.
+  public Path stats() {
+    return path.resolve("stats");
   }
 
   Path raft() {

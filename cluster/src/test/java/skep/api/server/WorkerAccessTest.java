@@ -117,6 +117,8 @@ class WorkerAccessTest {
       List.of(
           "GET /skep/manager",
           "POST /skep/image-reports",
+          "POST /skep/stats/frame",
+          "GET /skep/stats/receivers",
           "GET /skep/status",
           "GET /nodes/w1",
           "POST /skep/nodes/w1/await");
@@ -139,6 +141,7 @@ class WorkerAccessTest {
           "GET /skep/probes",
           "GET /skep/blocked-ports",
           "GET /skep/stats",
+          "GET /skep/stats/history",
           "GET /skep/volumes",
           "GET /skep/volumes/data",
           "GET /skep/volume-homes",
@@ -156,6 +159,7 @@ class WorkerAccessTest {
           "GET /swarm/unlockkey",
           "POST /swarm/update",
           "POST /skep/transfer-leader",
+          "POST /skep/stats/copies",
           "POST /skep/transfers",
           "POST /skep/images",
           "DELETE /skep/images",

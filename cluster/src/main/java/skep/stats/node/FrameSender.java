@@ -1,0 +1,124 @@
+package skep.stats.node;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import skep.agent.Agent.LastManager;
+import skep.api.ApiRequest;
+import skep.api.ApiResponse;
+import skep.api.NodeRequests;
+import skep.api.PeerCalls;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.stats.StatsCalls;
+import skep.stats.StatsCalls.StatsReceivers;
+import skep.stats.StatsFrame;
+
+/// Sends a node's frames to every manager, which needs no leader. A frame is kept until one of them
+/// has it; they copy it among themselves. Not thread-safe.
+public final class FrameSender {
+  private static final int FRAMES_MAX = 60;
+  private static final int BYTES_MAX = 1 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// More than half a minute, so that a clock near the limit does not move frames back and forth.
+  private static final Duration SKEW_MAX = Duration.ofSeconds(40);
+
+  private final PeerCalls peers;
+  private final Supplier<List<String>> managers;
+  private final Supplier<Optional<LastManager>> leader;
+  private final InstantSource clock;
+  private final Duration delay;
+  private final ArrayDeque<StatsFrame> unsent = new ArrayDeque<>();
+  private List<String> receivers = List.of();
+
+  /// Minutes by which the managers' clock is ahead.
+  private long shift;
+
+  /// @param managers their addresses
+  /// @param leader of the agent's latest session
+  /// @param delay before it sends, so that not all nodes connect at once
+  public FrameSender(
+      PeerCalls peers,
+      Supplier<List<String>> managers,
+      Supplier<Optional<LastManager>> leader,
+      InstantSource clock,
+      Duration delay) {
+    this.peers = peers;
+    this.managers = managers;
+    this.leader = leader;
+    this.clock = clock;
+    this.delay = delay;
+  }
+
+  /// A node's own delay, below two seconds.
+  public static Duration delayOf(String nodeId) {
+    return Duration.ofMillis(Math.floorMod(nodeId.hashCode(), 2_000));
+  }
+
+  void add(StatsFrame frame) {
+    unsent.add(frame);
+    while (unsent.size() > FRAMES_MAX
+        || unsent.stream().mapToInt(StatsFrame::size).sum() > BYTES_MAX) {
+      unsent.removeFirst();
+    }
+  }
+
+  /// Blocks. What no manager takes stays for the next call.
+  void send() throws InterruptedException {
+    if (unsent.isEmpty()) {
+      return;
+    }
+    Thread.sleep(delay);
+    var targets = new ArrayList<>(findReceivers());
+    while (!unsent.isEmpty() && !targets.isEmpty()) {
+      var frame = unsent.getFirst();
+      var body = frame.at(frame.minute() + shift).text();
+      var request = NodeRequests.post(StatsCalls.FRAME, new TreeMap<>(), body);
+      var statuses = new TreeMap<String, CompletableFuture<Integer>>();
+      targets.forEach(to -> statuses.put(to, call(to, request).thenApply(ApiResponse::status)));
+      // A frame that is refused as invalid will never be taken.
+      statuses.values().removeIf(status -> status.join() != 204 && status.join() != 400);
+      targets.retainAll(statuses.keySet());
+      if (!targets.isEmpty()) {
+        unsent.removeFirst();
+      }
+    }
+  }
+
+  /// Asks the leader, or without one any manager. Managers of an older version get nothing.
+  private List<String> findReceivers() {
+    var last = leader.get();
+    if (last.filter(known -> known.level() < Feature.STATS.level()).isPresent()) {
+      return List.of();
+    }
+    var candidates = new LinkedHashSet<String>();
+    last.ifPresent(known -> candidates.add(known.address()));
+    candidates.addAll(receivers);
+    candidates.addAll(managers.get());
+    for (var address : candidates) {
+      var response = call(address, NodeRequests.get(StatsCalls.RECEIVERS, new TreeMap<>())).join();
+      if (response.status() == 200) {
+        var found = ModelJson.read(StatsReceivers.class, response.text());
+        var ahead = Duration.between(clock.instant(), found.time());
+        if (ahead.minusMinutes(shift).abs().compareTo(SKEW_MAX) > 0) {
+          shift = Math.round(ahead.toSeconds() / 60.0);
+        }
+        receivers = found.addresses();
+        return receivers;
+      }
+    }
+    return List.of();
+  }
+
+  private CompletableFuture<ApiResponse> call(String address, ApiRequest request) {
+    return peers.call(address, request, TIMEOUT).exceptionally(_ -> ApiResponse.empty(503));
+  }
+}
