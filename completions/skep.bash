@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate compose config context env image ingress job middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stop top uninstall up version why'
+    choices='bootstrap certificate compose config context env image ingress job middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stats stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -785,6 +785,10 @@ _skep() {
   'start')
     flags='--detach -d --dry-run --timeout --help'
     takes=' --timeout '
+    ;;
+  'stats')
+    flags='--format --since --until --help'
+    takes=' --format --since --until '
     ;;
   'stop')
     flags='--detach -d --dry-run --timeout --help'

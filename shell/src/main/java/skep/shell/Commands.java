@@ -33,6 +33,7 @@ import skep.shell.stack.StackCommands;
 import skep.shell.swarm.SwarmCommands;
 import skep.shell.system.ChangesCommand;
 import skep.shell.system.EventsCommand;
+import skep.shell.system.StatsCommand;
 import skep.shell.system.SystemCommands;
 import skep.shell.user.UserCommands;
 import skep.shell.volume.VolumeBackupCommands;
@@ -55,6 +56,7 @@ public final class Commands {
     others.add(PortForward.command());
     others.add(RehearseCommand.command());
     others.add(ServiceRun.command());
+    others.add(StatsCommand.command());
     others.add(TaskCopy.command());
     others.add(UpCommand.command());
     others.add(DownCommand.command());

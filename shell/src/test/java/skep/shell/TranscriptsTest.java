@@ -150,6 +150,7 @@ class TranscriptsTest {
           "stack ps",
           "stack services",
           "user ls",
+          "stats",
           "version",
           "volume mv",
           "volume promote",

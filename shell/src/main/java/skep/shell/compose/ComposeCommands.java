@@ -72,7 +72,7 @@ public final class ComposeCommands {
             entry("push", "`skep compose build` sends images to the nodes, without a registry"),
             entry("rm", "use `skep compose down SERVICE`; stopped services have no containers"),
             entry("scale", "use `skep scale SERVICE=3`, or `skep compose up -d --scale SERVICE=3`"),
-            entry("stats", "use `skep dash`"),
+            entry("stats", "use `skep stats` or `skep dash`"),
             entry("top", "use `skep compose exec SERVICE ps`"),
             entry("unpause", noFreeze),
             entry("volumes", "use `skep volume ls`"),

@@ -1,0 +1,216 @@
+package skep.shell.system;
+
+import static skep.shell.kit.Command.Option.value;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.client.StatsHistory;
+import skep.client.StatsPoint;
+import skep.client.StatsSeries;
+import skep.model.ModelJson;
+import skep.model.SeriesKind;
+import skep.shell.flags.TimeFlag;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.NewerManagers;
+import skep.shell.kit.OutputFlags;
+import skep.shell.kit.Terminals;
+import skep.shell.kit.UserError;
+import skep.text.ClosestWord;
+import skep.text.JsonText;
+import skep.view.Plot;
+import skep.view.PlotUnit;
+
+/// `skep stats`: recorded numbers as a table of totals and as plots.
+public record StatsCommand(CommandContext context, Arguments arguments) {
+  private static final int PLOT_HEIGHT = 7;
+
+  /// One plot.
+  private record Curve(
+      String title, PlotUnit unit, Function<StatsPoint, Optional<? extends Number>> value) {}
+
+  private static final List<Curve> CURVES =
+      List.of(
+          new Curve("CPU", PlotUnit.PERCENT, StatsPoint::cpuPercent),
+          new Curve("MEMORY", PlotUnit.BYTES, StatsPoint::memoryBytes),
+          new Curve("RESTARTS", PlotUnit.COUNT, StatsPoint::restarts),
+          new Curve("MEMORY KILLS", PlotUnit.COUNT, StatsPoint::memoryKills),
+          new Curve("REQUESTS/S", PlotUnit.RATE, StatsPoint::requestsPerSecond),
+          new Curve("ERRORS", PlotUnit.PERCENT, StatsPoint::errorPercent),
+          new Curve("LATENCY P95", PlotUnit.MILLISECONDS, StatsPoint::p95Millis),
+          new Curve("DISK FREE", PlotUnit.BYTES, StatsPoint::diskFreeBytes));
+
+  public static Command command() {
+    return Command.of("stats", "Show recorded CPU, memory, restarts, requests, errors and latency")
+        .takes(Positionals.optional("[STACK|SERVICE|NODE|ROUTE]"))
+        .flags(
+            OutputFlags.FORMAT,
+            value(
+                "--since",
+                "string",
+                "Begin at a time, or a duration ago (default 1h before the end)"),
+            value("--until", "string", "End at a time, or a duration ago (default now)"))
+        .examples(
+            "skep stats --since 12h",
+            "skep stats shop_web --since 02:30 --until 03:30",
+            "skep stats shop --format json")
+        .reads()
+        .runs((context, arguments) -> new StatsCommand(context, arguments).run());
+  }
+
+  private Exit run() {
+    var now = context.pacer().now();
+    var until = time("--until").orElse(now);
+    var since = time("--since").orElse(until.minus(Duration.ofHours(1)));
+    if (!since.isBefore(until)) {
+      throw UserError.usage(
+          "the range is empty: %s is not before %s".formatted(local(since), local(until)),
+          "give an earlier --since");
+    }
+    var name = arguments.positionals().stream().findFirst().orElse("");
+    var history = read(name, since, until, StatsHistory.MAX_POINTS);
+    history.notes().forEach(context::warn);
+    if (history.recordedSince().isEmpty()) {
+      context.warn("Nothing is recorded yet. Numbers are stored at the end of each minute.");
+    } else if (history.recordedSince().get().isAfter(since.plusSeconds(59))) {
+      context.warn("The record begins at %s.".formatted(local(history.recordedSince().get())));
+    }
+    if (history.series().isEmpty() && history.recordedSince().isPresent()) {
+      requireKnown(name, since, until);
+    }
+    show(history, name);
+    return Exit.OK;
+  }
+
+  private Optional<Instant> time(String flag) {
+    var pacer = context.pacer();
+    return arguments.parsed(flag, text -> TimeFlag.parse(text, pacer.now(), pacer.zone()));
+  }
+
+  private StatsHistory read(String name, Instant since, Instant until, int points) {
+    return NewerManagers.require(
+        "recorded numbers",
+        () -> context.get(StatsHistory.class, StatsHistory.path(name, since, until, points)));
+  }
+
+  /// A name without numbers is an error if other names have some.
+  private void requireKnown(String name, Instant since, Instant until) {
+    var known = read("", since, until, 1).series().stream().map(StatsSeries::name).toList();
+    var range = "from %s to %s".formatted(local(since), local(until));
+    if (known.isEmpty()) {
+      context.warn("Nothing is recorded %s.".formatted(range));
+      return;
+    }
+    throw new UserError(
+        Exit.NOT_FOUND,
+        "no stack, service, node or route called %s has numbers %s".formatted(name, range),
+        ClosestWord.of(name, known)
+            .map(close -> "did you mean " + close + "?")
+            .orElse("`skep stats` lists those that have; a new one is there after a minute"));
+  }
+
+  private void show(StatsHistory history, String name) {
+    var format = arguments.text("--format");
+    if (!Listing.isTable(format) && !format.equals("name")) {
+      var document = JsonText.read(ModelJson.write(history));
+      context.console().data(OutputFlags.document(format, StatsHistory.class, document));
+      return;
+    }
+    if (history.series().isEmpty()) {
+      return;
+    }
+    OutputFlags.list(context, arguments, table(history.series()));
+    if (history.series().stream().anyMatch(series -> series.total().isPartial())) {
+      context.warn("* Some minutes or nodes are missing, so the true numbers may be higher.");
+    }
+    if (format.isEmpty()) {
+      history.series().stream()
+          .filter(series -> series.name().equals(name))
+          .forEach(series -> CURVES.forEach(curve -> plot(history, series, curve)));
+    }
+  }
+
+  private static Listing<StatsSeries> table(List<StatsSeries> series) {
+    return Listing.of(series)
+        .column("Name", one -> one.kind() == SeriesKind.SWARM ? "(all)" : one.name())
+        .marked("Partial", one -> one.total().isPartial())
+        .column("Kind", one -> one.kind().wire())
+        .column("CPU", cell(PlotUnit.PERCENT, StatsPoint::cpuPercent))
+        .column("Memory", StatsCommand::memory)
+        .column("Restarts", count(StatsPoint::restarts))
+        .column("MemoryKills", "OOM", count(StatsPoint::memoryKills))
+        .column("Requests", count(StatsPoint::requests))
+        .column("Errors", count(StatsPoint::errors))
+        .wide("P50", cell(PlotUnit.MILLISECONDS, StatsPoint::p50Millis))
+        .column("P95", cell(PlotUnit.MILLISECONDS, StatsPoint::p95Millis))
+        .wide("DiskFree", cell(PlotUnit.BYTES, StatsPoint::diskFreeBytes))
+        .wide("Minutes", one -> String.valueOf(one.total().minutes()));
+  }
+
+  private static Function<StatsSeries, String> cell(
+      PlotUnit unit, Function<StatsPoint, Optional<? extends Number>> value) {
+    return series ->
+        unit.format(value.apply(series.total()).map(Number::doubleValue).orElse(Double.NaN));
+  }
+
+  private static Function<StatsSeries, String> count(Function<StatsPoint, Optional<Long>> value) {
+    return series -> value.apply(series.total()).map(String::valueOf).orElse("-");
+  }
+
+  private static String memory(StatsSeries series) {
+    return cell(PlotUnit.BYTES, StatsPoint::memoryBytes).apply(series)
+        + series
+            .total()
+            .memoryLimitBytes()
+            .map(limit -> "/" + PlotUnit.BYTES.format(limit))
+            .orElse("");
+  }
+
+  /// Leaves out what was never measured, and events that never happened.
+  private void plot(StatsHistory history, StatsSeries series, Curve curve) {
+    var values = history.values(series, curve.value());
+    var peak = values.stream().flatMap(Optional::stream).max(Double::compare);
+    if (peak.isEmpty() || (peak.get() == 0 && curve.unit() == PlotUnit.COUNT)) {
+      return;
+    }
+    var plot =
+        Plot.of(
+            history.since(),
+            history.step(),
+            values.stream().map(value -> value.orElse(Double.NaN)).toList(),
+            curve.unit());
+    if (curve.title().equals("MEMORY")) {
+      plot = plot.withLimit(series.total().memoryLimitBytes().orElse(0L));
+    }
+    var peakTime = history.since().plus(history.step().multipliedBy(values.indexOf(peak)));
+    var console = context.console();
+    int width = OutputFlags.width(console);
+    context.line("");
+    context.line(
+        "%s of %s, highest %s at %s"
+            .formatted(
+                curve.title(),
+                series.kind() == SeriesKind.SWARM
+                    ? "the swarm"
+                    : series.kind().wire() + " " + series.name(),
+                curve.unit().format(peak.get()),
+                local(peakTime)));
+    boolean isAscii = !Terminals.isUnicode(console.environment());
+    plot.lines(width == 0 ? 80 : Math.min(width, 200), PLOT_HEIGHT, context.pacer().zone(), isAscii)
+        .forEach(context::line);
+  }
+
+  private String local(Instant time) {
+    return DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT)
+        .format(time.atZone(context.pacer().zone()));
+  }
+}
