@@ -21,6 +21,7 @@ import skep.agent.AgentListener;
 import skep.agent.CopyWorker;
 import skep.agent.Ingress;
 import skep.agent.MountPreparer;
+import skep.api.http.ForwardClient;
 import skep.ca.SwarmTls;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.engine.Engine;
@@ -29,6 +30,7 @@ import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskNetworks;
+import skep.engine.TaskStreams;
 import skep.log.DaemonLog;
 import skep.loop.ThreadLoop;
 import skep.model.Node.NodeRole;
@@ -40,10 +42,13 @@ import skep.node.address.Addresses;
 import skep.node.join.Joining;
 import skep.overlay.Overlay;
 import skep.overlay.plan.BridgeNetwork;
+import skep.stats.node.FrameSender;
+import skep.stats.node.NodeRecorder;
+import skep.stats.node.NodeRecorder.RecorderSources;
 import skep.transport.WebSocketConnector;
 
-/// Many workers in one process, for `lab/capacity-bench`. Joins, certificates, sessions and agents
-/// are the real ones; containers are entries of a map.
+/// Many workers in one process, for `lab/capacity-bench`. Joins, certificates, sessions, agents and
+/// recorders are the real ones; containers are entries of a map.
 public final class SimulatedAgents {
   private SimulatedAgents() {}
 
@@ -68,10 +73,12 @@ public final class SimulatedAgents {
     var tls = new SwarmTls(identity, _ -> false, InstantSource.system());
     var loop = new ThreadLoop(hostname, _ -> System.exit(1));
     var connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
-    new Agent(
+    var engine = new InstantEngine();
+    var agent =
+        new Agent(
             loop,
             new Agent.Ports(
-                new InstantEngine(),
+                engine,
                 connector,
                 Ingress.NONE,
                 Overlay.SIMULATED,
@@ -87,12 +94,24 @@ public final class SimulatedAgents {
                 "",
                 Optional.empty()),
             new Random(),
-            new AgentListener() {})
+            new AgentListener() {});
+    agent.start();
+    var sender =
+        new FrameSender(
+            new ForwardClient(tls::forManagers),
+            joined.saved()::managersForAgent,
+            agent::lastManager,
+            InstantSource.system(),
+            FrameSender.delayOf(identity.nodeId()));
+    new NodeRecorder(
+            new RecorderSources(agent::takeTally, engine, Optional::empty, Ingress.NONE),
+            sender,
+            InstantSource.system())
         .start();
   }
 
   /// Does everything at once.
-  private static final class InstantEngine implements Engine, MemoryVolumes.Host {
+  private static final class InstantEngine implements Engine, TaskStreams, MemoryVolumes.Host {
     private final Map<String, TaskContainer> containers = new ConcurrentHashMap<>();
     private final Random random = new Random();
 
@@ -192,6 +211,33 @@ public final class SimulatedAgents {
     public AutoCloseable watch(EngineListener listener) {
       listener.reachable(true);
       return () -> {};
+    }
+
+    @Override
+    public TaskStreams streams() {
+      return this;
+    }
+
+    @Override
+    public CompletableFuture<EngineFeed<LogPiece>> logs(String taskId, LogRequest request) {
+      return TaskStreams.NONE.logs(taskId, request);
+    }
+
+    @Override
+    public CompletableFuture<ExecProcess> exec(String taskId, ExecRequest request) {
+      return TaskStreams.NONE.exec(taskId, request);
+    }
+
+    /// Random numbers, which compress as badly as real ones.
+    @Override
+    public CompletableFuture<List<ContainerUsage>> usage() {
+      return call(() -> containers.values().stream().map(this::usage).toList());
+    }
+
+    private ContainerUsage usage(TaskContainer container) {
+      long cpuNanos = System.nanoTime() / 10 + random.nextLong(1_000_000_000);
+      return new ContainerUsage(
+          container.taskId(), Instant.now(), cpuNanos, random.nextLong(1 << 16) << 12, 0, 0, 0, 1);
     }
 
     @Override

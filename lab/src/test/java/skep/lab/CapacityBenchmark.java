@@ -6,17 +6,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Large swarms on three real managers. Run by `lab/capacity-bench`; lab/README.md says what the
 /// parts do. Ends with an exception when the swarm does not hold.
@@ -62,13 +66,19 @@ public final class CapacityBenchmark {
     this.isSmall = isSmall;
   }
 
-  /// @param words `failover [TASKS]`, `small`, `compare` or `creates [ROUNDS]`
+  /// @param words `failover [TASKS]`, `stats [TASKS]`, `small`, `compare` or `creates [ROUNDS]`
   public static void main(String[] words) throws Exception {
     switch (words[0]) {
-      case "failover" ->
-          new CapacityBenchmark(false)
-              .failover(words.length > 1 ? Integer.parseInt(words[1]) : 20_000);
-      case "small" -> new CapacityBenchmark(true).failover(20_000);
+      case "failover", "stats" -> {
+        var swarm = new CapacityBenchmark(false);
+        swarm.withTasks(
+            words.length > 1 ? Integer.parseInt(words[1]) : 20_000,
+            words[0].equals("stats") ? swarm::stats : swarm::failover);
+      }
+      case "small" -> {
+        var swarm = new CapacityBenchmark(true);
+        swarm.withTasks(20_000, swarm::failover);
+      }
       case "compare" -> {
         new CapacityBenchmark(false).pending("skep", SKEP);
         new CapacityBenchmark(false).pending("Swarm", DOCKER);
@@ -76,11 +86,16 @@ public final class CapacityBenchmark {
       case "creates" -> creates(words.length > 1 ? Integer.parseInt(words[1]) : 5);
       default ->
           throw new IllegalArgumentException(
-              "unknown part " + words[0] + " (valid: failover, small, compare, creates)");
+              "unknown part " + words[0] + " (valid: failover, stats, small, compare, creates)");
     }
   }
 
-  private void failover(int wanted) throws Exception {
+  /// What is done to a swarm whose tasks all run.
+  private interface Trial {
+    void run(List<String> taskIds) throws InterruptedException;
+  }
+
+  private void withTasks(int wanted, Trial trial) throws Exception {
     if (isSmall) {
       for (int host : MANAGERS) {
         skep.stopDaemon(host);
@@ -110,35 +125,7 @@ public final class CapacityBenchmark {
       System.out.println(skep.ok(1, "swarm", "status"));
       var ids = taskIds(1);
       noteMemory("running");
-
-      int leader = skep.leader();
-      int survivor = leader % MANAGERS.size() + 1;
-      skep.killDaemon(leader);
-      started = System.nanoTime();
-      Await.within(
-          TIMEOUT,
-          "a write succeeds",
-          () -> skep.run(survivor, "node", "update", "--label-add", "a=b", "agent1").exit() == 0);
-      note("leader killed: next `node update` done, s", seconds(started));
-      Thread.sleep(OBSERVATION);
-      start(leader);
-      Await.within(
-          TIMEOUT, "all nodes are ready", () -> readyNodes(survivor) == AGENTS + MANAGERS.size());
-      check(survivor, ids);
-
-      MANAGERS.forEach(skep::killDaemon);
-      started = System.nanoTime();
-      MANAGERS.parallelStream().forEach(this::start);
-      Await.within(
-          TIMEOUT,
-          "the swarm is healthy",
-          () -> skep.run(1, "swarm", "status").stdout().contains("HEALTHY"));
-      note("all managers killed: healthy again, s", seconds(started));
-      Thread.sleep(OBSERVATION);
-      for (int host : MANAGERS) {
-        check(host, ids);
-      }
-      noteMemory("restarted");
+      trial.run(ids);
       System.out.println(skep.ok(1, "swarm", "status"));
       System.out.println("No agent was down, and no task was replaced.");
     } finally {
@@ -151,6 +138,91 @@ public final class CapacityBenchmark {
                           "grep -E 'WARN|ERROR|SEVERE|leading|is down' /var/log/skep.log | tail -n 25")
                       .stdout()));
     }
+  }
+
+  private void failover(List<String> ids) throws InterruptedException {
+    int leader = skep.leader();
+    int survivor = leader % MANAGERS.size() + 1;
+    skep.killDaemon(leader);
+    long started = System.nanoTime();
+    Await.within(
+        TIMEOUT,
+        "a write succeeds",
+        () -> skep.run(survivor, "node", "update", "--label-add", "a=b", "agent1").exit() == 0);
+    note("leader killed: next `node update` done, s", seconds(started));
+    Thread.sleep(OBSERVATION);
+    start(leader);
+    Await.within(
+        TIMEOUT, "all nodes are ready", () -> readyNodes(survivor) == AGENTS + MANAGERS.size());
+    check(survivor, ids);
+
+    MANAGERS.forEach(skep::killDaemon);
+    started = System.nanoTime();
+    MANAGERS.parallelStream().forEach(this::start);
+    Await.within(
+        TIMEOUT,
+        "the swarm is healthy",
+        () -> skep.run(1, "swarm", "status").stdout().contains("HEALTHY"));
+    note("all managers killed: healthy again, s", seconds(started));
+    Thread.sleep(OBSERVATION);
+    for (int host : MANAGERS) {
+      check(host, ids);
+    }
+    noteMemory("restarted");
+  }
+
+  /// Three clients query the leader's recorded numbers without a pause for four minutes.
+  private void stats(List<String> ids) {
+    int leader = skep.leader();
+    var term = term(leader);
+    long started = System.nanoTime();
+    var longest = new AtomicLong();
+    Consumer<String> client =
+        query -> {
+          while (seconds(started) < 240) {
+            long asked = System.nanoTime();
+            var response = send(leader, SKEP, UnixHttp.Request.get("/skep/stats/" + query));
+            if (response.status() != 200) {
+              throw new IllegalStateException(query + ": " + response);
+            }
+            longest.accumulateAndGet(System.nanoTime() - asked, Math::max);
+          }
+        };
+    Stream.of("history?since=0", "history?name=s1", "minute")
+        .map(
+            query ->
+                CompletableFuture.runAsync(() -> client.accept(query), Thread::startVirtualThread))
+        .toList()
+        .forEach(CompletableFuture::join);
+    note("slowest query, s", longest.get() / 1e9);
+    if (!term(leader).equals(term)) {
+      throw new IllegalStateException("there was an election");
+    }
+    check(leader, ids);
+    long at = Instant.now().minusSeconds(120).getEpochSecond();
+    for (int host : MANAGERS) {
+      var minute = get(host, SKEP, "/skep/stats/minute?at=" + at);
+      if (!minute.contains("\"HasState\":true") || minute.contains("\"Partial\":true")) {
+        throw new IllegalStateException("a minute is incomplete on h" + host);
+      }
+    }
+    var size = "cat /var/lib/skep/stats/* | wc -c";
+    long before = Long.parseLong(skep.shell(leader, size).ok());
+    LockSupport.parkNanos(Duration.ofMinutes(1).toNanos());
+    long perMinute = Long.parseLong(skep.shell(leader, size).ok()) - before;
+    note("hours until 512 MiB are full", (512 << 20) / (60.0 * perMinute));
+    noteMemory("queried");
+    System.out.println("There was no election, and all managers have whole minutes.");
+  }
+
+  private String term(int host) {
+    var status = get(host, SKEP, "/skep/status");
+    return Pattern.compile("\"Term\":\\d+")
+        .matcher(status)
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group();
   }
 
   private void start(int host) {
