@@ -34,6 +34,13 @@ public final class Panes {
     return table(sight, place).chosen(place.list());
   }
 
+  /// What the keys act on: the object under the cursor or of the page; a task's or route's service.
+  public static Optional<Ref> subject(DashRows sight, Place place) {
+    return chosen(sight, place)
+        .flatMap(ref -> Keys.Navigation.subject(sight, ref))
+        .or(() -> place.about().flatMap(ref -> Keys.Navigation.subject(sight, ref)));
+  }
+
   /// The problems on the screen whose key acts on them: the one of the object under the cursor,
   /// and, wherever the cursor is, one for the rollback key and one for the repair key.
   public static List<Trouble> offering(DashRows sight, Place place) {

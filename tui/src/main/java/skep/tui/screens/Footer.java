@@ -9,10 +9,12 @@ import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoKeys;
 import skep.tui.model.DemoMode;
 import skep.tui.model.Pane;
+import skep.tui.model.Panes;
 import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.RepairKeys;
@@ -171,8 +173,9 @@ final class Footer {
               new Hint(model.keys().key(Action.Do.INTERRUPT), "stop it"));
       case Popup.CommandWindow _ -> List.of(new Hint("Enter", "close"));
       case Popup.Repair(var about) ->
-          RepairKeys.steps(model, about).isEmpty()
-              ? List.of(new Hint("any key", "close"))
+          RepairKeys.steps(model, about).stream()
+                  .allMatch(step -> !RepairKeys.refusal(model, step).isEmpty())
+              ? List.of(new Hint("Esc", "close"))
               : List.of(new Hint("number", "choose (asks first)"), new Hint("Esc", "close"));
       case Popup.SortMenu _ -> List.of(new Hint("Enter", "sort"), new Hint("Esc", "cancel"));
       case Popup.Confirm(var proposal, var _) ->
@@ -197,7 +200,9 @@ final class Footer {
       boolean isAsking = model.transcript().question().isPresent();
       add(hints, model, Action.Do.OUTPUT, isAsking ? "ANSWER THE QUESTION" : "watch or stop it");
     }
-    if (here.view() == View.OVERVIEW && !RecoveryAdvice.of(sight.swarm()).isEmpty()) {
+    if (here.view() == View.OVERVIEW
+        && !RecoveryAdvice.of(sight.swarm()).isEmpty()
+        && sight.rights().toAdminister().isEmpty()) {
       hints.add(new Hint("1-3", "ways out (ask first)"));
     }
     if (!isText && here.view() != View.PLOTS) {
@@ -219,10 +224,19 @@ final class Footer {
       add(hints, model, Action.Time.PREVIOUS, "past");
     } else {
       add(hints, model, Action.Inspect.DESCRIBE, "describe");
-      add(hints, model, Action.Inspect.LOGS, "logs");
-      add(hints, model, Action.Inspect.SHELL, "shell");
+      // Without an object, as for one outside of the stacks.
+      var subject = Panes.subject(sight, here).orElse(Ref.stack(""));
+      boolean mayChange = sight.rights().toChange(subject).isEmpty();
+      if (sight.rights().toRead(subject).isEmpty()) {
+        add(hints, model, Action.Inspect.LOGS, "logs");
+      }
+      if (mayChange) {
+        add(hints, model, Action.Inspect.SHELL, "shell");
+      }
       add(hints, model, Action.Inspect.WHY, "why");
-      add(hints, model, Action.Do.ACTIONS, "actions");
+      if (mayChange) {
+        add(hints, model, Action.Do.ACTIONS, "actions");
+      }
       if (List.of(View.OVERVIEW, View.STACK, View.SERVICE, View.NODE).contains(here.view())) {
         add(hints, model, Action.Time.PREVIOUS, "past");
         add(hints, model, Action.Time.PLOTS, "plots");

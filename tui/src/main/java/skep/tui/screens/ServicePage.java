@@ -96,7 +96,7 @@ final class ServicePage {
     var inner = new Area(1, area.y() + 1, area.width() - 2, area.height() - 1);
     if (book.entries().isEmpty()) {
       var text =
-          book.about().isPresent()
+          book.about().filter(about -> rows.rights().toRead(about).isEmpty()).isPresent()
               ? (rows.time().isPast() ? "no lines" : "no lines yet")
               : "not followed here";
       frame.put(inner.x() + 1, inner.y(), inner.right(), text, Style.DIM);
