@@ -3,7 +3,6 @@ package skep.tui.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
@@ -62,10 +61,24 @@ public final class Panes {
     return offering;
   }
 
-  /// Whose problems the repair key opens: those of the object under the cursor or of the page, else
-  /// one that affects that service, else the first that offers the key.
+  /// Whose problems the repair key opens: those at the cursor, else the first that offers the key.
   static Optional<Ref> toRepair(DashRows sight, Place place) {
     var rows = TroubleTable.of(sight).items();
+    return troubleAt(rows, sight, place)
+        .or(() -> rows.stream().filter(row -> row.help() == Action.Do.REPAIR).findFirst())
+        .or(() -> rows.stream().findFirst())
+        .map(Trouble::about);
+  }
+
+  /// The problem of the object under the cursor or of the page, else one that affects that service.
+  public static Optional<Trouble> troubleAt(DashRows sight, Place place) {
+    return troubleAt(TroubleTable.of(sight).items(), sight, place);
+  }
+
+  private static Optional<Trouble> troubleAt(List<Trouble> rows, DashRows sight, Place place) {
+    if (rows.isEmpty()) {
+      return Optional.empty();
+    }
     var near = Stream.concat(chosen(sight, place).stream(), place.about().stream()).toList();
     var services =
         near.stream()
@@ -73,13 +86,10 @@ public final class Panes {
             .flatMap(ref -> sight.health().service(ref.id()).stream())
             .map(ServiceHealth::name)
             .toList();
-    return Stream.<Predicate<Trouble>>of(
-            row -> near.contains(row.about()),
-            row -> row.problem().services().stream().anyMatch(services::contains),
-            row -> row.help() == Action.Do.REPAIR,
-            _ -> true)
-        .flatMap(test -> rows.stream().filter(test))
-        .map(Trouble::about)
+    return Stream.concat(
+            rows.stream().filter(row -> near.contains(row.about())),
+            rows.stream()
+                .filter(row -> row.problem().services().stream().anyMatch(services::contains)))
         .findFirst();
   }
 

@@ -70,6 +70,8 @@ final class Footer {
           Prompts.filter(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
       case Popup.SearchPrompt prompt ->
           Prompts.search(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
+      // The window has the command and its result, and takes the keys that this line offers.
+      case Popup.CommandWindow _ -> {}
       case Popup.None _,
           Popup.Help _,
           Popup.Menu _,
@@ -77,7 +79,6 @@ final class Footer {
           Popup.SortMenu _,
           Popup.Confirm _,
           Popup.Repair _,
-          Popup.CommandWindow _,
           Popup.Leave _,
           Popup.Unlock _ ->
           echo(frame, bottom - 2, limit, model);
@@ -204,6 +205,17 @@ final class Footer {
         && !RecoveryAdvice.of(sight.swarm()).isEmpty()
         && sight.rights().toAdminister().isEmpty()) {
       hints.add(new Hint("1-3", "ways out (ask first)"));
+    }
+    if (here.view() != View.OVERVIEW) {
+      Panes.troubleAt(sight, here)
+          .filter(row -> row.help() != Action.Inspect.SERVICE_LOGS)
+          .ifPresent(
+              row ->
+                  add(
+                      hints,
+                      model,
+                      Action.Do.REPAIR,
+                      row.offersRollback() ? "repair" : row.does()));
     }
     if (!isText && here.view() != View.PLOTS) {
       add(hints, model, Action.Go.OPEN, "open");
