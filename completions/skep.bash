@@ -124,7 +124,7 @@ _skep() {
     choices='create inspect ls rm update'
     ;;
   service)
-    choices='create edit exec inspect logs ls ps restart revisions rm rollback scale start stop update wait why'
+    choices='create edit exec inspect logs ls ps purge-logs restart revisions rm rollback scale start stop update wait why'
     ;;
   stack)
     choices='config deploy diff ls ps revisions rm rollback services'
@@ -227,8 +227,8 @@ _skep() {
     stops='1'
     ;;
   'compose logs')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --index --no-color --no-log-prefix --parallel --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --help'
-    takes=' --ansi --env-file --file --index --parallel --profile --progress --project-directory --project-name -p --since --tail -n --until '
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --grep --index --no-color --no-log-prefix --parallel --pretty --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --help'
+    takes=' --ansi --env-file --file --grep --index --parallel --profile --progress --project-directory --project-name -p --since --tail -n --until '
     ;;
   'compose ls')
     flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p --quiet -q --help'
@@ -501,7 +501,7 @@ _skep() {
     takes=' --format -f '
     ;;
   'service logs')
-    flags='--details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --raw --since --tail -n --timestamps -t --until --help'
+    flags='--details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
     takes=' --format --grep --since --tail -n --until '
     ;;
   'service ls')
@@ -511,6 +511,9 @@ _skep() {
   'service ps')
     flags='--filter -f --format --no-resolve --no-trunc --quiet -q --time --help'
     takes=' --filter -f --format --time '
+    ;;
+  'service purge-logs')
+    flags='--all --dry-run --help'
     ;;
   'service restart')
     flags='--detach -d --dry-run --timeout --help'
@@ -758,7 +761,7 @@ _skep() {
     takes=' --prefix --jar '
     ;;
   'logs')
-    flags='--details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --raw --since --tail -n --timestamps -t --until --help'
+    flags='--details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
     takes=' --format --grep --since --tail -n --until '
     ;;
   'ps')

@@ -15,6 +15,9 @@ import skep.model.Fields;
 /// lines of a node are missing from here on, `Text` says why. `back`: the node sends lines again.
 /// `end`: all lines were sent; a stream that ends without it was cut off.
 ///
+/// Only a request for saved logs gets two more. `begin`: lines before its time are missing, of all
+/// services if `Text` is empty. `note`: `Text` says which saved logs of a node are missing.
+///
 /// @param time by the node's clock; for a gap, by the leader's
 /// @param nodeId and `node`: its name
 /// @param task name of the task, `web.1`; empty for a gap
@@ -42,6 +45,8 @@ public record LogLine(
   public static final String REQUEST = "request";
   public static final String GAP = "gap";
   public static final String BACK = "back";
+  public static final String BEGIN = "begin";
+  public static final String NOTE = "note";
   public static final String END = "end";
 
   public LogLine {
@@ -103,7 +108,7 @@ public record LogLine(
     return new LogLine(time, END, "", "", "", "", "", "", false, false, absent);
   }
 
-  /// A {@link #GAP} or {@link #BACK} of a node.
+  /// A line that no container wrote, such as the {@link #GAP} of a node.
   public static LogLine note(Instant time, String stream, String nodeId, String node, String why) {
     return new LogLine(time, stream, nodeId, node, "", "", "", why, false, false, List.of());
   }

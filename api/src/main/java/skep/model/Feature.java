@@ -71,9 +71,10 @@ public record Feature(String name, int level) {
   public static final Feature OOM_KILLS = new Feature("a task's kills for lack of memory", 40);
   public static final Feature STORED_HOSTS = new Feature("the list of hosts", 41);
   public static final Feature STATS = new Feature("recorded numbers", 42);
+  public static final Feature SAVED_LOGS = new Feature("the logs of removed tasks", 43);
 
   /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 42;
+  public static final int LEVEL = 43;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import skep.agent.AgentSession.SessionState;
 import skep.engine.Engine;
+import skep.engine.TaskContainer;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
 import skep.loop.EventLoop;
@@ -100,7 +101,8 @@ public final class Agent {
       Overlay overlay,
       BiConsumer<String, AgentMessage.Call> calls,
       MountPreparer files,
-      CopyWorker copies) {}
+      CopyWorker copies,
+      LogKeeper logs) {}
 
   /// @param random for back-off delays and the choice of the first manager
   public Agent(
@@ -128,7 +130,14 @@ public final class Agent {
     this.volumes = new VolumeTracker(loop, engine.volumes(), session::send);
     this.runner =
         new TaskRunner(
-            loop, engine, ports.overlay(), volumes, ports.files(), random, new FromRunner());
+            loop,
+            engine,
+            ports.overlay(),
+            volumes,
+            ports.files(),
+            ports.logs(),
+            random,
+            new FromRunner());
     this.copies = new CopyRunner(loop, ports.copies(), volumes, runner::mayWrite, session::send);
     this.description = withoutEngine(config);
     this.tlsInfo = config.tlsInfo();
@@ -169,6 +178,11 @@ public final class Agent {
   /// Empty before the first session.
   public Optional<LastManager> lastManager() {
     return lastManager;
+  }
+
+  /// The swarm's containers on this node, as last inspected.
+  public CompletableFuture<List<TaskContainer>> containers() {
+    return CompletableFuture.supplyAsync(runner::containers, loop);
   }
 
   /// What the node itself adds to the engine's description has changed.

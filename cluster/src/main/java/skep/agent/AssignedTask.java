@@ -10,10 +10,13 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import skep.agent.AgentReconciler.TaskStep;
 import skep.agent.AgentSession.RetryDelays;
+import skep.client.TaskTransfers;
+import skep.engine.LogOwner;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskMounts;
 import skep.loop.EventLoop;
+import skep.model.ClusterObject;
 import skep.model.ContainerSpec;
 import skep.model.NodeDescription;
 import skep.model.OomKills;
@@ -42,6 +45,7 @@ final class AssignedTask {
   // These outlast the assignment, and are empty for a task that is known only by its container.
   private String name = "";
   private String serviceName = "";
+  private Optional<String> stack = Optional.empty();
   private TaskMounts mounts = TaskMounts.NONE;
 
   private boolean isStale;
@@ -85,6 +89,27 @@ final class AssignedTask {
 
   TaskMounts mounts() {
     return mounts;
+  }
+
+  /// Its container, with what only the agent knows about the owner of its log. The stack of the
+  /// service counts: a container's label may name another.
+  Optional<TaskContainer> container() {
+    boolean hasFailed =
+        seen.status().state() == TaskState.FAILED
+            && seen.status().cause().kind() != CauseKind.INTERRUPTED;
+    return seen.container()
+        .map(
+            found -> {
+              var its = found.owner();
+              return found.withOwner(
+                  new LogOwner(
+                      id,
+                      its.task(),
+                      its.serviceId(),
+                      its.service(),
+                      stack.orElse(its.stack()),
+                      hasFailed));
+            });
   }
 
   /// @param source name of a volume, or host path
@@ -151,6 +176,10 @@ final class AssignedTask {
   void assign(Task assigned, SortedMap<String, FileSpec> data, NodeDescription node) {
     name = assigned.name();
     serviceName = assigned.serviceName();
+    // A removed service has no labels.
+    if (assigned.desiredState() != TaskState.REMOVE) {
+      stack = Optional.of(stackOf(assigned));
+    }
     mounts = TaskMounts.of(assigned, node);
     task = Optional.of(furtherOf(assigned));
     grace = assigned.spec().containerSpec().stopGrace();
@@ -176,6 +205,12 @@ final class AssignedTask {
       }
       fileData = Collections.unmodifiableSortedMap(own);
     }
+  }
+
+  /// The job of `skep run` is in no stack, and belongs to that of its container.
+  private static String stackOf(Task task) {
+    var ofRun = task.labels().containsKey(TaskTransfers.ATTACH_LABEL) ? task.stack() : "";
+    return task.serviceLabels().getOrDefault(ClusterObject.STACK_LABEL, ofRun);
   }
 
   /// The desired state never moves back. A new leader may not know that its predecessor stopped the

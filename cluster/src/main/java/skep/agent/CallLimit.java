@@ -11,6 +11,9 @@ final class CallLimit {
   /// A stop mostly waits for its grace period.
   static final int MAX_STOPS = 32;
 
+  /// A removal waits until its container's log is saved.
+  static final int MAX_REMOVALS = 8;
+
   static final int MAX_OTHERS = 8;
 
   private final int max;

@@ -55,12 +55,14 @@ final class TaskRunner {
   private final Engine engine;
   private final VolumeTracker volumes;
   private final MountPreparer files;
+  private final LogKeeper logs;
   private final ProbeRunner probes;
   private final RandomGenerator random;
   private final Outcome outcome;
   private final TreeMap<String, AssignedTask> tasks = new TreeMap<>();
   private final CallLimit pulls = new CallLimit(CallLimit.MAX_PULLS);
   private final CallLimit stops = new CallLimit(CallLimit.MAX_STOPS);
+  private final CallLimit removals = new CallLimit(CallLimit.MAX_REMOVALS);
   private final CallLimit others = new CallLimit(CallLimit.MAX_OTHERS);
   private final TaskTally tally = new TaskTally();
   private int starts;
@@ -97,6 +99,7 @@ final class TaskRunner {
       Overlay overlay,
       VolumeTracker volumes,
       MountPreparer files,
+      LogKeeper logs,
       RandomGenerator random,
       Outcome outcome) {
     this.loop = loop;
@@ -104,6 +107,7 @@ final class TaskRunner {
     this.calls =
         new EngineCalls(engine, overlay, files, task -> NetworkOwner.container(task, tasks));
     this.files = files;
+    this.logs = logs;
     this.volumes = volumes;
     this.probes = new ProbeRunner(loop, engine, this::probed);
     this.random = random;
@@ -293,6 +297,10 @@ final class TaskRunner {
     return tally.take(tasks.values());
   }
 
+  List<TaskContainer> containers() {
+    return tasks.values().stream().flatMap(task -> task.container().stream()).toList();
+  }
+
   /// Whether the engine is starting a container now.
   boolean isStarting() {
     return starts > 0;
@@ -427,11 +435,8 @@ final class TaskRunner {
     return switch (operation) {
       case EngineOperation.Pull _ -> pulls;
       case EngineOperation.Stop _ -> stops;
-      case EngineOperation.Create _,
-          EngineOperation.Start _,
-          EngineOperation.Remove _,
-          EngineOperation.Inspect _ ->
-          others;
+      case EngineOperation.Remove _ -> removals;
+      case EngineOperation.Create _, EngineOperation.Start _, EngineOperation.Inspect _ -> others;
     };
   }
 
@@ -454,6 +459,10 @@ final class TaskRunner {
 
   /// Volumes are checked before a create too, because the engine would create a missing one, empty.
   private CompletableFuture<EngineCalls.Change> call(AssignedTask task, EngineOperation operation) {
+    if (operation instanceof EngineOperation.Remove && !isClearing) {
+      return logs.save(task.container().orElseThrow())
+          .thenCompose(_ -> calls.call(operation, Collections.emptySortedMap(), _ -> {}));
+    }
     if (!(operation instanceof EngineOperation.Create
         || operation instanceof EngineOperation.Start)) {
       return calls.call(operation, task.fileData(), progressOf(task, operation));

@@ -1,6 +1,7 @@
 package skep.api;
 
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,6 +19,7 @@ import skep.model.Limits;
 /// @param pattern that lines must match; empty: all lines
 /// @param route a host name, perhaps with a path, whose requests are wanted; `*`: all; empty: the
 ///   logs of tasks are
+/// @param saved the logs of removed tasks that are wanted too
 public record LogQuery(
     boolean isFollowing,
     Optional<Instant> since,
@@ -26,7 +28,11 @@ public record LogQuery(
     boolean withOut,
     boolean withErr,
     Optional<LogPattern> pattern,
-    Optional<String> route) {
+    Optional<String> route,
+    Optional<LogSelector> saved) {
+
+  /// Longest wait for a silent source in a search of saved logs, which may find nothing for long.
+  public static final Duration SEARCH_MERGE_DELAY = Duration.ofMinutes(1);
 
   /// Larger numbers do not fit into an Instant.
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,10}(\\.[0-9]{0,9})?");
@@ -46,7 +52,8 @@ public record LogQuery(
         withOut,
         withErr,
         call.request().query("match").filter(text -> !text.isEmpty()).map(LogQuery::pattern),
-        Optional.empty());
+        Optional.empty(),
+        LogSelector.of(call));
   }
 
   public static LogQuery ofRequests(Call call) {
@@ -58,7 +65,8 @@ public record LogQuery(
         false,
         false,
         Optional.empty(),
-        call.request().query("route").or(() -> Optional.of("*")));
+        call.request().query("route").or(() -> Optional.of("*")),
+        Optional.empty());
   }
 
   /// Seconds since 1970, with a fraction. Docker's client sends `0` or nothing for no limit.

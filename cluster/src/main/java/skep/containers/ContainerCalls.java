@@ -3,9 +3,9 @@ package skep.containers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -13,14 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
-import skep.api.logs.TimeMerge;
-import skep.client.LogLine;
+import skep.api.LogSelector;
+import skep.api.logs.SavedLogEndpoints;
 import skep.client.LogPattern;
+import skep.containers.SavedLogCalls.EarlierLogs;
 import skep.containers.UsageSampler.HostLoad;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskStreams;
-import skep.engine.TaskStreams.EngineFeed;
-import skep.engine.TaskStreams.LogPiece;
 import skep.engine.TaskStreams.LogRequest;
 import skep.ingress.RequestSource;
 import skep.model.ModelJson;
@@ -49,13 +48,16 @@ public final class ContainerCalls implements AutoCloseable {
   private final LocalExecs execs;
   private final UsageSampler usage;
   private final VolumeCalls volumes;
+  private final SavedLogCalls saved;
 
   public ContainerCalls(
       TaskStreams streams,
       HostLoad host,
       InstantSource clock,
       RequestSource requests,
-      VolumeCalls volumes) {
+      VolumeCalls volumes,
+      SavedLogCalls saved) {
+    this.saved = saved;
     this.volumes = volumes;
     this.requests = requests;
     this.streams = streams;
@@ -68,12 +70,19 @@ public final class ContainerCalls implements AutoCloseable {
     try {
       return switch (call.method() + " " + call.path()) {
         case "GET " + LOGS -> logs(call);
+        case "GET " + SavedLogEndpoints.NODE_PATH, "DELETE " + SavedLogEndpoints.NODE_PATH ->
+            saved.summary(
+                LogSelector.of(call.query()).orElseThrow(IllegalArgumentException::new),
+                call.method().equals("DELETE"));
         case "GET " + REQUESTS -> ApiResponse.lines(new RequestLogStream(requests, call.query()));
         case "GET " + USAGE -> usage(call);
         case "GET " + ENGINE_SOCKETS ->
             ApiResponse.json(200, await(streams.tasksWithEngineSocket()));
         case "GET " + VOLUMES -> volumes.usage(call);
-        case "DELETE " + VOLUMES -> volumes.remove(call);
+        case "DELETE " + VOLUMES -> {
+          saved.saveUsersOf(call.query().getOrDefault("name", ""));
+          yield volumes.remove(call);
+        }
         case "GET " + IMAGE_VOLUMES -> volumes.imageVolumes();
         case "POST " + EXEC -> execs.create(call);
         case "GET " + EXEC -> execs.start(call);
@@ -91,7 +100,7 @@ public final class ContainerCalls implements AutoCloseable {
     }
   }
 
-  private ApiResponse logs(AgentMessage.Call call) {
+  private ApiResponse logs(AgentMessage.Call call) throws InterruptedException {
     var query = call.query();
     var request =
         new LogRequest(
@@ -101,9 +110,19 @@ public final class ContainerCalls implements AutoCloseable {
             Optional.ofNullable(query.get("tail")).map(Integer::valueOf),
             isOn(call, "stdout"),
             isOn(call, "stderr"));
-    var tasks = List.of(query.getOrDefault("tasks", "").split(","));
+    var tasks = ids(call, "tasks");
     var pattern = Optional.ofNullable(query.get("match")).map(LogPattern::of);
-    return ApiResponse.lines(new LocalLogs(streams, clock, tasks, request, pattern));
+    var selector = LogSelector.of(query);
+    var excluded = new TreeSet<>(tasks);
+    excluded.addAll(ids(call, "later"));
+    var earlier = selector.isPresent() ? saved.find(selector.get(), excluded) : EarlierLogs.NONE;
+    var logs = new LocalLogs(streams, saved.store(), clock, request, pattern, selector.isPresent());
+    return ApiResponse.lines(logs.reading(tasks, earlier));
+  }
+
+  private static List<String> ids(AgentMessage.Call call, String name) {
+    var text = call.query().getOrDefault(name, "");
+    return text.isEmpty() ? List.of() : List.of(text.split(","));
   }
 
   private ApiResponse usage(AgentMessage.Call call) throws InterruptedException {
@@ -180,118 +199,6 @@ public final class ContainerCalls implements AutoCloseable {
     @Override
     public void close() {
       closed.countDown();
-    }
-  }
-
-  /// Logs of several tasks on this node, merged by time: one {@link LogLine} each, then an `end`.
-  /// Lines that do not match a pattern are dropped here, so that they cost no connection.
-  static final class LocalLogs implements LineSource {
-    private static final Duration MERGE_DELAY = Duration.ofSeconds(2);
-
-    /// Longest wait for one silent container while following.
-    private static final Duration FOLLOW_MERGE_DELAY = Duration.ofMillis(100);
-
-    private static final Duration POLL = Duration.ofSeconds(1);
-
-    private final TimeMerge<LogLine> merge;
-    private final InstantSource clock;
-    private final Optional<LogPattern> pattern;
-    private final List<EngineFeed<LogPiece>> feeds = new ArrayList<>();
-    private final List<String> absent = new ArrayList<>();
-    private boolean isEnded;
-    private boolean isClosed;
-
-    /// @param pattern of the lines that are wanted; empty: all
-    @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-    LocalLogs(
-        TaskStreams streams,
-        InstantSource clock,
-        List<String> tasks,
-        LogRequest request,
-        Optional<LogPattern> pattern) {
-      this.clock = clock;
-      this.pattern = pattern;
-      this.merge =
-          new TimeMerge<>(LogLine::time, request.isFollowing() ? FOLLOW_MERGE_DELAY : MERGE_DELAY);
-      for (var task : tasks) {
-        var lane = merge.lane();
-        Thread.ofVirtual().name("skep-log").start(() -> copy(streams, task, request, lane));
-      }
-      merge.seal();
-    }
-
-    private void copy(
-        TaskStreams streams, String task, LogRequest request, TimeMerge<LogLine>.Lane lane) {
-      try (var feed = ContainerCalls.await(streams.logs(task, request))) {
-        if (!isKept(feed)) {
-          return;
-        }
-        boolean isRead = true;
-        for (var pieces = feed.next(POLL); pieces.isPresent() && isRead; pieces = feed.next(POLL)) {
-          for (var piece : pieces.get()) {
-            var line = line(task, piece);
-            boolean isWanted = pattern.isEmpty() || pattern.get().isIn(line);
-            isRead = isRead && (!isWanted || lane.put(line));
-          }
-        }
-      } catch (EngineException e) {
-        refused(task, lane, e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      } finally {
-        lane.end();
-      }
-    }
-
-    private synchronized boolean isKept(EngineFeed<LogPiece> feed) {
-      feeds.add(feed);
-      return !isClosed;
-    }
-
-    private void refused(String task, TimeMerge<LogLine>.Lane lane, EngineException e) {
-      if (e.kind() == EngineException.Kind.NOT_FOUND) {
-        synchronized (this) {
-          absent.add(task);
-        }
-        return;
-      }
-      try {
-        lane.put(
-            LogLine.note(clock.instant(), LogLine.GAP, "", "", String.valueOf(e.getMessage())));
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-
-    private static LogLine line(String task, LogPiece piece) {
-      return LogLine.of(
-          piece.time(), task, piece.isError(), piece.text(), piece.isBase64(), piece.isPartial());
-    }
-
-    @Override
-    public Optional<List<String>> next(Duration atMost) throws InterruptedException {
-      if (isEnded) {
-        return Optional.empty();
-      }
-      var lines = merge.next(atMost);
-      if (lines.isPresent()) {
-        return lines.map(list -> list.stream().map(ModelJson::write).toList());
-      }
-      isEnded = true;
-      synchronized (this) {
-        return isClosed
-            ? Optional.empty()
-            : Optional.of(List.of(ModelJson.write(LogLine.end(clock.instant(), absent))));
-      }
-    }
-
-    @Override
-    public void close() {
-      synchronized (this) {
-        isClosed = true;
-        feeds.forEach(EngineFeed::close);
-      }
-      merge.close();
     }
   }
 }

@@ -23,6 +23,7 @@ import skep.model.TaskImage;
 /// @param isInterrupted whether it was stopped from outside, for example by a restart of the engine
 ///   or the host; known only for the exit codes that such a stop causes
 /// @param isOomKilled whether the kernel has ever killed one of its processes for lack of memory
+/// @param owner from its labels; may have only the task's id until the container is inspected
 @RecordBuilder
 public record TaskContainer(
     String containerId,
@@ -39,7 +40,8 @@ public record TaskContainer(
     String failedCheck,
     Optional<TaskImage> image,
     boolean isInterrupted,
-    boolean isOomKilled)
+    boolean isOomKilled,
+    LogOwner owner)
     implements TaskContainerBuilder.With {
 
   /// Label: id of the swarm that owns the container.
@@ -77,7 +79,8 @@ public record TaskContainer(
         "",
         Optional.empty(),
         false,
-        false);
+        false,
+        LogOwner.ofTask(taskId));
   }
 
   /// State of a container.

@@ -1,5 +1,6 @@
 package skep.engine;
 
+import io.avaje.jsonb.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskStreams.ExecEvent;
+import skep.model.Fields;
 
 /// Logs, commands and resource usage of one engine's containers. As with {@link Engine}, it handles
 /// only this swarm's containers, no method blocks, and futures fail with {@link EngineException}:
@@ -62,8 +64,13 @@ public interface TaskStreams {
   /// @param isError whether it was written to standard error
   /// @param text without its line end; base64 when the bytes are not UTF-8
   /// @param isPartial whether the next piece continues this line
-  record LogPiece(
-      Instant time, boolean isError, String text, boolean isBase64, boolean isPartial) {}
+  @Json
+  record LogPiece(Instant time, boolean isError, String text, boolean isBase64, boolean isPartial) {
+    public LogPiece {
+      time = Fields.need(time, "time");
+      text = Fields.text(text);
+    }
+  }
 
   /// Options for reading a container's log.
   ///
@@ -75,7 +82,15 @@ public interface TaskStreams {
       Optional<Instant> until,
       Optional<Integer> tail,
       boolean withOut,
-      boolean withErr) {}
+      boolean withErr) {
+
+    /// Whether the piece is of a requested stream and time.
+    public boolean includes(LogPiece piece) {
+      return (piece.isError() ? withErr : withOut)
+          && since.filter(piece.time()::isBefore).isEmpty()
+          && until.filter(piece.time()::isAfter).isEmpty();
+    }
+  }
 
   /// An event of a command that runs in a container.
   sealed interface ExecEvent {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +42,7 @@ class AgentTest implements AgentListener {
   private final List<SessionState> sessions = new ArrayList<>();
   private final List<Epoch> epochs = new ArrayList<>();
   private boolean isRemoved;
+  private LogKeeper keeper = LogKeeper.NONE;
   private SimLoop loop = world.process("n1");
   private Agent agent = newAgent();
 
@@ -83,7 +85,8 @@ class AgentTest implements AgentListener {
             Overlay.NONE,
             (_, _) -> {},
             MountPreparer.NONE,
-            CopyWorker.NONE),
+            CopyWorker.NONE,
+            container -> keeper.save(container)),
         config,
         world.random("agent"),
         this);
@@ -488,5 +491,22 @@ class AgentTest implements AgentListener {
     world.runFor(Duration.ofSeconds(30));
     engine.oom("t1");
     await(() -> OomKills.count(status("t1").oomKills()) == 201);
+  }
+
+  @Test
+  void a_log_is_saved_before_its_container_goes_and_no_start_waits_for_that() {
+    var saving = new CompletableFuture<Void>();
+    keeper = _ -> saving;
+    for (int i = 0; i < 10; i++) {
+      runTask("old" + i);
+      managers.unassign("old" + i);
+    }
+    world.runFor(Duration.ofSeconds(5));
+
+    runTask("new");
+    assertThat(engine.phase("old0")).contains(Phase.EXITED);
+    saving.complete(null);
+
+    await(() -> engine.phase("old0").isEmpty() && engine.phase("old9").isEmpty());
   }
 }

@@ -53,7 +53,8 @@ class AgentVolumesTest {
                 Overlay.NONE,
                 (_, _) -> {},
                 MountPreparer.NONE,
-                CopyWorker.NONE),
+                CopyWorker.NONE,
+                LogKeeper.NONE),
             new Agent.AgentConfig(
                 "n1",
                 "host1",

@@ -69,7 +69,8 @@ class FirstHealthTest implements AgentListener {
             Overlay.NONE,
             (_, _) -> {},
             MountPreparer.NONE,
-            CopyWorker.NONE);
+            CopyWorker.NONE,
+            LogKeeper.NONE);
     new Agent(loop, ports, config, world.random("agent"), this).start();
     assertThat(world.runUntil(() -> managers.session.isPresent(), ofMinutes(1))).isTrue();
   }

@@ -20,6 +20,7 @@ import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentListener;
 import skep.agent.CopyWorker;
 import skep.agent.Ingress;
+import skep.agent.LogKeeper;
 import skep.agent.MountPreparer;
 import skep.api.http.ForwardClient;
 import skep.ca.SwarmTls;
@@ -84,7 +85,8 @@ public final class SimulatedAgents {
                 Overlay.SIMULATED,
                 (_, _) -> {},
                 MountPreparer.NONE,
-                CopyWorker.NONE),
+                CopyWorker.NONE,
+                LogKeeper.NONE),
             new AgentConfig(
                 identity.nodeId(),
                 hostname,

@@ -17,6 +17,7 @@ import skep.agent.Agent;
 import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentListener;
 import skep.agent.AgentSession.SessionState;
+import skep.agent.LogKeeper;
 import skep.agent.MountPreparer;
 import skep.dispatcher.Dispatcher;
 import skep.manager.LeaderLoop;
@@ -251,7 +252,8 @@ final class SimCluster {
                   Overlay.SIMULATED,
                   (_, _) -> {},
                   MountPreparer.NONE,
-                  new SimCopier(SimCluster.this, this, agentLoop, world.random("copier " + name))),
+                  new SimCopier(SimCluster.this, this, agentLoop, world.random("copier " + name)),
+                  LogKeeper.NONE),
               new AgentConfig(
                   nodeId(name),
                   name,

@@ -37,6 +37,7 @@ final class DryRunAndFormatTest {
       config update, secret update | settings DIR/stack.yml
       env import | -p blog DIR/variables
       env ls | -p blog
+      service purge-logs | --all
       env rm | -p blog A
       env set | -p blog A=2
       image push | --input DIR/image.tar app:2

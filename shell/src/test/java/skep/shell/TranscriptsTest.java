@@ -108,6 +108,7 @@ class TranscriptsTest {
           "registry logout",
           "job run",
           "secret update",
+          "service purge-logs",
           "stack deploy",
           "stack rollback",
           "swarm recover",

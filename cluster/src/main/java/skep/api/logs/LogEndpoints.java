@@ -6,11 +6,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.LogQuery;
 import skep.api.ManagerAccess;
 import skep.api.Route;
+import skep.client.SavedLogs;
 import skep.manager.requests.Lookup;
 import skep.model.Task;
 import skep.store.ClusterState;
@@ -21,11 +23,13 @@ public record LogEndpoints(InstantSource clock) {
   static final String TTY = "Skep-Tty";
 
   public List<Route> routes() {
-    return List.of(
-        Route.leader("/services/{id}/logs", this::serviceLogs),
-        Route.leader("/tasks/{id}/logs", this::taskLogs),
-        Route.leader("/skep/logs", this::logs),
-        Route.leader("/skep/routes/logs", this::routeLogs));
+    var routes =
+        List.of(
+            Route.leader("/services/{id}/logs", this::serviceLogs),
+            Route.leader("/tasks/{id}/logs", this::taskLogs),
+            Route.leader("/skep/logs", this::logs),
+            Route.leader("/skep/routes/logs", this::routeLogs));
+    return Stream.concat(routes.stream(), SavedLogEndpoints.routes().stream()).toList();
   }
 
   private CompletableFuture<ApiResponse> serviceLogs(ManagerAccess manager, Call call) {
@@ -42,11 +46,21 @@ public record LogEndpoints(InstantSource clock) {
   }
 
   /// `GET /skep/logs?of=&match=&follow=&since=&until=&tail=&stdout=&stderr=`: of several services
-  /// and tasks, whose ids or names are separated by commas. Without `of`: of all tasks.
+  /// and tasks, whose ids or names are separated by commas. Without `of`: of all tasks, unless
+  /// `saved` names some.
   private CompletableFuture<ApiResponse> logs(ManagerAccess manager, Call call) {
     var names = call.request().query("of").filter(text -> !text.isEmpty());
     if (names.isEmpty()) {
-      return logs(manager, call, state -> Optional.of(List.copyOf(state.tasks().values())));
+      boolean isOfAll =
+          call.caller().isAdmin()
+              && call.request()
+                  .query(SavedLogs.PARAMETER)
+                  .orElse(SavedLogs.ALL)
+                  .equals(SavedLogs.ALL);
+      return logs(
+          manager,
+          call,
+          state -> Optional.of(isOfAll ? List.copyOf(state.tasks().values()) : List.of()));
     }
     var services = new TreeSet<String>();
     var tasks = new TreeSet<String>();

@@ -6,14 +6,18 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import skep.api.ApiResponse.LineSource;
 import skep.api.LogQuery;
+import skep.api.LogSelector;
 import skep.api.ManagerAccess;
 import skep.client.LogLine;
+import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -26,6 +30,8 @@ import skep.view.NodeHealth;
 /// not answer leaves a gap, which is reported. While following, such a node is asked again from the
 /// last line on, and new sources are added.
 ///
+/// Saved logs are requested once, from all nodes.
+///
 /// Lines are ordered by their nodes' clocks.
 final class LogStream implements LineSource {
   /// Longest wait for a node that sends nothing.
@@ -33,6 +39,9 @@ final class LogStream implements LineSource {
 
   /// The same while following; a line is delayed by at most this.
   private static final Duration FOLLOW_MERGE_DELAY = Duration.ofMillis(300);
+
+  /// A node that began to save within this time after it joined has lost nothing.
+  private static final Duration JOIN_TIME = Duration.ofMinutes(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -63,8 +72,8 @@ final class LogStream implements LineSource {
     this.clock = clock;
     this.query = query;
     this.sources = sources;
-    this.merge =
-        new TimeMerge<>(LogLine::time, query.isFollowing() ? FOLLOW_MERGE_DELAY : MERGE_DELAY);
+    var delay = query.saved().isPresent() ? LogQuery.SEARCH_MERGE_DELAY : MERGE_DELAY;
+    this.merge = new TimeMerge<>(LogLine::time, query.isFollowing() ? FOLLOW_MERGE_DELAY : delay);
   }
 
   @Override
@@ -104,7 +113,7 @@ final class LogStream implements LineSource {
     settle(state);
     var wanted = sources.apply(state);
     if (isFirst || query.isFollowing()) {
-      open(state, wanted.orElse(List.of()));
+      open(state, wanted.orElse(List.of()), query.saved().filter(_ -> isFirst));
     }
     if (!isSealed && (!query.isFollowing() || isOver(wanted))) {
       isSealed = true;
@@ -129,7 +138,7 @@ final class LogStream implements LineSource {
     var ended = logs.stream().filter(NodeLog::isDone).toList();
     logs.removeAll(ended);
     for (var log : ended) {
-      if (log.isBroken()) {
+      if (log.isBroken() && !log.sourceIds().isEmpty()) {
         gaps.put(log.nodeId(), log.lastLine().or(() -> Optional.of(clock.instant())));
         covered.removeAll(log.sourceIds());
       } else {
@@ -144,19 +153,66 @@ final class LogStream implements LineSource {
     return task.state().compareTo(TaskState.RUNNING) < 0;
   }
 
-  private void open(ClusterState state, List<LogSource> wanted) throws InterruptedException {
+  private void open(ClusterState state, List<LogSource> wanted, Optional<LogSelector> saved)
+      throws InterruptedException {
     var byNode = new TreeMap<String, SortedMap<String, LogSource>>();
     for (var source : wanted) {
       if (source.hasBegun() && !covered.contains(source.id())) {
         byNode.computeIfAbsent(source.nodeId(), _ -> new TreeMap<>()).put(source.id(), source);
       }
     }
+    var keepers = saved.isPresent() ? keepers(state, byNode.keySet()) : List.<String>of();
+    keepers.forEach(id -> byNode.putIfAbsent(id, new TreeMap<>()));
     for (var each : byNode.entrySet()) {
-      open(state, each.getKey(), each.getValue());
+      var more = new TreeMap<String, String>();
+      if (keepers.contains(each.getKey())) {
+        more.putAll(saved.orElseThrow().query());
+        // These may start before the node answers, and are requested when they have.
+        var later =
+            wanted.stream().filter(its -> !its.hasBegun() && its.nodeId().equals(each.getKey()));
+        more.put("later", later.map(LogSource::id).collect(Collectors.joining(",")));
+      }
+      open(state, each.getKey(), each.getValue(), more);
     }
   }
 
-  private void open(ClusterState state, String nodeId, SortedMap<String, LogSource> of)
+  /// The ids of the nodes to ask for saved logs. Reports the others, and where the record begins.
+  ///
+  /// @param withTasks ids of nodes that get a gap if they are down
+  private List<String> keepers(ClusterState state, Set<String> withTasks)
+      throws InterruptedException {
+    var keepers = new ArrayList<String>();
+    var founded = state.cluster().map(Cluster::createdAt).orElse(Instant.EPOCH);
+    report(LogLine.note(founded, LogLine.BEGIN, "", "", ""));
+    for (var node : state.nodes().values()) {
+      var obstacle = SavedLogEndpoints.obstacle(node);
+      if (obstacle.isEmpty()) {
+        keepers.add(node.id());
+      } else if (!isDown(state, node.id()) || !withTasks.contains(node.id())) {
+        report(
+            LogLine.note(
+                clock.instant(),
+                LogLine.NOTE,
+                node.id(),
+                node.name(),
+                NodeLog.SAVED_MISSING + obstacle.get()));
+      }
+    }
+    return keepers;
+  }
+
+  private void report(LogLine note) throws InterruptedException {
+    var lane = merge.lane();
+    lane.put(note);
+    lane.end();
+  }
+
+  /// @param more parameters for the node
+  private void open(
+      ClusterState state,
+      String nodeId,
+      SortedMap<String, LogSource> of,
+      SortedMap<String, String> more)
       throws InterruptedException {
     var node = state.node(nodeId);
     var name = node.map(Node::hostname).orElse(nodeId);
@@ -183,11 +239,26 @@ final class LogStream implements LineSource {
     }
     covered.addAll(of.keySet());
     var from = known.map(time -> time.plusNanos(1));
+    var joined = node.map(Node::createdAt).orElse(Instant.EPOCH).plus(JOIN_TIME);
     var log =
         new NodeLog(
-            nodeId, name, of.keySet(), task -> task(of, task), query::isWanted, lane, clock);
+            nodeId,
+            name,
+            of.keySet(),
+            task -> task(of, task),
+            line -> isWanted(line, joined),
+            lane,
+            clock);
     logs.add(log);
-    log.open(manager.nodeCalls(), query.path(), query.of(of.keySet(), from), hasGap);
+    var parameters = query.of(of.keySet(), from);
+    parameters.putAll(more);
+    log.open(manager.nodeCalls(), query.path(), parameters, hasGap);
+  }
+
+  private boolean isWanted(LogLine line, Instant joined) {
+    return line.isWritten()
+        ? query.isWanted(line)
+        : !line.text().isEmpty() || line.time().isAfter(joined);
   }
 
   private Optional<Task> task(SortedMap<String, LogSource> of, String id) {

@@ -20,6 +20,8 @@ import skep.model.Task;
 
 /// One node's part of a merged log: copies the node's response into a lane. Thread-safe.
 final class NodeLog {
+  static final String SAVED_MISSING = "its saved logs are missing: ";
+
   /// Time limit for the beginning of a response.
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
@@ -123,9 +125,11 @@ final class NodeLog {
         yield false;
       }
       case LogLine.GAP -> {
-        note(LogLine.GAP, line.text());
+        gap(line.text());
         yield true;
       }
+      case LogLine.BEGIN, LogLine.NOTE ->
+          !isWanted.test(line) || lane.put(line.of(nodeId, node, "", ""));
       default -> {
         synchronized (this) {
           lastLine = Optional.of(line.time());
@@ -136,8 +140,8 @@ final class NodeLog {
                 line.of(
                     nodeId,
                     node,
-                    task.map(Task::serviceId).orElse(""),
-                    task.map(Task::name).orElse("")));
+                    task.map(Task::serviceId).orElse(line.serviceId()),
+                    task.map(Task::name).orElse(line.task())));
       }
     };
   }
@@ -148,11 +152,20 @@ final class NodeLog {
         return;
       }
     }
-    note(LogLine.GAP, why);
+    gap(why);
     lane.end();
     synchronized (this) {
       isBroken = true;
       isDone = true;
+    }
+  }
+
+  /// A node that is asked only for saved logs may have none of them, so it leaves no gap.
+  private void gap(String why) {
+    if (sourceIds.isEmpty()) {
+      note(LogLine.NOTE, SAVED_MISSING + why);
+    } else {
+      note(LogLine.GAP, why);
     }
   }
 

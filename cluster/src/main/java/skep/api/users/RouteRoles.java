@@ -63,6 +63,7 @@ public final class RouteRoles {
         GET /skep/networks
         GET /skep/networks/problems
         GET /skep/routes
+        GET /skep/saved-logs
         GET /skep/services/{id}/data-warnings
         GET /skep/services/{id}/last-nodes
         GET /skep/stack-origins
@@ -173,6 +174,7 @@ public final class RouteRoles {
         GET /skep/stats/hours
         GET /skep/stats/hours/{id}
         GET /skep/stats/receivers
+        DELETE /skep/saved-logs
         GET /skep/survey
         GET /skep/tasks/{id}/exec
         POST /skep/tasks/{id}/exec

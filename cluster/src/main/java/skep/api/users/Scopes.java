@@ -9,6 +9,7 @@ import skep.access.AccessRules;
 import skep.access.Owners;
 import skep.api.Call;
 import skep.client.MountSources;
+import skep.client.SavedLogs;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.Lookup;
@@ -127,10 +128,12 @@ final class Scopes {
       asked.require(object);
       ids.add(object.id());
     }
-    if (names.isEmpty()) {
+    // Saved logs are limited to the user's stacks by `LogSelector`.
+    var saved = call.request().query(SavedLogs.PARAMETER);
+    if (names.isEmpty() && saved.orElse(SavedLogs.ALL).equals(SavedLogs.ALL)) {
       asked.ownServices().forEach(service -> ids.add(service.id()));
     }
-    if (ids.isEmpty()) {
+    if (ids.isEmpty() && saved.isEmpty()) {
       throw new ControlException(
           Kind.NOT_FOUND, "no service is in the stacks of the user " + asked.user().name());
     }

@@ -25,10 +25,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import skep.engine.LogOwner;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.docker.EngineConfig.InfoWithResources;
+import skep.model.ClusterObject;
 import skep.model.GenericResource;
 import skep.model.IpRange;
 import skep.model.ModelJson;
@@ -73,7 +75,19 @@ final class DockerResponses {
         failedCheck(state.getHealth()),
         DockerImages.ofContainer(text(detail.getImageId()), labels),
         false,
-        Boolean.TRUE.equals(state.getOOMKilled()));
+        Boolean.TRUE.equals(state.getOOMKilled()),
+        owner(labels));
+  }
+
+  private static LogOwner owner(Map<String, String> labels) {
+    var id = labels.getOrDefault(Labels.TASK_ID, "");
+    return new LogOwner(
+        id,
+        labels.getOrDefault(Labels.TASK_NAME, "").replace("." + id, ""),
+        labels.getOrDefault(Labels.SERVICE_ID, ""),
+        labels.getOrDefault(Labels.SERVICE_NAME, ""),
+        labels.getOrDefault(ClusterObject.STACK_LABEL, ""),
+        false);
   }
 
   /// Long output is cut to its end, where programs put the error.

@@ -33,6 +33,7 @@ import skep.engine.Engine.EngineException;
 import skep.engine.Engine.EngineListener;
 import skep.engine.EngineImages;
 import skep.engine.EngineVolumes;
+import skep.engine.LogOwner;
 import skep.engine.MemoryVolumes;
 import skep.engine.QueueFeed;
 import skep.engine.TaskContainer;
@@ -517,6 +518,14 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
                   .anyMatch(
                       check -> !check.test().isEmpty() && check.test().getLast().equals("false"));
       return TaskContainer.created(id, task.id())
+          .withOwner(
+              new LogOwner(
+                  task.id(),
+                  task.name(),
+                  task.serviceId(),
+                  task.serviceName(),
+                  task.stack(),
+                  false))
           .withPhase(phase)
           .withHealth(isFailing ? Health.UNHEALTHY : Health.NONE)
           .withFailedCheck(isFailing ? "health check exited with 1" : "")

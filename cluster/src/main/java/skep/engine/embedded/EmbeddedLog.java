@@ -65,12 +65,7 @@ final class EmbeddedLog {
   }
 
   private static void put(Follower to, LogPiece piece) {
-    var request = to.request();
-    boolean isWanted =
-        (piece.isError() ? request.withErr() : request.withOut())
-            && request.since().filter(piece.time()::isBefore).isEmpty()
-            && request.until().filter(piece.time()::isAfter).isEmpty();
-    if (isWanted) {
+    if (to.request().includes(piece)) {
       to.feed().offer(piece);
     }
   }

@@ -35,8 +35,11 @@ import skep.client.TransferGrant;
 import skep.containers.ContainerCalls;
 import skep.containers.MountCalls;
 import skep.containers.RegistryCalls;
+import skep.containers.SavedLogCalls;
 import skep.containers.TaskPipes;
 import skep.containers.VolumeCalls;
+import skep.containers.saved.LogSaver;
+import skep.containers.saved.LogStore;
 import skep.data.backups.NodeBackups;
 import skep.data.copier.MemoryCopier;
 import skep.data.copier.NodeCopier;
@@ -45,6 +48,7 @@ import skep.data.files.NodeFiles;
 import skep.delivery.NodeImages;
 import skep.engine.Engine;
 import skep.engine.EngineDisks;
+import skep.engine.TaskContainer;
 import skep.loop.ThreadLoop;
 import skep.model.Backup;
 import skep.model.Epoch;
@@ -73,6 +77,8 @@ public final class AgentRuntime implements AutoCloseable {
   private final RefusedNode dialer;
   private final Agent agent;
   private final UnaryOperator<String> dialled;
+  private final LogStore savedLogs;
+  private final LogSaver logSaver;
   private final ContainerCalls desk;
   private final ReverseCallClient reverseCalls;
   private final Transfers transfers;
@@ -172,13 +178,18 @@ public final class AgentRuntime implements AutoCloseable {
             InstantSource.system(),
             transfers::register,
             swarmState);
+    this.savedLogs =
+        new LogStore(
+            stateDirectory.resolve("logs"), tls.identity().clusterId(), InstantSource.system());
+    this.logSaver = new LogSaver(savedLogs, means.engine().streams());
     this.desk =
         new ContainerCalls(
             means.engine().streams(),
             new ProcLoad(Path.of("/proc")),
             InstantSource.system(),
             means.ingress().requestLog(),
-            new VolumeCalls(means.engine().volumes(), this::reportVolumes));
+            new VolumeCalls(means.engine().volumes(), this::reportVolumes),
+            new SavedLogCalls(savedLogs, logSaver, this::containers));
     this.reverseCalls = new ReverseCallClient(tls::forManagers);
     this.connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
     this.dialer =
@@ -195,7 +206,8 @@ public final class AgentRuntime implements AutoCloseable {
                 means.overlay(),
                 this::answer,
                 files,
-                new ThreadedCopyWorker(copier, new MountCalls(means.engine()))),
+                new ThreadedCopyWorker(copier, new MountCalls(means.engine())),
+                logSaver::save),
             new AgentConfig(
                 identity.nodeId(),
                 hostname,
@@ -239,6 +251,7 @@ public final class AgentRuntime implements AutoCloseable {
     if (!"off".equals(System.getenv("SKEP_STATS"))) {
       recorder.start();
     }
+    logSaver.start();
   }
 
   private void leave(Runnable onLeft) {
@@ -247,12 +260,18 @@ public final class AgentRuntime implements AutoCloseable {
             Thread.startVirtualThread(
                 () -> {
                   files.clear();
+                  logSaver.close();
+                  savedLogs.deleteAll();
                   onLeft.run();
                 }));
   }
 
   private CompletableFuture<?> reportVolumes() {
     return agent.reportVolumes();
+  }
+
+  private CompletableFuture<List<TaskContainer>> containers() {
+    return agent.containers();
   }
 
   private void answer(String address, AgentMessage.Call call) {
@@ -345,6 +364,7 @@ public final class AgentRuntime implements AutoCloseable {
     copier.close();
     files.close();
     desk.close();
+    logSaver.close();
     reverseCalls.close();
     loop.close();
     connector.close();

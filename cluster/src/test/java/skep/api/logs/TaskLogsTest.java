@@ -29,6 +29,7 @@ import skep.client.AnsweredRequest;
 import skep.client.LogLine;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
@@ -231,6 +232,39 @@ class TaskLogsTest {
         .contains(
             "n1 /local/requests {follow=0, route=a.test, tail=5}",
             "w1 /local/requests {follow=0, route=a.test, tail=5}");
+  }
+
+  private void upgrade(String nodeId) {
+    manager.write(
+        draft -> {
+          var old = draft.state().node(nodeId).orElseThrow();
+          draft.put(old.withDescription(old.description().withLevel(Feature.LEVEL)));
+        });
+  }
+
+  @Test
+  void saved_logs_are_asked_of_all_nodes_that_keep_them_and_the_others_are_named()
+      throws Exception {
+    upgrade("n1");
+    upgrade("n2");
+    var saved =
+        LogLine.of(T.plusSeconds(1), "t0", false, "old", false, false).of("", "", "s1", "web.2");
+    answers("n1", ModelJson.write(saved), end());
+    answers("w1", line(2, "t2", "b"), end());
+
+    var lines = read(open("/tasks/t2/logs?stdout=1&format=json&saved=web.2"));
+
+    assertThat(lines)
+        .containsSubsequence("alpha web.2 old", "gamma web.2 b", "end")
+        .contains(
+            "begin",
+            "note gamma its saved logs are missing: its skep is too old to keep them",
+            "note beta its saved logs are missing: the node is not connected")
+        .noneMatch(line -> line.startsWith("gap"));
+    assertThat(asked)
+        .contains(
+            "n1 /local/logs {follow=0, later=, saved=web.2, stderr=0, stdout=1, tasks=}",
+            "w1 /local/logs {follow=0, stderr=0, stdout=1, tasks=t2}");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.LogLine;
+import skep.client.LogPattern;
 import skep.model.Service;
 import skep.model.Task;
 import skep.shell.kit.Arguments;
@@ -23,6 +24,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.MergedLog;
+import skep.shell.kit.SavedLogClient;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
 import skep.shell.service.TaskStart;
@@ -42,6 +44,7 @@ final class ComposeLogs implements MergedLog.Lines {
   private final Predicate<LogLine> isWanted;
   private final BooleanSupplier hasEnded;
   private final int width;
+  private List<String> saved = List.of();
   private Instant nextCheck = Instant.EPOCH;
   private Instant lastCheck = Instant.EPOCH;
   private boolean isEnding;
@@ -72,9 +75,11 @@ final class ComposeLogs implements MergedLog.Lines {
         .takes(Positionals.any("[SERVICE...]"))
         .flags(
             MergedLog.FOLLOW,
+            MergedLog.GREP,
             ComposeArguments.INDEX,
             NO_COLOR,
             NO_PREFIX,
+            MergedLog.PRETTY,
             MergedLog.SINCE,
             value("--tail", "-n", "string", "Number of lines from the end of each container's log"),
             flag("--timestamps", "-t", "Show timestamps"),
@@ -91,16 +96,18 @@ final class ComposeLogs implements MergedLog.Lines {
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
     stack.warnOfAbsence();
     var services = stack.selected();
+    boolean isTail = arguments.text("--tail").matches("\\d+");
+    var saved = MergedLog.isSearch(arguments) && !isTail ? savedNames(stack) : List.<String>of();
     var hidden = new TreeSet<String>();
     for (var service : services) {
       var tasks = stack.tasks(service);
       if (index.isPresent() && tasks.stream().noneMatch(task -> task.number() == index.get())) {
         throw ComposeExec.notRunning(stack, arguments.positional(0), index);
       }
-      if (tasks.isEmpty()) {
+      if (tasks.isEmpty() && saved.isEmpty()) {
         context.warn("note: %s has no containers, so it has no log".formatted(service.name()));
       }
-      hidden.addAll(replaced(tasks, arguments.text("--tail").matches("\\d+")));
+      hidden.addAll(saved.isEmpty() ? replaced(tasks, isTail) : List.of());
     }
     var logs =
         new ComposeLogs(
@@ -110,7 +117,20 @@ final class ComposeLogs implements MergedLog.Lines {
                 !hidden.contains(line.taskId())
                     && index.map(number -> line.task().endsWith("." + number)).orElse(true),
             () -> arguments.isOn("--follow") && haveEnded(stack, services));
-    return services.isEmpty() ? Exit.OK : MergedLog.print(context, arguments, logs);
+    logs.saved = saved;
+    return services.isEmpty() && saved.stream().noneMatch(name -> SavedLogClient.has(context, name))
+        ? Exit.OK
+        : MergedLog.print(context, arguments, logs);
+  }
+
+  private static List<String> savedNames(ComposeStack stack) {
+    var keys = stack.arguments().positionals();
+    return keys.isEmpty() ? List.of(stack.name()) : keys.stream().map(stack::serviceName).toList();
+  }
+
+  @Override
+  public List<String> saved() {
+    return saved;
   }
 
   /// Compose keeps a log over restarts, and drops it with a recreated container.
@@ -174,6 +194,10 @@ final class ComposeLogs implements MergedLog.Lines {
             .with("format", "json")
             .with("stdout", "1")
             .with("stderr", "1");
+    stack
+        .arguments()
+        .parsed(MergedLog.GREP.name(), LogPattern::of)
+        .ifPresent(wanted -> query.with("match", wanted.pattern().pattern()));
     MergedLog.time(stack.context(), stack.arguments(), "--until")
         .ifPresent(until -> query.with("until", until));
     return query;

@@ -2,14 +2,19 @@ package skep.shell.kit;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.client.LogLine;
+import skep.client.SavedLogs;
 import skep.model.ModelJson;
 import skep.shell.flags.TimeFlag;
 import skep.shell.kit.Api.LineFeed;
 import skep.shell.kit.Command.Option;
+import skep.view.JsonLogLine;
 
 /// Reader of a log that the leader merges from several nodes. It names nodes whose lines are
 /// missing; while the log is followed, it waits for a leader that is lost.
@@ -19,6 +24,11 @@ public final class MergedLog {
       Option.value("--format", "string", "Format output: 'json', one object per line");
   public static final Option SINCE =
       Option.value("--since", "string", "Show logs since a time, or a duration ago (42m)");
+
+  public static final Option GREP =
+      Option.value("--grep", "regex", "Only lines that match, whatever the case");
+  public static final Option PRETTY =
+      Option.flag("--pretty", "", "Show JSON lines as time, level and message");
 
   private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -31,12 +41,22 @@ public final class MergedLog {
   private final Arguments arguments;
   private final Lines lines;
   private final TreeMap<String, String> missing = new TreeMap<>();
+  private final LogRecordNotes notes;
+  private boolean isComplete;
   private Optional<Instant> last = Optional.empty();
+
+  /// The tasks whose last line is not ended yet.
+  private final Set<String> open = new TreeSet<>();
 
   /// What a command reads, and how it prints it.
   public interface Lines {
     /// The request, without `follow`, `since` and `tail`.
     ApiPath query();
+
+    /// The saved logs to read too, see [SavedLogs]; empty: none.
+    default List<String> saved() {
+      return List.of();
+    }
 
     void write(LogLine line);
 
@@ -53,6 +73,14 @@ public final class MergedLog {
     this.context = context;
     this.arguments = arguments;
     this.lines = lines;
+    this.notes = new LogRecordNotes(context, instant(context, arguments, "--since"));
+  }
+
+  /// Whether the flags ask about the past, so that the logs of removed tasks are read too.
+  public static boolean isSearch(Arguments arguments) {
+    return arguments.has("--since")
+        || arguments.has("--until")
+        || (arguments.has(GREP.name()) && !arguments.text("--tail").matches("\\d+"));
   }
 
   /// Prints the log that the command's flags ask for.
@@ -69,6 +97,9 @@ public final class MergedLog {
     var format = arguments.text("--format");
     if (!format.isEmpty() && !format.equals("json")) {
       throw UserError.usage("logs have no format \"" + format + "\"", "there is: json");
+    }
+    if (!format.isEmpty() && arguments.isOn(PRETTY.name())) {
+      throw UserError.usage("--format and --pretty exclude each other", "");
     }
   }
 
@@ -101,6 +132,7 @@ public final class MergedLog {
         if (line.isPresent()) {
           var read = ModelJson.read(LogLine.class, line.get());
           if (read.stream().equals(LogLine.END)) {
+            isComplete = true;
             return Optional.empty();
           }
           show(line.get(), read);
@@ -121,6 +153,9 @@ public final class MergedLog {
 
   private ApiPath query() {
     var query = lines.query();
+    if (!lines.saved().isEmpty()) {
+      query.with(SavedLogs.PARAMETER, String.join(",", lines.saved()));
+    }
     if (arguments.isOn("--follow")) {
       query.with("follow", "1");
     }
@@ -136,20 +171,52 @@ public final class MergedLog {
 
   /// The flag's time as the API takes it.
   public static Optional<String> time(CommandContext context, Arguments arguments, String flag) {
+    return instant(context, arguments, flag).map(TimeFlag::seconds);
+  }
+
+  private static Optional<Instant> instant(
+      CommandContext context, Arguments arguments, String flag) {
     return arguments.parsed(
-        flag,
-        text ->
-            TimeFlag.seconds(TimeFlag.parse(text, context.pacer().now(), context.pacer().zone())));
+        flag, text -> TimeFlag.parse(text, context.pacer().now(), context.pacer().zone()));
+  }
+
+  /// The parts of a long line stay as they are.
+  private LogLine pretty(LogLine line) {
+    boolean isPart = open.remove(line.taskId()) || line.isPartial();
+    if (line.isPartial()) {
+      open.add(line.taskId());
+    }
+    return JsonLogLine.of(isPart || line.isBase64() ? "" : line.text())
+        .map(json -> json.text(context.pacer().zone()))
+        .map(
+            text ->
+                LogLine.of(
+                        line.time(),
+                        line.taskId(),
+                        line.stream().equals(LogLine.ERR),
+                        text,
+                        false,
+                        false)
+                    .of(line.nodeId(), line.node(), line.serviceId(), line.task()))
+        .orElse(line);
   }
 
   private void show(String json, LogLine line) {
+    if (line.stream().equals(LogLine.BEGIN) || line.stream().equals(LogLine.NOTE)) {
+      notes.add(line);
+      if (arguments.isOn("--follow")) {
+        lines.endLine();
+        notes.print(false);
+      }
+      return;
+    }
     if (arguments.text("--format").equals("json")) {
       context.line(json);
     }
     if (line.isWritten()) {
       last = Optional.of(line.time());
       if (!arguments.text("--format").equals("json")) {
-        lines.write(line);
+        lines.write(arguments.isOn(PRETTY.name()) ? pretty(line) : line);
       }
     } else if (line.stream().equals(LogLine.GAP)) {
       missing.put(line.node(), line.text());
@@ -165,6 +232,9 @@ public final class MergedLog {
 
   private Exit footer() {
     lines.endLine();
+    if (!lines.saved().isEmpty() && !context.console().out().checkError()) {
+      notes.print(isComplete);
+    }
     if (missing.isEmpty()) {
       return Exit.OK;
     }

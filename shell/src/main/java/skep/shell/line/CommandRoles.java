@@ -29,8 +29,8 @@ final class CommandRoles {
   private static final List<String> ADMIN =
       names(
           """
-          middleware, node df, registry, route logs, swarm ca, swarm join-token, swarm unlock-key,
-          volume snapshots
+          middleware, node df, registry, route logs, service purge-logs, swarm ca, swarm join-token,
+          swarm unlock-key, volume snapshots
           """);
 
   private CommandRoles() {}

@@ -36,7 +36,7 @@ public final class NameSlots {
   }
 
   static boolean deletes(Command command) {
-    return List.of("rm", "prune").contains(command.path().getLast());
+    return List.of("rm", "prune", "purge-logs").contains(command.path().getLast());
   }
 
   /// The arguments with each name replaced.

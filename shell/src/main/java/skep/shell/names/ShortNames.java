@@ -11,6 +11,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.NameResolver;
 import skep.shell.kit.NameResolver.Resolved;
+import skep.shell.kit.SavedLogClient;
 import skep.shell.kit.UserError;
 import skep.view.NaturalOrder;
 
@@ -80,6 +81,11 @@ public final class ShortNames {
         }
         return Optional.of(full);
       }
+    }
+    var removed = StackSpecs.serviceName(stack, word);
+    if (arguments.command().path().getLast().equals("logs")
+        && SavedLogClient.has(context, removed)) {
+      return Optional.of(removed);
     }
     unknown.add(kinds.getFirst());
     return Optional.empty();

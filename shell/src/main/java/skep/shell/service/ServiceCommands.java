@@ -90,6 +90,7 @@ public final class ServiceCommands {
             .examples("skep service ps web", "skep service ps web --filter desired-state=running")
             .reads()
             .runs(ServiceCommands::runPs),
+        PurgeLogs.command(),
         Command.of("service restart", "Replace the tasks of one or more services by new ones")
             .takes(Positionals.some("SERVICE|TASK [SERVICE|TASK...]"))
             .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)

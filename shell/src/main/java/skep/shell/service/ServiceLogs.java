@@ -7,11 +7,12 @@ import static skep.shell.kit.Command.Option.value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.LogPattern;
+import skep.client.SavedLogs;
+import skep.model.ClusterObject;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -20,10 +21,12 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.Failure;
 import skep.shell.kit.MergedLog;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.SavedLogClient;
 import skep.shell.kit.TaskRows.TaskNames;
 import skep.shell.kit.Terminals;
 import skep.shell.kit.UserError;
 import skep.text.Value;
+import skep.view.SafeText;
 
 /// `skep service logs`: what all tasks of some services wrote, in the order of time.
 public final class ServiceLogs implements MergedLog.Lines {
@@ -43,8 +46,10 @@ public final class ServiceLogs implements MergedLog.Lines {
   private String open = "";
 
   /// @param path of its kind: `services` or `tasks`
+  /// @param id empty if only saved logs are left
+  /// @param saved the name of its saved logs
   /// @param widest number of digits of its highest slot
-  private record LogSource(String path, String id, int widest) {}
+  private record LogSource(String path, String id, String saved, int widest) {}
 
   private ServiceLogs(CommandContext context, Arguments arguments, List<LogSource> sources) {
     this.context = context;
@@ -61,10 +66,11 @@ public final class ServiceLogs implements MergedLog.Lines {
             flag("--details", "", "Show extra details provided to logs"),
             MergedLog.FOLLOW,
             MergedLog.FORMAT,
-            value(PATTERN, "regex", "Only lines that match, whatever the case"),
+            MergedLog.GREP,
             flag("--no-resolve", "", "Do not map IDs to Names in output"),
             flag("--no-task-ids", "", "Do not include task IDs in output"),
             OutputFlags.NO_TRUNC,
+            MergedLog.PRETTY,
             flag("--raw", "", "Do not neatly format logs"),
             MergedLog.SINCE,
             value("--tail", "-n", "string", "Number of lines from the end of each task's logs"),
@@ -73,7 +79,8 @@ public final class ServiceLogs implements MergedLog.Lines {
         .examples(
             "skep service logs web",
             "skep service logs -f --since 10m --tail 20 web api",
-            "skep service logs -f --grep 'timeout|refused'")
+            "skep service logs -f --grep 'timeout|refused'",
+            "skep service logs --since 12h --until 11h --pretty web")
         .reads()
         .runs(ServiceLogs::run);
   }
@@ -104,7 +111,11 @@ public final class ServiceLogs implements MergedLog.Lines {
       for (var service : StackServices.find(context, name)) {
         int widest = service.at("Spec.Mode.Replicated.Replicas").text().length();
         checkTty(arguments, service.at("Spec.TaskTemplate.ContainerSpec.TTY"));
-        sources.add(new LogSource("services", service.get("ID").text(), widest));
+        boolean isByStack =
+            !service.at("Spec.Name").text().equals(name)
+                && service.at("Spec.Labels").get(ClusterObject.STACK_LABEL).text().equals(name);
+        var saved = isByStack ? name : SavedLogs.service(service.at("Spec.Name").text());
+        sources.add(new LogSource("services", service.get("ID").text(), saved, widest));
       }
       return sources;
     } catch (ApiException e) {
@@ -112,14 +123,52 @@ public final class ServiceLogs implements MergedLog.Lines {
         throw e;
       }
     }
-    var task = TaskNames.find(context, name);
+    Value task;
+    try {
+      task = TaskNames.find(context, name);
+    } catch (UserError absent) {
+      return List.of(removed(context, arguments, name, absent));
+    }
     checkTty(arguments, task.at("Spec.ContainerSpec.TTY"));
-    return List.of(new LogSource("tasks", task.get("ID").text(), task.get("Slot").text().length()));
+    var id = task.get("ID").text();
+    var saved = TaskNames.of(task).equals(name) ? name : id;
+    return List.of(new LogSource("tasks", id, saved, task.get("Slot").text().length()));
+  }
+
+  /// A service, stack or task of which only saved logs are left.
+  private static LogSource removed(
+      CommandContext context, Arguments arguments, String name, UserError absent) {
+    var rows = SavedLogClient.of(context, name);
+    if (rows.stream().allMatch(row -> !row.error().isEmpty())) {
+      rows.forEach(
+          row ->
+              context.warn(
+                  SafeText.line(
+                      "note: node %s: its saved logs are missing: %s"
+                          .formatted(row.node(), row.error()))));
+      throw absent;
+    } else if (!MergedLog.isSearch(arguments)) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "no such task or service: " + name,
+          "it was removed; `skep logs --since 14d %s` shows its saved logs".formatted(name));
+    }
+    return new LogSource("", "", name, 1);
+  }
+
+  @Override
+  public List<String> saved() {
+    if (!MergedLog.isSearch(arguments)) {
+      return List.of();
+    }
+    return sources.isEmpty()
+        ? List.of(SavedLogs.ALL)
+        : sources.stream().map(LogSource::saved).distinct().toList();
   }
 
   /// Whether Docker's own endpoint has what is wanted.
   private boolean isOfOne() {
-    return sources.size() == 1 && pattern.isEmpty();
+    return sources.size() == 1 && pattern.isEmpty() && !sources.getFirst().id().isEmpty();
   }
 
   private static void checkTty(Arguments arguments, Value tty) {
@@ -136,8 +185,9 @@ public final class ServiceLogs implements MergedLog.Lines {
         isOfOne()
             ? ApiPath.of(sources.getFirst().path(), sources.getFirst().id(), "logs")
             : ApiPath.of("skep", "logs");
-    if (!isOfOne() && !sources.isEmpty()) {
-      query.with("of", sources.stream().map(LogSource::id).collect(Collectors.joining(",")));
+    var ids = sources.stream().map(LogSource::id).filter(id -> !id.isEmpty()).toList();
+    if (!isOfOne() && !ids.isEmpty()) {
+      query.with("of", String.join(",", ids));
     }
     pattern.ifPresent(wanted -> query.with("match", wanted.pattern().pattern()));
     query.with("format", "json");

@@ -281,7 +281,8 @@ public final class ServiceWhy {
                     "    held back for %s more: %s"
                         .formatted(
                             HumanTime.of(left).toLowerCase(Locale.ROOT),
-                            failed.isEmpty() && task.attempt() == 0
+                            failed.stream().allMatch(TaskHealth::isInterrupted)
+                                    && task.attempt() == 0
                                 ? "the restart delay after the last task ended"
                                 : "the delay doubles with each failure in a row")));
     slot.stream()

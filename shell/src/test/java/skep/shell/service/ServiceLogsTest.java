@@ -119,7 +119,7 @@ class ServiceLogsTest {
 
     assertThat(api.calls.getLast())
         .isEqualTo(
-            "GET /services/s1/logs?follow=1&format=json&since=1767266280.000000000&stderr=1&stdout=1"
+            "GET /services/s1/logs?follow=1&format=json&saved=service:web&since=1767266280.000000000&stderr=1&stdout=1"
                 + "&tail=5&until=1767268740.000000000");
   }
 
@@ -133,7 +133,45 @@ class ServiceLogsTest {
     Run.of(api, "service logs --raw --grep 'refused|gone' web api").exits(0).prints("refused\n");
 
     assertThat(api.calls.getLast())
-        .isEqualTo("GET /skep/logs?format=json&match=refused|gone&of=s1,s2&stderr=1&stdout=1");
+        .isEqualTo(
+            "GET /skep/logs?format=json&match=refused|gone&of=s1,s2&saved=service:web,service:api&stderr=1&stdout=1");
+  }
+
+  @Test
+  void a_search_says_what_it_cannot_have_found_without_failing() {
+    var api =
+        logs(
+            ModelJson.write(LogLine.note(T.minusSeconds(600), LogLine.BEGIN, "", "", "")),
+            ModelJson.write(LogLine.note(T, LogLine.BEGIN, "n1id", "node1", "")),
+            ModelJson.write(
+                LogLine.note(T.minusSeconds(7200), LogLine.BEGIN, "n1id", "node1", "long ago")),
+            line("stdout", 1, "a", false),
+            ModelJson.write(LogLine.note(T, LogLine.NOTE, "n2id", "node2", "it is \u001b old")),
+            end());
+
+    Run.of(api, "service logs --since 1h --format json web")
+        .exits(0)
+        .prints(line("stdout", 1, "a", false) + "\n")
+        .complains(
+            "note: the record begins at 2026-01-01 11:59:00\nnote: node node2: it is \\u001b old\n");
+    Run.of(logs(end()), "service logs --since 1h web")
+        .exits(0)
+        .complains(
+            "note: the swarm's leader runs an earlier skep, so logs of removed tasks are missing\n");
+  }
+
+  @Test
+  void pretty_changes_only_whole_json_lines() {
+    var json = "{\"level\":40,\"msg\":\"slow\"}";
+    var api =
+        logs(
+            line("stdout", 1, json, false),
+            line("stdout", 1, "a ", true),
+            line("stdout", 1, json, false),
+            end());
+
+    Run.of(api, "service logs --raw --pretty web").exits(0).prints("WARN  slow\na " + json + "\n");
+    Run.of(api, "service logs --pretty --format json web").exits(2);
   }
 
   @Test

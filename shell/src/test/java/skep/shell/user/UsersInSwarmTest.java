@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +109,35 @@ final class UsersInSwarmTest {
     as(2, "user ls -q").prints("bo\n");
     root("user rm b").exits(3);
     assertThat(changes("bo")).contains("Grants.Ports: 80 -> 81", "Role: deploy -> view", "Keys: ");
+  }
+
+  @Test
+  void saved_logs_belong_to_the_stack_that_wrote_them() {
+    root("user add logan --key DIR/17.pub --role deploy --stack old-*").exits(0);
+    Await.await("the follower knows", () -> as(17, "node ls").err().isEmpty());
+    var ids = new ArrayList<String>();
+    for (var label :
+        List.of("com.docker.stack.namespace=old-1", "com.docker.stack.namespace=bank", "a=b")) {
+      root("service create --name reused --update-monitor 1ms --no-resolve-image --container-label com.docker.stack.namespace=old-1 --label "
+              + label
+              + " web")
+          .exits(0);
+      ids.add(task("reused"));
+      root("service rm reused").exits(0);
+    }
+
+    assertThat(root("logs --no-trunc --grep listens reused").out()).contains(ids);
+    for (var name : List.of("reused", "old-1", "")) {
+      assertThat(as(17, "logs --no-trunc --grep listens " + name).exits(0).out())
+          .hasLineCount(1)
+          .contains(ids.getFirst());
+    }
+    for (var name : List.of("*", "bank", "shop_web", ids.get(1), ids.get(2))) {
+      assertThat(client(17, 2).get("/skep/logs?stdout=1&stacks=bank&saved=" + name).body())
+          .doesNotContain(ids.get(1), ids.get(2), task("shop_web"));
+    }
+    assertThat(client(17, 2).get("/skep/saved-logs?saved=bank").body().strip()).isEqualTo("[]");
+    assertThat(as(17, "service purge-logs reused").exits(1).err()).contains("needs the role admin");
   }
 
   @Test

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -15,12 +14,14 @@ import skep.client.ApiClient.LineHandler;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.LogLine;
+import skep.client.SavedLogs;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashEvent;
 import skep.tui.model.LogBook;
 import skep.tui.model.LogBook.LogEntry;
+import skep.view.JsonLogLine;
 import skep.view.SafeText;
 
 /// Follows the logs that are shown, merged by the daemon; lines are passed on in batches. When the
@@ -98,7 +99,7 @@ final class LogFeed implements AutoCloseable {
         try {
           var lines = new LinkedBlockingQueue<Optional<LogLine>>(QUEUE);
           try (var _ = client.stream(path(about, last), new Handler(lines))) {
-            last = pump(about, lines).or(() -> Optional.of(Instant.now()));
+            last = pump(about, lines, Instant.MAX).or(() -> Optional.of(Instant.now()));
           }
           why = "the stream has ended";
         } catch (ApiException e) {
@@ -119,16 +120,19 @@ final class LogFeed implements AutoCloseable {
   }
 
   private void read(Ref about, Instant until) {
+    var since = until.minus(LogBook.PAST);
     var path =
-        path(about)
-            .with("since", String.valueOf(until.minus(LogBook.PAST).getEpochSecond()))
+        (about.kind() == Ref.Kind.SEARCH
+                ? path(about)
+                : path(about).with(SavedLogs.PARAMETER, about.id()))
+            .with("since", String.valueOf(since.getEpochSecond()))
             .with("until", String.valueOf(until.getEpochSecond()));
     var lines = new LinkedBlockingQueue<Optional<LogLine>>(QUEUE);
     try {
       // A key that is held down passes many minutes.
       Thread.sleep(SETTLE_MS);
       try (var _ = client.stream(path.toString(), new Handler(lines))) {
-        var _ = pump(about, lines);
+        var _ = pump(about, lines, since);
       }
       var text = "the last %d minutes up to this time".formatted(LogBook.PAST.toMinutes());
       sink.accept(new DashEvent.LogsEnded(about, text));
@@ -140,7 +144,10 @@ final class LogFeed implements AutoCloseable {
   }
 
   /// Until the stream ends; returns the time of the newest line.
-  private Optional<Instant> pump(Ref about, LinkedBlockingQueue<Optional<LogLine>> lines)
+  ///
+  /// @param since a record that begins later than this is pointed out
+  private Optional<Instant> pump(
+      Ref about, LinkedBlockingQueue<Optional<LogLine>> lines, Instant since)
       throws InterruptedException {
     Optional<Instant> last = Optional.empty();
     while (true) {
@@ -148,8 +155,11 @@ final class LogFeed implements AutoCloseable {
       var next = Optional.of(lines.take());
       while (next.isPresent() && next.get().isPresent() && bunch.size() < AT_ONCE) {
         var line = next.get().get();
-        entry(line).ifPresent(bunch::add);
-        last = Optional.of(line.time());
+        boolean isBegin = line.stream().equals(LogLine.BEGIN);
+        entry(line).filter(_ -> !isBegin || line.time().isAfter(since)).ifPresent(bunch::add);
+        if (!isBegin && !line.stream().equals(LogLine.NOTE)) {
+          last = Optional.of(line.time());
+        }
         next = Optional.ofNullable(lines.poll(BUNCH_MS, TimeUnit.MILLISECONDS));
       }
       if (!bunch.isEmpty()) {
@@ -164,7 +174,10 @@ final class LogFeed implements AutoCloseable {
   private static ApiPath path(Ref about) {
     var logs =
         switch (about.kind()) {
-          case SEARCH -> ApiPath.of("skep", "logs").with("match", about.id());
+          case SEARCH ->
+              ApiPath.of("skep", "logs")
+                  .with("match", about.id())
+                  .with(SavedLogs.PARAMETER, SavedLogs.ALL);
           case TASK -> ApiPath.of("tasks", about.id(), "logs");
           default -> ApiPath.of("services", about.id(), "logs");
         };
@@ -193,6 +206,7 @@ final class LogFeed implements AutoCloseable {
     return switch (stream) {
       case LogLine.OUT -> Optional.of(LogEntry.Kind.OUT);
       case LogLine.ERR -> Optional.of(LogEntry.Kind.ERR);
+      case LogLine.BEGIN, LogLine.NOTE -> Optional.of(LogEntry.Kind.NOTE);
       case LogLine.GAP -> Optional.of(LogEntry.Kind.GAP);
       case LogLine.BACK -> Optional.of(LogEntry.Kind.BACK);
       default -> Optional.empty();
@@ -200,8 +214,13 @@ final class LogFeed implements AutoCloseable {
   }
 
   private static String text(LogLine line) {
-    return SafeText.quoted(
-        line.isBase64() ? new String(Base64.getDecoder().decode(line.text()), UTF_8) : line.text());
+    var text = new String(line.bytes(), UTF_8);
+    if (line.stream().equals(LogLine.BEGIN)) {
+      return text.isEmpty() ? "the record begins here" : SafeText.line(text) + " before this";
+    }
+    return JsonLogLine.of(text)
+        .map(JsonLogLine::withoutTime)
+        .orElseGet(() -> SafeText.quoted(text));
   }
 
   /// @param lines empty: there is no more

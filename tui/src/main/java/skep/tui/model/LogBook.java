@@ -73,7 +73,9 @@ public record LogBook(
       /// From here on lines of a node are missing.
       GAP,
       /// They are there again.
-      BACK
+      BACK,
+      /// Saved logs are missing.
+      NOTE
     }
 
     /// As text: `--- n3 unreachable, logs missing ---` for what is missing.
@@ -81,6 +83,7 @@ public record LogBook(
       return switch (kind) {
         case OUT, ERR -> text;
         case GAP -> "--- %s: %s, logs missing from here ---".formatted(node, text);
+        case NOTE -> "--- %s%s ---".formatted(node.isEmpty() ? "" : node + ": ", text);
         case BACK -> "--- %s is back ---".formatted(node);
       };
     }

@@ -384,6 +384,7 @@ public final class DashView {
             case OUT -> Style.PLAIN;
             case ERR -> Style.WARN;
             case GAP -> Style.BAD;
+            case NOTE -> Style.WARN;
             case BACK -> Style.GOOD;
           };
       var text = printable(entry.line());

@@ -1,0 +1,88 @@
+package skep.shell.service;
+
+import java.util.List;
+import skep.client.ApiException;
+import skep.client.SavedLogs;
+import skep.model.ModelJson;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.kit.SavedLogClient;
+import skep.shell.kit.UserError;
+import skep.text.ByteSize;
+import skep.view.SafeText;
+
+/// `skep service purge-logs`: deletes the saved logs of removed tasks on all nodes.
+final class PurgeLogs {
+  private static final int NOT_FOUND = 404;
+
+  private PurgeLogs() {}
+
+  static Command command() {
+    return Command.of("service purge-logs", "Delete the saved logs of removed tasks")
+        .takes(Positionals.any("[SERVICE|STACK...]"))
+        .flags(
+            Option.flag("--all", "", "Of all services"),
+            Option.flag("--dry-run", "", "Show what would be deleted, and delete nothing"))
+        .examples("skep service purge-logs shop_web", "skep service purge-logs --all --dry-run")
+        .runs(PurgeLogs::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var names = arguments.positionals();
+    if (names.isEmpty() != arguments.isOn("--all")
+        || !names.stream().allMatch(name -> name.matches("\\w[\\w-]*"))) {
+      throw UserError.usage("name services or stacks, or use --all", "");
+    }
+    boolean isDry = arguments.isOn("--dry-run");
+    var rows = purge(context, names.isEmpty() ? List.of(SavedLogs.ALL) : names, isDry);
+    for (var row : rows) {
+      if (!row.error().isEmpty()) {
+        context.warn(
+            SafeText.line(
+                "warning: node %s keeps its saved logs: %s".formatted(row.node(), row.error())));
+      } else if (row.logs() > 0) {
+        context.line(
+            SafeText.line(
+                "%s %d %s of %s on %s (%s)"
+                    .formatted(
+                        isDry ? "would delete" : "deleted",
+                        row.logs(),
+                        row.logs() == 1 ? "log" : "logs",
+                        row.service(),
+                        row.node(),
+                        ByteSize.format(row.bytes()))));
+      }
+    }
+    if (rows.stream().anyMatch(row -> !row.error().isEmpty())) {
+      return Exit.PARTLY_FAILED;
+    } else if (rows.isEmpty() && !names.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "no node has logs of " + String.join(", ", names),
+          "`skep service purge-logs --all --dry-run` shows what is saved");
+    } else if (rows.stream().allMatch(row -> row.logs() == 0)) {
+      context.line("nothing to delete");
+    }
+    return Exit.OK;
+  }
+
+  private static List<SavedLogs> purge(CommandContext context, List<String> names, boolean isDry) {
+    var path = SavedLogClient.path(names);
+    try {
+      return ModelJson.readList(
+          SavedLogs.class, isDry ? context.api().get(path) : context.api().delete(path));
+    } catch (ApiException e) {
+      if (e.status() == NOT_FOUND) {
+        throw new UserError(
+            Exit.FAILED,
+            "the swarm's leader runs an earlier skep, which saves no logs",
+            "upgrade it with `skep bootstrap apply`");
+      }
+      throw e;
+    }
+  }
+}
