@@ -20,7 +20,6 @@ public final class Draft {
   private ClusterState state;
   private int level;
   private final SequencedMap<Key, StoreAction> actions = new LinkedHashMap<>();
-  private final List<Key> steps = new ArrayList<>();
   private final List<RequestOutcome> outcomes = new ArrayList<>();
 
   public Draft(ClusterState base) {
@@ -64,9 +63,7 @@ public final class Draft {
           }
           case StoreAction.Remove remove -> remove;
         };
-    var key = new Key(action.kind(), action.id());
-    actions.put(key, versioned);
-    steps.add(key);
+    actions.put(new Key(action.kind(), action.id()), versioned);
     state = state.with(versioned);
   }
 
@@ -83,16 +80,6 @@ public final class Draft {
   public void addLast(StoreAction action) {
     actions.remove(new Key(action.kind(), action.id()));
     add(action);
-  }
-
-  /// Number of steps so far, for {@link #actionsSince}.
-  public int mark() {
-    return steps.size();
-  }
-
-  /// The last action on each object that was written or removed after `mark`.
-  public List<StoreAction> actionsSince(int mark) {
-    return steps.subList(mark, steps.size()).stream().distinct().map(actions::get).toList();
   }
 
   public void answer(RequestOutcome outcome) {

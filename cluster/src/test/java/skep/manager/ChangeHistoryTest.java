@@ -82,7 +82,7 @@ class ChangeHistoryTest {
     now = now.plusSeconds(1);
     var draft = new Draft(state);
     steps.accept(draft);
-    new ChangeRecorder(state, operation, ANN, now).record(draft, draft.actionsSince(0));
+    new ChangeRecorder(state, operation, ANN, now).record(draft, draft.batch().actions());
     state = StoredObjects.applied(state, draft.batch());
   }
 

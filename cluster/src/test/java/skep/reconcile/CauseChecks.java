@@ -53,7 +53,7 @@ public final class CauseChecks {
         reworded.put(task.withStatus(other.withStoredCause(status.storedCause())));
       }
     }
-    if (reworded.mark() > 0) {
+    if (!reworded.batch().isEmpty()) {
       assertThat(tasksAfterPass(reworded, dirty, now))
           .as("decisions with reworded statuses")
           .isEqualTo(tasksAfterPass(new Draft(state), dirty, now));

@@ -186,22 +186,32 @@ final class DashRunTest {
     terminal.await("HEALTHY");
 
     terminal.type(":registry login registry.test\n");
-    terminal.awaitRedrawn("Username:");
+    awaitRedrawn("Username:");
     terminal.type("ann\n");
-    terminal.awaitRedrawn("Password:");
+    awaitRedrawn("Password:");
     terminal.type("hunter2\n");
-    terminal.awaitRedrawn("done");
+    awaitRedrawn("done");
     assertThat(terminal.output()).doesNotContain("hunter2");
 
     terminal.type("\n:registry login other.test\n");
-    terminal.awaitRedrawn("other.test");
+    awaitRedrawn("other.test");
     terminal.forget();
-    terminal.awaitRedrawn("Username:");
+    awaitRedrawn("Username:");
     terminal.type("\u0003");
-    terminal.awaitRedrawn("stopped");
+    awaitRedrawn("stopped");
 
     terminal.type(":service edit web\n");
-    terminal.awaitRedrawn("the editor needs the terminal");
+    awaitRedrawn("the editor needs the terminal");
+  }
+
+  /// Only cells that change are drawn, unless the size may have changed.
+  private void awaitRedrawn(String text) {
+    Await.await(
+        () -> text + " in " + terminal.output(),
+        () -> {
+          terminal.resize(terminal.size());
+          return terminal.output().contains(text);
+        });
   }
 
   @Test

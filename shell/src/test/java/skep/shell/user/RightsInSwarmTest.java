@@ -198,6 +198,7 @@ final class RightsInSwarmTest {
             labels: [skep.route.shop.test=80/http]
             volumes: ["./a.conf:/a.conf:ro", "./uploads:/uploads", "data:/data", /cache]
           db: {image: registry.test/db, volumes: ["db:/db"]}
+          task: {image: hello-world, scale: 0, volumes: ["data:/data"]}
           agent: {image: registry.test/agent, privileged: true, volumes: ["/proc:/host:ro"]}
         secrets: {key: {file: a.conf}}
         volumes: {data: {}, db: {}}
@@ -214,7 +215,8 @@ final class RightsInSwarmTest {
     ci("stack rollback -d shop").exits(0);
     root("service wait shop_agent shop_db").exits(0);
     ci("exec shop_db echo").exits(0);
-    ci("run shop_db echo").exits(0);
+    ci("run shop_task echo").exits(0);
+    ci("compose --project-directory %s run -d --no-deps db".formatted(directory)).exits(0);
     assertThat(ci("exec shop_agent echo").exits(1).err())
         .contains("only an administrator may enter");
     assertThat(ci("run shop_agent echo").exits(1).err()).contains("SkepOptions.Privileged");
@@ -244,8 +246,11 @@ final class RightsInSwarmTest {
     var preview =
         "services: {web: {build: {dockerfile_inline: FROM scratch}, volumes: ['d:/d']}}\nvolumes: {d: {}}";
     ci(up(preview).replace("--no-wait", "-p shop-pr-7")).exits(0);
-    assertThat(ci("volume rm -f shop_db").exits(1).err()).isNotEmpty();
-    ci("compose -p shop-pr-7 --project-directory %s down -v".formatted(directory)).exits(0);
+    ci("volume create shop_spare").exits(0);
+    assertThat(ci("volume rm -f shop_spare").exits(1).err()).contains("only an administrator");
+    ci("compose -p shop-pr-7 --project-directory %s down -v --confirm shop-pr-7"
+            .formatted(directory))
+        .exits(0);
     assertThat(root("volume ls -q").out()).contains("shop_db").doesNotContain("shop-pr-7");
   }
 

@@ -36,8 +36,7 @@ public record DashRows(
     Clock clock,
     SortedMap<String, String> lastWords,
     Fetched fetched,
-    ShownTime time,
-    DashUser user) {
+    ShownTime time) {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
   private static final DateTimeFormatter DAY_AND_TIME =
@@ -100,10 +99,6 @@ public record DashRows(
       case ROUTE -> Optional.of(SeriesKind.ROUTE);
       default -> Optional.empty();
     };
-  }
-
-  public Rights rights() {
-    return new Rights(user.user(), user.nodeId(), swarm);
   }
 
   public SwarmHealth health() {

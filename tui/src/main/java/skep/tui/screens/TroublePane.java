@@ -29,8 +29,6 @@ final class TroublePane {
   /// A shorter piece of a log says nothing.
   private static final int LEAST_LOG = 12;
 
-  private static final int LEAST_ADVICE = 24;
-
   private final List<Trouble> rows;
   private final List<Trouble> offering;
   private final Table<Trouble> table;
@@ -128,7 +126,7 @@ final class TroublePane {
     x += DisplayWidth.of(row.cause()) + GAP;
     if (!row.log().isEmpty() && end - x >= LEAST_LOG) {
       Line.of("\"" + row.log() + "\"", Style.DIM).draw(frame, x, y, end);
-    } else if (row.repair().steps().isEmpty() && end - x >= LEAST_ADVICE) {
+    } else if (row.repair().steps().isEmpty() && end - x >= LEAST_LOG) {
       Line.of(row.repair().advice(), Style.DIM).draw(frame, x, y, end);
     }
     if (!offering.contains(row)) {
