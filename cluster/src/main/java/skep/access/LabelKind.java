@@ -19,7 +19,7 @@ enum LabelKind {
 
   private static final Pattern OF_HARMLESS =
       Pattern.compile(
-          "skep\\.(client-address|schedule(\\.timezone)?|scratch|standby|max-pause|volume-writers"
+          "skep\\.(client-address|error-threshold|schedule(\\.timezone)?|scratch|standby|max-pause|volume-writers"
               + "|stopped\\.replicas|run\\.attach|(link|selinux)\\..*|files\\.(path|subpath|version)"
               + "|compose(\\.(after|optional|restart-with|one-shot|ready|expose|start-timeout"
               + "|(update|rollback)-order|mem-reservation|discovery|devices-not-on|source|hides-texts"
