@@ -21,7 +21,7 @@ import skep.text.Value;
 class PlacementKeysTest {
   private static final String SOCKET = "volumes: ['/var/run/docker.sock:/tmp/docker.sock:ro']";
 
-  private static StackSpecs up(String services, String... chosen) throws ComposeException {
+  static StackSpecs up(String services, String... chosen) throws ComposeException {
     var file = "services: {%s}".formatted(services).getBytes(UTF_8);
     var source =
         new Source(
@@ -33,7 +33,7 @@ class PlacementKeysTest {
     return ComposeApp.read(new ProjectOptions(source, "", "", List.of(), List.of(chosen))).specs();
   }
 
-  private static Value app(StackSpecs specs) {
+  static Value app(StackSpecs specs) {
     return specs.toValue().get("services").get("p_app");
   }
 
