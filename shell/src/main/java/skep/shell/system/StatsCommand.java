@@ -5,10 +5,12 @@ import static skep.shell.kit.Command.Option.value;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import skep.client.StatsHistory;
 import skep.client.StatsPoint;
 import skep.client.StatsSeries;
@@ -38,16 +40,19 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
   private record Curve(
       String title, PlotUnit unit, Function<StatsPoint, Optional<? extends Number>> value) {}
 
+  private static final Curve MEMORY = new Curve("MEMORY", PlotUnit.BYTES, StatsPoint::memoryBytes);
+  private static final Curve DISK_FREE =
+      new Curve("DISK FREE", PlotUnit.BYTES, StatsPoint::diskFreeBytes);
   private static final List<Curve> CURVES =
       List.of(
           new Curve("CPU", PlotUnit.PERCENT, StatsPoint::cpuPercent),
-          new Curve("MEMORY", PlotUnit.BYTES, StatsPoint::memoryBytes),
+          MEMORY,
           new Curve("RESTARTS", PlotUnit.COUNT, StatsPoint::restarts),
           new Curve("MEMORY KILLS", PlotUnit.COUNT, StatsPoint::memoryKills),
           new Curve("REQUESTS/S", PlotUnit.RATE, StatsPoint::requestsPerSecond),
           new Curve("ERRORS", PlotUnit.PERCENT, StatsPoint::errorPercent),
           new Curve("LATENCY P95", PlotUnit.MILLISECONDS, StatsPoint::p95Millis),
-          new Curve("DISK FREE", PlotUnit.BYTES, StatsPoint::diskFreeBytes));
+          DISK_FREE);
 
   public static Command command() {
     return Command.of("stats", "Show recorded CPU, memory, restarts, requests, errors and latency")
@@ -130,13 +135,33 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
     }
     OutputFlags.list(context, arguments, table(history.series()));
     if (history.series().stream().anyMatch(series -> series.total().isPartial())) {
-      context.warn("* Some minutes or nodes are missing, so the true numbers may be higher.");
+      context.warn(
+          "* Minutes or nodes are missing%s; true numbers may be higher."
+              .formatted(incomplete(history)));
     }
     if (format.isEmpty()) {
       history.series().stream()
           .filter(series -> series.name().equals(name))
           .forEach(series -> CURVES.forEach(curve -> plot(history, series, curve)));
     }
+  }
+
+  /// From the first to the last step in which the first series, the widest, is not whole.
+  private String incomplete(StatsHistory history) {
+    var whole =
+        history.values(
+            history.series().getFirst(), point -> Optional.of(0).filter(_ -> !point.isPartial()));
+    var recorded = history.recordedSince().orElse(history.since());
+    var starts =
+        IntStream.range(0, whole.size())
+            .filter(index -> whole.get(index).isEmpty())
+            .mapToObj(index -> history.since().plus(history.step().multipliedBy(index)))
+            .filter(start -> start.plus(history.step()).isAfter(recorded))
+            .toList();
+    return starts.isEmpty()
+        ? ""
+        : " between %s and %s"
+            .formatted(local(starts.getFirst()), local(starts.getLast().plus(history.step())));
   }
 
   private static Listing<StatsSeries> table(List<StatsSeries> series) {
@@ -178,7 +203,11 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
   /// Leaves out what was never measured, and events that never happened.
   private void plot(StatsHistory history, StatsSeries series, Curve curve) {
     var values = history.values(series, curve.value());
-    var peak = values.stream().flatMap(Optional::stream).max(Double::compare);
+    boolean isLowest = curve.equals(DISK_FREE);
+    var peak =
+        values.stream()
+            .flatMap(Optional::stream)
+            .max(isLowest ? Comparator.reverseOrder() : Comparator.<Double>naturalOrder());
     if (peak.isEmpty() || (peak.get() == 0 && curve.unit() == PlotUnit.COUNT)) {
       return;
     }
@@ -188,7 +217,7 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
             history.step(),
             values.stream().map(value -> value.orElse(Double.NaN)).toList(),
             curve.unit());
-    if (curve.title().equals("MEMORY")) {
+    if (curve.equals(MEMORY)) {
       plot = plot.withLimit(series.total().memoryLimitBytes().orElse(0L));
     }
     var peakTime = history.since().plus(history.step().multipliedBy(values.indexOf(peak)));
@@ -196,12 +225,13 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
     int width = OutputFlags.width(console);
     context.line("");
     context.line(
-        "%s of %s, highest %s at %s"
+        "%s of %s, %s %s at %s"
             .formatted(
                 curve.title(),
                 series.kind() == SeriesKind.SWARM
                     ? "the swarm"
                     : series.kind().wire() + " " + series.name(),
+                isLowest ? "lowest" : "highest",
                 curve.unit().format(peak.get()),
                 local(peakTime)));
     boolean isAscii = !Terminals.isUnicode(console.environment());

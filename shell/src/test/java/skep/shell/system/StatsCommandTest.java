@@ -35,7 +35,7 @@ class StatsCommandTest {
         .complains(
             """
             The record begins at 2026-01-01 11:05.
-            * Some minutes or nodes are missing, so the true numbers may be higher.
+            * Minutes or nodes are missing between 2026-01-01 11:20 and 2026-01-01 11:40; true numbers may be higher.
             """);
     assertThat(run.out())
         .startsWith(
