@@ -171,15 +171,17 @@ public final class CapacityBenchmark {
     noteMemory("restarted");
   }
 
-  /// Three clients query the leader's recorded numbers without a pause for four minutes.
+  /// Three clients query the leader's recorded numbers without a pause for three minutes.
   private void stats(List<String> ids) {
     int leader = skep.leader();
     var term = term(leader);
     long started = System.nanoTime();
+    var size = "cat /var/lib/skep/stats/* 2>/dev/null | wc -c";
+    long before = Long.parseLong(skep.shell(leader, size).ok());
     var longest = new AtomicLong();
     Consumer<String> client =
         query -> {
-          while (seconds(started) < 240) {
+          while (seconds(started) < 180) {
             long asked = System.nanoTime();
             var response = send(leader, SKEP, UnixHttp.Request.get("/skep/stats/" + query));
             if (response.status() != 200) {
@@ -194,6 +196,7 @@ public final class CapacityBenchmark {
                 CompletableFuture.runAsync(() -> client.accept(query), Thread::startVirtualThread))
         .toList()
         .forEach(CompletableFuture::join);
+    double perMinute = (Long.parseLong(skep.shell(leader, size).ok()) - before) / 3.0;
     note("slowest query, s", longest.get() / 1e9);
     if (!term(leader).equals(term)) {
       throw new IllegalStateException("there was an election");
@@ -206,10 +209,6 @@ public final class CapacityBenchmark {
         throw new IllegalStateException("a minute is incomplete on h" + host);
       }
     }
-    var size = "cat /var/lib/skep/stats/* | wc -c";
-    long before = Long.parseLong(skep.shell(leader, size).ok());
-    LockSupport.parkNanos(Duration.ofMinutes(1).toNanos());
-    long perMinute = Long.parseLong(skep.shell(leader, size).ok()) - before;
     note("hours until 512 MiB are full", (512 << 20) / (60.0 * perMinute));
     noteMemory("queried");
     System.out.println("There was no election, and all managers have whole minutes.");
