@@ -241,7 +241,7 @@ record HostRoster(HostList list, List<Node> nodes) {
     var entry = listed.entry();
     var node = host.node().filter(_ -> !isPending);
     // One administrator's login or tunnel does not replace the one that the host was added with.
-    var kept = host.stored().filter(_ -> !isWish && !isPending);
+    var kept = host.stored().filter(one -> !isWish && !isPending && one.name().equals(name));
     var hostKey =
         listed.hostKey().isEmpty()
             ? host.stored().map(StoredHost::hostKey).orElse(entry.hostKey())

@@ -183,6 +183,18 @@ class HostRosterTest {
   }
 
   @Test
+  void the_stored_address_changes_by_a_file_or_an_addition_but_not_by_a_tunnel() {
+    record(List.of(host("n3", 7, "id3", Map.of())), SAVED, Set.of(), Set.of());
+    assertThat(list.hosts().getLast().ssh().address()).isEqualTo("10.0.0.3");
+
+    record(List.of(host("n3", 8, "id3", Map.of())), FILE, Set.of(), Set.of());
+    assertThat(list.hosts().getLast().ssh().address()).isEqualTo("10.0.0.8");
+
+    record(List.of(host("n4", 9, "id3", Map.of())), SAVED, Set.of(), Set.of("n4"));
+    assertThat(list.hosts().getLast().ssh().address()).isEqualTo("10.0.0.9");
+  }
+
+  @Test
   void an_interrupted_replacement_keeps_the_role_the_labels_and_the_old_name() {
     var successor = host("m4", 4, "", Map.of("zone", "a"));
     record(List.of(up("m1", 1), silent("m2", 2), successor), SAVED, Set.of("m4"), Set.of());
