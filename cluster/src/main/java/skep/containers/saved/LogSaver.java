@@ -86,7 +86,7 @@ public final class LogSaver implements AutoCloseable {
           } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
           } finally {
-            saving.remove(container.taskId());
+            var _ = saving.remove(container.taskId());
             done.complete(null);
           }
         };

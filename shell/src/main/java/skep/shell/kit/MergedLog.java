@@ -171,7 +171,12 @@ public final class MergedLog {
 
   /// The flag's time as the API takes it.
   public static Optional<String> time(CommandContext context, Arguments arguments, String flag) {
-    return instant(context, arguments, flag).map(TimeFlag::seconds);
+    // At 03:00, `--since 02:55 --until 03:05` does not end yesterday.
+    var since = instant(context, arguments, "--since").orElse(Instant.MIN);
+    boolean isTimeOfDay = arguments.text(flag).matches("[0-9:]+:[0-9]{2}");
+    return instant(context, arguments, flag)
+        .map(time -> isTimeOfDay && time.isBefore(since) ? time.plus(Duration.ofDays(1)) : time)
+        .map(TimeFlag::seconds);
   }
 
   private static Optional<Instant> instant(

@@ -62,6 +62,8 @@ final class SavedLogCommandsTest {
         .doesNotContain("begin");
     assertThat(skep("logs gone").exits(3).err()).contains("skep logs --since 14d gone");
     skep("logs --since 1h never").exits(3);
+    assertThat(skep("logs -f --since 1h gone").exits(0).out()).hasLineCount(4);
+    assertThat(skep("logs --since 1h --tail 1 gone").exits(0).out()).hasLineCount(2);
 
     skep(create).exits(0);
     assertThat(skep("logs gone").exits(0).out()).hasLineCount(2);

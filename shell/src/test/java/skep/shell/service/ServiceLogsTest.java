@@ -124,6 +124,14 @@ class ServiceLogsTest {
   }
 
   @Test
+  void a_time_of_day_that_has_not_come_yet_ends_the_range_today() {
+    var api = logs(end());
+    Run.of(api, "service logs --since 11:55 --until 12:05 web").exits(0);
+
+    assertThat(api.calls.getLast()).contains("since=1767268500.", "until=1767269100.");
+  }
+
+  @Test
   void several_services_and_a_pattern_are_one_request() {
     var api =
         logs()
