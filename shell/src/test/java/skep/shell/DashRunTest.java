@@ -186,32 +186,22 @@ final class DashRunTest {
     terminal.await("HEALTHY");
 
     terminal.type(":registry login registry.test\n");
-    awaitRedrawn("Username:");
+    terminal.awaitRedrawn("Username:");
     terminal.type("ann\n");
-    awaitRedrawn("Password:");
+    terminal.awaitRedrawn("Password:");
     terminal.type("hunter2\n");
-    awaitRedrawn("done");
+    terminal.awaitRedrawn("done");
     assertThat(terminal.output()).doesNotContain("hunter2");
 
     terminal.type("\n:registry login other.test\n");
-    awaitRedrawn("other.test");
+    terminal.awaitRedrawn("other.test");
     terminal.forget();
-    awaitRedrawn("Username:");
+    terminal.awaitRedrawn("Username:");
     terminal.type("\u0003");
-    awaitRedrawn("stopped");
+    terminal.awaitRedrawn("stopped");
 
     terminal.type(":service edit web\n");
-    awaitRedrawn("the editor needs the terminal");
-  }
-
-  /// Only cells that change are drawn, unless the size may have changed.
-  private void awaitRedrawn(String text) {
-    Await.await(
-        () -> text + " in " + terminal.output(),
-        () -> {
-          terminal.resize(terminal.size());
-          return terminal.output().contains(text);
-        });
+    terminal.awaitRedrawn("the editor needs the terminal");
   }
 
   @Test

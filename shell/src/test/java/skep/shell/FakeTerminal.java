@@ -75,6 +75,20 @@ final class FakeTerminal implements TerminalDevice {
     Await.await(() -> "'" + text + "' on the screen: " + text(), () -> text().contains(text));
   }
 
+  /// Until `text` is on the screen. Only cells that change are drawn, except after a resize.
+  void awaitRedrawn(String text) {
+    Await.await(
+        () ->
+            "'"
+                + text
+                + "' on the screen: "
+                + text().substring(Math.max(0, text().length() - 8000)),
+        () -> {
+          resize(size);
+          return output().contains(text);
+        });
+  }
+
   void awaitRaw(String bytes) {
     Await.await("written: " + bytes, () -> output().contains(bytes));
   }

@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DryRun;
+import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Api.LineFeed;
@@ -136,14 +139,28 @@ public final class DryRunFlag {
         context.line(notice);
         throw new PassedOnExit(0);
       }
-      show(context, context.api().post(path.with("dryRun", "1"), json));
-      throw new PassedOnExit(0);
+      throw shown(() -> context.api().post(path.with("dryRun", "1"), json));
     }
 
     @Override
     public String delete(ApiPath path) {
-      show(context, context.api().delete(path.with("dryRun", "1")));
-      throw new PassedOnExit(0);
+      throw shown(() -> context.api().delete(path.with("dryRun", "1")));
+    }
+
+    /// Commands with several names report errors themselves, so a lost response is worded here.
+    private RuntimeException shown(Supplier<String> request) {
+      try {
+        show(context, request.get());
+        return new PassedOnExit(0);
+      } catch (ApiException e) {
+        return reworded(e, Failure.of(e), Failure.ofDryRun(e));
+      } catch (UnreachableException e) {
+        return reworded(e, Failure.of(e), Failure.ofDryRun(e));
+      }
+    }
+
+    private static RuntimeException reworded(RuntimeException error, Failure usual, Failure dry) {
+      return dry.equals(usual) ? error : new UserError(dry.exit(), dry.text(), dry.hint());
     }
   }
 }

@@ -17,7 +17,7 @@ public final class SampleKeys {
         .formatted(Base64.getEncoder().encodeToString(key.array()), number);
   }
 
-  static String fingerprint(int number) {
+  public static String fingerprint(int number) {
     return PublicKeys.read(line(number)).keys().getFirst().fingerprint();
   }
 }

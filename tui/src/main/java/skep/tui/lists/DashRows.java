@@ -36,7 +36,8 @@ public record DashRows(
     Clock clock,
     SortedMap<String, String> lastWords,
     Fetched fetched,
-    ShownTime time) {
+    ShownTime time,
+    DashUser user) {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
   private static final DateTimeFormatter DAY_AND_TIME =
@@ -99,6 +100,10 @@ public record DashRows(
       case ROUTE -> Optional.of(SeriesKind.ROUTE);
       default -> Optional.empty();
     };
+  }
+
+  public Rights rights() {
+    return new Rights(user.user(), user.nodeId(), swarm);
   }
 
   public SwarmHealth health() {

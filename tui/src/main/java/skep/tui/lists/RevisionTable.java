@@ -20,10 +20,11 @@ public final class RevisionTable {
             Column.text("COMMIT", 6, 0, row -> Cell.of(row.source().shortCommit())),
             Column.text("AUTHOR", 6, 1, row -> Cell.of(row.source().author())),
             Column.wide("CHANGES", 12, 0, row -> Cell.of(String.join("; ", changes(row)))));
+    var refusal = rows.rights().toRead(stack);
     var table =
         Table.of(
                 columns, fetched.revisions().reversed(), row -> new Ref(Ref.Kind.REVISION, id(row)))
-            .whenEmpty(fetched.gap());
+            .whenEmpty(refusal.isEmpty() ? fetched.gap() : refusal);
     return table.size() == 0 ? table : table.withFootnote(fetched.gap());
   }
 

@@ -60,6 +60,7 @@ public final class TroubleTable {
   public static List<String> failedTasks(DashRows sight) {
     return sight.services().stream()
         .filter(row -> row.state() == ServiceState.FAILING)
+        .filter(row -> sight.rights().toRead(Ref.of(row)).isEmpty())
         .flatMap(row -> row.trouble().stream())
         .map(row -> row.task().id())
         .toList();
@@ -91,7 +92,8 @@ public final class TroubleTable {
             : Optional.<ServiceHealth>empty();
     var failing = service.filter(row -> row.state() == ServiceState.FAILING);
     var repair = Repairs.of(sight, problem);
-    var hint = hint(problem, repair, failing.isPresent() || Repairs.isFailingRoute(sight, problem));
+    var hint =
+        hint(sight, problem, repair, failing.isPresent() || Repairs.isFailingRoute(sight, problem));
     return new Trouble(
         ref(problem),
         problem.tone(),
@@ -110,14 +112,18 @@ public final class TroubleTable {
 
   private record Hint(Action action, String text) {}
 
-  private static Hint hint(Problem problem, Repair repair, boolean isInLogs) {
-    if (problem.isFixedByRollback()) {
-      return new Hint(Action.Do.ROLL_BACK, "roll back");
-    }
-    if (!repair.steps().isEmpty()) {
-      return new Hint(Action.Do.REPAIR, "repair");
+  /// Only a key that the user's role can use.
+  private static Hint hint(DashRows sight, Problem problem, Repair repair, boolean isInLogs) {
+    var rights = sight.rights();
+    if (repair.steps().stream().anyMatch(step -> rights.toTake(step).isEmpty())) {
+      return problem.isFixedByRollback()
+          ? new Hint(Action.Do.ROLL_BACK, "roll back")
+          : new Hint(Action.Do.REPAIR, "repair");
     }
     return isInLogs
+            && sight.services().stream()
+                .filter(row -> problem.services().contains(row.name()))
+                .anyMatch(row -> rights.toRead(Ref.of(row)).isEmpty())
         ? new Hint(Action.Inspect.SERVICE_LOGS, "logs")
         : new Hint(Action.Do.REPAIR, "advice");
   }

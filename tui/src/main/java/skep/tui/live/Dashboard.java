@@ -18,8 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
+import skep.client.UserRequests;
+import skep.text.JsonText;
 import skep.tui.cells.Frame;
 import skep.tui.keys.KeyMap;
+import skep.tui.lists.DashUser;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
@@ -39,6 +44,8 @@ import skep.watch.SwarmWatch;
 public final class Dashboard {
   /// Between two drawings that no key asked for.
   private static final Duration PACE = Duration.ofMillis(150);
+
+  private static final Duration USER_INTERVAL = Duration.ofSeconds(5);
 
   private static final int QUEUE = 10_000;
   private static final int AT_ONCE = 500;
@@ -159,6 +166,7 @@ public final class Dashboard {
     setup.notices().forEach(text -> post(new DashEvent.Noticed(text)));
     screen.watch(() -> events.offer(new DashEvent.Resized(model.size())));
     var keys = Thread.ofPlatform().daemon(true).name("dash-input").start(this::readKeys);
+    var identity = Thread.ofPlatform().daemon(true).name("dash-user").start(this::readUser);
     watch.start();
     record.start(TimeKeys.query(model));
     questions.execute(() -> post(new DashEvent.ProjectsFound(setup.projects().get())));
@@ -198,6 +206,29 @@ public final class Dashboard {
       // An interrupt would leave a node half stopped.
       demoKeys.shutdown();
       keys.interrupt();
+      identity.interrupt();
+    }
+  }
+
+  /// A user's rights may change at any time. An operator stays one.
+  private void readUser() {
+    try {
+      while (true) {
+        try {
+          var user = UserRequests.self(setup.client());
+          if (user.name().isEmpty()) {
+            var info = JsonText.read(setup.client().get("/info").body());
+            post(new DashEvent.Identified(new DashUser(user, info.at("Swarm.NodeID").text())));
+            return;
+          }
+          post(new DashEvent.Identified(new DashUser(user, "")));
+        } catch (ApiException | UnreachableException | IllegalArgumentException _) {
+          // the watch reports it
+        }
+        Thread.sleep(USER_INTERVAL);
+      }
+    } catch (InterruptedException _) {
+      // the dashboard has ended
     }
   }
 
@@ -216,6 +247,7 @@ public final class Dashboard {
           DashEvent.Completed _,
           DashEvent.Ran _,
           DashEvent.ProjectsFound _,
+          DashEvent.Identified _,
           DashEvent.Noticed _ ->
           true;
       case DashEvent.Printed _ -> false;

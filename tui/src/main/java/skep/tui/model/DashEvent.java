@@ -5,6 +5,7 @@ import java.util.List;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.ClickTarget;
 import skep.tui.keys.Key;
+import skep.tui.lists.DashUser;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.RecordedData;
 import skep.tui.lists.Ref;
@@ -41,6 +42,9 @@ public sealed interface DashEvent {
 
   /// The response to [TimeKeys#query].
   record RecordRead(RecordedData data) implements DashEvent {}
+
+  /// Who the managers take the client for.
+  record Identified(DashUser user) implements DashEvent {}
 
   record ProjectsFound(LocalProjects projects) implements DashEvent {}
 

@@ -13,6 +13,7 @@ import skep.tui.cells.Area.Size;
 import skep.tui.cells.Style;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.DashUser;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.ShownTime;
@@ -35,6 +36,7 @@ public record DashModel(
     Echo echo,
     Transcript transcript,
     Optional<Ref> repairing,
+    DashUser user,
     LogBook logs,
     SortedMap<String, String> lastWords,
     Settings settings,
@@ -135,6 +137,7 @@ public record DashModel(
         Echo.NOTHING,
         Transcript.NONE,
         Optional.empty(),
+        DashUser.OPERATOR,
         LogBook.CLOSED,
         Collections.emptySortedMap(),
         settings,
@@ -154,7 +157,8 @@ public record DashModel(
         new DashRows.Clock(now, settings.zone(), settings.isAbsolute()),
         lastWords,
         fetched,
-        time);
+        time,
+        user);
   }
 
   public Place here() {

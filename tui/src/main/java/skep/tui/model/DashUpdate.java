@@ -37,6 +37,7 @@ public final class DashUpdate {
     return switch (event) {
       case DashEvent.Pressed(var key) -> pressed(model, key);
       case DashEvent.ProjectsFound(var projects) -> DashStep.of(inProject(model, projects));
+      case DashEvent.Identified(var user) -> DashStep.of(model.withUser(user));
       case DashEvent.Clicked(ClickTarget.KeyHint(var key)) ->
           Key.parse(key).map(known -> pressed(model, known)).orElse(DashStep.of(model));
       case DashEvent.Clicked(ClickTarget.ListRow row) -> DashStep.of(clicked(model, row));
@@ -167,15 +168,26 @@ public final class DashUpdate {
 
   private static DashStep withPoll(DashModel before, DashStep step) {
     var request = request(step.model());
-    if (request.equals(request(before))) {
+    if (request.equals(request(before)) && isSameUser(before, step)) {
       return step;
     }
     var calls = new ArrayList<>(step.calls());
+    // Each refused request would be recorded in the swarm's history.
+    var refusal = request.map(step.model().sight().rights()::toFetch).orElse("");
+    if (!refusal.isEmpty()) {
+      calls.add(new DashCall.Poll(Optional.empty()));
+      return new DashStep(
+          step.model().withFetched(Fetched.failed(request.orElseThrow(), refusal)), calls);
+    }
     calls.add(new DashCall.Poll(request));
     // An earlier rehearsal must not pass for the present one.
     boolean isOutdated = step.model().fetched().rehearsal().isPresent();
     return new DashStep(
         isOutdated ? step.model().withFetched(Fetched.NOTHING) : step.model(), calls);
+  }
+
+  private static boolean isSameUser(DashModel before, DashStep step) {
+    return before.user().equals(step.model().user());
   }
 
   /// That of the open dialog, or else of the view.
@@ -215,12 +227,14 @@ public final class DashUpdate {
     Optional<Ref> wanted = showsLogs(step.model()) ? here.about() : Optional.empty();
     var at = step.model().time().at();
     if (wanted.equals(step.model().logs().about())
-        && (wanted.isEmpty() || at.equals(before.time().at()))) {
+        && (wanted.isEmpty() || (at.equals(before.time().at()) && isSameUser(before, step)))) {
       return step;
     }
+    var refusal = wanted.map(step.model().sight().rights()::toRead).orElse("");
     var calls = new ArrayList<>(step.calls());
     calls.add(
         wanted
+            .filter(_ -> refusal.isEmpty())
             .<DashCall>map(
                 about ->
                     at.isPresent()
@@ -228,7 +242,7 @@ public final class DashUpdate {
                         : new DashCall.OpenLogs(about))
             .orElseGet(DashCall.CloseLogs::new));
     var book = wanted.map(LogBook::of).orElse(LogBook.CLOSED);
-    return new DashStep(step.model().withLogs(book), calls);
+    return new DashStep(step.model().withLogs(book.saying(refusal)), calls);
   }
 
   /// Puts the cursor on a row; a click on the cursor's own row opens it. What lies over the view is

@@ -29,6 +29,10 @@ final class Keys {
     }
     var way = way(model, key);
     if (way.isPresent()) {
+      var forbidden = model.sight().rights().toAdminister();
+      if (!forbidden.isEmpty() && !way.get().command().isEmpty()) {
+        return DashStep.of(model.saying("not possible: " + forbidden, Style.BAD));
+      }
       return DashStep.of(model.withPopup(new Popup.Confirm(way.get().proposal(), EditLine.EMPTY)));
     }
     var sorted = sortLetter(model, key);
@@ -209,7 +213,7 @@ final class Keys {
     return refusal.isEmpty()
         ? model.withPopup(
             new Popup.Confirm(proposals.proposal(Verb.ROLL_BACK, targets, ""), EditLine.EMPTY))
-        : model.saying("not now: " + refusal, Style.BAD);
+        : model.saying("not possible: " + refusal, Style.BAD);
   }
 
   /// The service that the cursor is on, or that the view is of.
@@ -233,7 +237,7 @@ final class Keys {
     var targets = List.of(service.get());
     var refusal = proposals.refusal(Verb.RESTART, targets, model.settings().isReadOnly());
     if (!refusal.isEmpty()) {
-      return model.saying("not now: " + refusal, Style.BAD);
+      return model.saying("not possible: " + refusal, Style.BAD);
     }
     var proposal =
         chosen
@@ -245,6 +249,10 @@ final class Keys {
 
   /// The editor takes the terminal; the command asks before it changes anything.
   private static DashStep edit(DashModel model) {
+    var forbidden = service(model).map(model.sight().rights()::toChange).orElse("");
+    if (!forbidden.isEmpty()) {
+      return DashStep.of(model.saying("not possible: " + forbidden, Style.BAD));
+    }
     if (!DashUpdate.isWritable(model)) {
       return DashStep.of(model.saying("not now: nothing can be changed from here", Style.BAD));
     }
@@ -412,6 +420,10 @@ final class Keys {
     private static DashStep shell(DashModel model, DashRows sight, Ref ref) {
       if (model.settings().isReadOnly()) {
         return DashStep.of(model.saying("read-only: no shell", Style.BAD));
+      }
+      var forbidden = sight.rights().toChange(ref);
+      if (!forbidden.isEmpty()) {
+        return DashStep.of(model.saying("no shell: " + forbidden, Style.BAD));
       }
       var swarm = sight.swarm().objects();
       return swarm

@@ -3,7 +3,6 @@ package skep.tui.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
@@ -34,6 +33,13 @@ public final class Panes {
     return table(sight, place).chosen(place.list());
   }
 
+  /// What the keys act on: the object under the cursor or of the page; a task's or route's service.
+  public static Optional<Ref> subject(DashRows sight, Place place) {
+    return chosen(sight, place)
+        .flatMap(ref -> Keys.Navigation.subject(sight, ref))
+        .or(() -> place.about().flatMap(ref -> Keys.Navigation.subject(sight, ref)));
+  }
+
   /// The problems on the screen whose key acts on them: the one of the object under the cursor,
   /// and, wherever the cursor is, one for the rollback key and one for the repair key.
   public static List<Trouble> offering(DashRows sight, Place place) {
@@ -55,10 +61,24 @@ public final class Panes {
     return offering;
   }
 
-  /// Whose problems the repair key opens: those of the object under the cursor or of the page, else
-  /// one that affects that service, else the first that offers the key.
+  /// Whose problems the repair key opens: those at the cursor, else the first that offers the key.
   static Optional<Ref> toRepair(DashRows sight, Place place) {
     var rows = TroubleTable.of(sight).items();
+    return troubleAt(rows, sight, place)
+        .or(() -> rows.stream().filter(row -> row.help() == Action.Do.REPAIR).findFirst())
+        .or(() -> rows.stream().findFirst())
+        .map(Trouble::about);
+  }
+
+  /// The problem of the object under the cursor or of the page, else one that affects that service.
+  public static Optional<Trouble> troubleAt(DashRows sight, Place place) {
+    return troubleAt(TroubleTable.of(sight).items(), sight, place);
+  }
+
+  private static Optional<Trouble> troubleAt(List<Trouble> rows, DashRows sight, Place place) {
+    if (rows.isEmpty()) {
+      return Optional.empty();
+    }
     var near = Stream.concat(chosen(sight, place).stream(), place.about().stream()).toList();
     var services =
         near.stream()
@@ -66,13 +86,10 @@ public final class Panes {
             .flatMap(ref -> sight.health().service(ref.id()).stream())
             .map(ServiceHealth::name)
             .toList();
-    return Stream.<Predicate<Trouble>>of(
-            row -> near.contains(row.about()),
-            row -> row.problem().services().stream().anyMatch(services::contains),
-            row -> row.help() == Action.Do.REPAIR,
-            _ -> true)
-        .flatMap(test -> rows.stream().filter(test))
-        .map(Trouble::about)
+    return Stream.concat(
+            rows.stream().filter(row -> near.contains(row.about())),
+            rows.stream()
+                .filter(row -> row.problem().services().stream().anyMatch(services::contains)))
         .findFirst();
   }
 

@@ -156,7 +156,7 @@ final class PopupKeys {
 
   private static DashModel chosen(DashModel model, Popup.Menu menu, Popup.Menu.Item item) {
     if (!item.refusal().isEmpty()) {
-      return model.withPopup(Popup.NONE).saying("not now: " + item.refusal(), Style.BAD);
+      return model.withPopup(Popup.NONE).saying("not possible: " + item.refusal(), Style.BAD);
     }
     if (!item.verb().question().isEmpty()) {
       var initial = initial(model, menu, item.verb());

@@ -91,7 +91,12 @@ public final class ProposedActions {
 
   /// Why it cannot be done now; empty: it can.
   public String refusal(Verb verb, List<Ref> targets, boolean isReadOnly) {
-    var general = refusalOfChanges(isReadOnly);
+    var general =
+        targets.stream()
+            .map(sight.rights()::toChange)
+            .filter(forbidden -> !forbidden.isEmpty())
+            .findFirst()
+            .orElse(refusalOfChanges(isReadOnly));
     if (!general.isEmpty()) {
       return general;
     }

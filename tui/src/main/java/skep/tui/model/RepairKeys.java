@@ -38,7 +38,10 @@ public final class RepairKeys {
     if (model.settings().demo() != DemoMode.NONE && step.command().startsWith("bootstrap ")) {
       return "not in the demo";
     }
-    return new ProposedActions(model).refusalOfChanges(model.settings().isReadOnly());
+    var forbidden = model.sight().rights().toTake(step);
+    return forbidden.isEmpty()
+        ? new ProposedActions(model).refusalOfChanges(model.settings().isReadOnly())
+        : forbidden;
   }
 
   static DashModel open(DashModel model) {
@@ -63,7 +66,7 @@ public final class RepairKeys {
   private static DashStep start(DashModel model, Ref about, RepairStep step) {
     var refusal = refusal(model, step);
     if (!refusal.isEmpty()) {
-      return DashStep.of(model.saying("not now: " + refusal, Style.BAD));
+      return DashStep.of(model.saying("not possible: " + refusal, Style.BAD));
     }
     var started = model.withRepairing(Optional.of(about));
     var commands = List.of(step.command());

@@ -37,9 +37,10 @@ public final class TimeKeys {
 
   /// What has to be read of the record for the screen.
   public static RecordQuery query(DashModel model) {
+    var rights = model.sight().rights();
     var stacks = new TreeMap<String, Long>();
     for (var service : model.swarm().objects().services().values()) {
-      if (!service.stack().isEmpty()) {
+      if (!service.stack().isEmpty() && rights.toRead(Ref.stack(service.stack())).isEmpty()) {
         stacks.merge(service.stack(), service.specVersion().index(), Long::sum);
       }
     }

@@ -9,10 +9,12 @@ import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoKeys;
 import skep.tui.model.DemoMode;
 import skep.tui.model.Pane;
+import skep.tui.model.Panes;
 import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.RepairKeys;
@@ -68,6 +70,8 @@ final class Footer {
           Prompts.filter(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
       case Popup.SearchPrompt prompt ->
           Prompts.search(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
+      // The window has the command and its result, and takes the keys that this line offers.
+      case Popup.CommandWindow _ -> {}
       case Popup.None _,
           Popup.Help _,
           Popup.Menu _,
@@ -75,7 +79,6 @@ final class Footer {
           Popup.SortMenu _,
           Popup.Confirm _,
           Popup.Repair _,
-          Popup.CommandWindow _,
           Popup.Leave _,
           Popup.Unlock _ ->
           echo(frame, bottom - 2, limit, model);
@@ -171,8 +174,9 @@ final class Footer {
               new Hint(model.keys().key(Action.Do.INTERRUPT), "stop it"));
       case Popup.CommandWindow _ -> List.of(new Hint("Enter", "close"));
       case Popup.Repair(var about) ->
-          RepairKeys.steps(model, about).isEmpty()
-              ? List.of(new Hint("any key", "close"))
+          RepairKeys.steps(model, about).stream()
+                  .allMatch(step -> !RepairKeys.refusal(model, step).isEmpty())
+              ? List.of(new Hint("Esc", "close"))
               : List.of(new Hint("number", "choose (asks first)"), new Hint("Esc", "close"));
       case Popup.SortMenu _ -> List.of(new Hint("Enter", "sort"), new Hint("Esc", "cancel"));
       case Popup.Confirm(var proposal, var _) ->
@@ -197,8 +201,21 @@ final class Footer {
       boolean isAsking = model.transcript().question().isPresent();
       add(hints, model, Action.Do.OUTPUT, isAsking ? "ANSWER THE QUESTION" : "watch or stop it");
     }
-    if (here.view() == View.OVERVIEW && !RecoveryAdvice.of(sight.swarm()).isEmpty()) {
+    if (here.view() == View.OVERVIEW
+        && !RecoveryAdvice.of(sight.swarm()).isEmpty()
+        && sight.rights().toAdminister().isEmpty()) {
       hints.add(new Hint("1-3", "ways out (ask first)"));
+    }
+    if (here.view() != View.OVERVIEW) {
+      Panes.troubleAt(sight, here)
+          .filter(row -> row.help() != Action.Inspect.SERVICE_LOGS)
+          .ifPresent(
+              row ->
+                  add(
+                      hints,
+                      model,
+                      Action.Do.REPAIR,
+                      row.offersRollback() ? "repair" : row.does()));
     }
     if (!isText && here.view() != View.PLOTS) {
       add(hints, model, Action.Go.OPEN, "open");
@@ -219,10 +236,19 @@ final class Footer {
       add(hints, model, Action.Time.PREVIOUS, "past");
     } else {
       add(hints, model, Action.Inspect.DESCRIBE, "describe");
-      add(hints, model, Action.Inspect.LOGS, "logs");
-      add(hints, model, Action.Inspect.SHELL, "shell");
+      // Without an object, as for one outside of the stacks.
+      var subject = Panes.subject(sight, here).orElse(Ref.stack(""));
+      boolean mayChange = sight.rights().toChange(subject).isEmpty();
+      if (sight.rights().toRead(subject).isEmpty()) {
+        add(hints, model, Action.Inspect.LOGS, "logs");
+      }
+      if (mayChange) {
+        add(hints, model, Action.Inspect.SHELL, "shell");
+      }
       add(hints, model, Action.Inspect.WHY, "why");
-      add(hints, model, Action.Do.ACTIONS, "actions");
+      if (mayChange) {
+        add(hints, model, Action.Do.ACTIONS, "actions");
+      }
       if (List.of(View.OVERVIEW, View.STACK, View.SERVICE, View.NODE).contains(here.view())) {
         add(hints, model, Action.Time.PREVIOUS, "past");
         add(hints, model, Action.Time.PLOTS, "plots");

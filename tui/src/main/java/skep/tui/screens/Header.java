@@ -40,7 +40,8 @@ final class Header {
   /// The state in a few words, for a screen that has no room for more.
   static Line brief(DashRows sight) {
     var state = sight.swarm().isSilent(sight.now()) ? SILENT : state(sight);
-    long running = sight.services().stream().mapToLong(row -> row.running()).sum();
+    long running =
+        sight.services().stream().mapToLong(row -> row.running() - row.completed()).sum();
     return Line.of(state.text(), state.style())
         .plus("  " + quorum(sight) + "  %d tasks run".formatted(running));
   }
@@ -49,6 +50,10 @@ final class Header {
     var swarm = sight.swarm();
     var parts = new ArrayList<Part>();
     parts.add(new Part(name(model, sight), Style.STRONG, 0));
+    var user = sight.rights().title();
+    if (!user.isEmpty()) {
+      parts.add(new Part(user, Style.ACCENT, 0));
+    }
     if (sight.time().isPast()) {
       parts.addAll(past(sight));
       return parts;

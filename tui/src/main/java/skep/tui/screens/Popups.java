@@ -18,6 +18,15 @@ final class Popups {
   private static final int WIDE = 72;
   private static final int CANDIDATES = 8;
 
+  /// Keys that the help omits for a user who may change nothing.
+  private static final List<Action> CHANGING =
+      List.of(
+          Action.Inspect.SHELL,
+          Action.Do.ACTIONS,
+          Action.Do.ROLL_BACK,
+          Action.Do.RESTART,
+          Action.Do.EDIT);
+
   private Popups() {}
 
   static void draw(Frame frame, Area area, DashModel model) {
@@ -181,9 +190,12 @@ final class Popups {
 
   private static void help(Frame frame, Area area, DashModel model, Popup.Help help) {
     var lines = new ArrayList<Line>();
-    lines.add(Line.EMPTY);
-    lines.add(Line.of("First steps", Style.HEADING));
-    lines.addAll(Tour.lines(model.keys()));
+    boolean canChange = model.sight().rights().canChange();
+    if (canChange) {
+      lines.add(Line.EMPTY);
+      lines.add(Line.of("First steps", Style.HEADING));
+      lines.addAll(Tour.lines(model.keys()));
+    }
     var group = "";
     for (var action : Action.all()) {
       var title = title(action);
@@ -191,6 +203,9 @@ final class Popups {
         lines.add(Line.EMPTY);
         lines.add(Line.of(title, Style.HEADING));
         group = title;
+      }
+      if (CHANGING.contains(action) && !canChange) {
+        continue;
       }
       lines.add(
           Line.of("  %-18s".formatted(model.keys().allKeys(action)), Style.KEY)

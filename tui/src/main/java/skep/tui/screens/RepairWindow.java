@@ -50,6 +50,7 @@ final class RepairWindow {
     }
     lines.subList(Math.clamp((long) room - steps.size(), 0, lines.size()), lines.size()).clear();
     lines.addAll(steps);
+    lines.replaceAll(line -> line.to(width));
     Popups.box(frame, area, "Repair " + troubles.getFirst().name(), lines);
   }
 

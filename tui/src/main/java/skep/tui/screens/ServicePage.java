@@ -89,14 +89,16 @@ final class ServicePage {
     frame.horizontal(0, area.width() - 1, area.y());
     var key = model.keys().key(Action.Inspect.SERVICE_LOGS);
     var book = model.logs();
+    boolean isRefused =
+        book.about().filter(about -> !rows.rights().toRead(about).isEmpty()).isPresent();
     Line.of(" Log ", Style.HEADING)
-        .plus(key.isEmpty() ? "" : "(" + key + " opens it) ", Style.DIM)
+        .plus(key.isEmpty() || isRefused ? "" : "(" + key + " opens it) ", Style.DIM)
         .plus(book.state().isEmpty() ? "" : " " + book.state() + " ", Style.WARN)
         .draw(frame, 2, area.y(), area.right() - 2);
     var inner = new Area(1, area.y() + 1, area.width() - 2, area.height() - 1);
     if (book.entries().isEmpty()) {
       var text =
-          book.about().isPresent()
+          book.about().isPresent() && !isRefused
               ? (rows.time().isPast() ? "no lines" : "no lines yet")
               : "not followed here";
       frame.put(inner.x() + 1, inner.y(), inner.right(), text, Style.DIM);

@@ -29,6 +29,8 @@ final class TroublePane {
   /// A shorter piece of a log says nothing.
   private static final int LEAST_LOG = 12;
 
+  private static final int LEAST_ADVICE = 24;
+
   private final List<Trouble> rows;
   private final List<Trouble> offering;
   private final Table<Trouble> table;
@@ -126,7 +128,7 @@ final class TroublePane {
     x += DisplayWidth.of(row.cause()) + GAP;
     if (!row.log().isEmpty() && end - x >= LEAST_LOG) {
       Line.of("\"" + row.log() + "\"", Style.DIM).draw(frame, x, y, end);
-    } else if (row.repair().steps().isEmpty() && end - x >= LEAST_LOG) {
+    } else if (row.repair().steps().isEmpty() && end - x >= LEAST_ADVICE) {
       Line.of(row.repair().advice(), Style.DIM).draw(frame, x, y, end);
     }
     if (!offering.contains(row)) {

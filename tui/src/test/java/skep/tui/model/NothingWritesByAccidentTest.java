@@ -174,7 +174,7 @@ final class NothingWritesByAccidentTest {
     var networks = pressed(SampleSwarm.dashboard(SIZE), typing("net")).model();
 
     assertThat(pressed(networks, "a", "r").model().echo().text())
-        .isEqualTo("not now: in use by api");
+        .isEqualTo("not possible: in use by api");
   }
 
   @Test

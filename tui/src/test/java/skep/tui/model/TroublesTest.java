@@ -87,7 +87,7 @@ final class TroublesTest {
   @Test
   void a_service_without_an_earlier_version_is_not_rolled_back() {
     assertThat(pressed(SampleSwarm.failing(SMALL), "3", "j", "j", "b").echo().text())
-        .isEqualTo("not now: no earlier version");
+        .isEqualTo("not possible: no earlier version");
   }
 
   @Test

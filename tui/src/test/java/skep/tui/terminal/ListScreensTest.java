@@ -121,7 +121,7 @@ final class ListScreensTest {
     assertThat(pressed(SampleShop.after(SMALL, ": j o b s Enter a n"), "y").calls())
         .containsExactly(new DashCall.Run("job run --detach backup"));
     assertThat(SampleShop.after(SMALL, ": s e c Enter a r").echo().text())
-        .isEqualTo("not now: in use by web");
+        .isEqualTo("not possible: in use by web");
     assertThat(pressed(SampleShop.after(SMALL, ": s e c Enter j a r o l d"), "Enter").calls())
         .containsExactly(new DashCall.Run("secret rm old"));
   }

@@ -12,6 +12,7 @@ import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
+import skep.tui.model.RightsTest;
 import skep.tui.model.Transcript.Question;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView.SwarmNews;
@@ -66,5 +67,6 @@ final class RepairScreenTest {
     Golden.check("repair" + suffix, steps(size));
     Golden.check("repair-question" + suffix, question(size));
     Golden.check("repair-failed" + suffix, failure(size));
+    Golden.check("repair-viewer" + suffix, RightsTest.as(steps(size), "view", "shop"));
   }
 }

@@ -1,0 +1,115 @@
+package skep.shell;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.Await;
+import skep.api.CommandHandler;
+import skep.api.http.UnixApiServer;
+import skep.client.ApiClient;
+import skep.client.DaemonDialer;
+import skep.node.Demo;
+import skep.shell.context.DaemonApi;
+import skep.shell.kit.CommandContext;
+import skep.shell.user.SampleKeys;
+import skep.tui.cells.Area.Size;
+
+/// The whole dashboard, for a viewer and on a worker's read-only socket, in a swarm in this
+/// process.
+@Tag("slow")
+final class DashRightsInSwarmTest {
+  @TempDir static Path directory;
+  @AutoClose private static Demo demo;
+
+  @AutoClose("hangUp")
+  private final FakeTerminal terminal = new FakeTerminal(new Size(160, 45));
+
+  @BeforeAll
+  static void start() throws IOException {
+    demo = Demo.start(false, "test", CommandHandler.NONE);
+    var key = Files.writeString(directory.resolve("ann.pub"), SampleKeys.line(1));
+    var stack = Files.writeString(directory.resolve("s.yml"), "services: {web: {image: crash}}");
+    root("node wait node1 node2 node3 node4 node5");
+    root("stack deploy -d --resolve-image never -c " + stack + " bank");
+    root("user add ann --role view --stack shop --key " + key);
+    root("swarm update --worker-access read");
+  }
+
+  private static String root(String line) {
+    return Run.live(ApiClient.unix(demo.socket()), line).exits(0).out();
+  }
+
+  @Test
+  void a_viewer_is_named_and_the_dashboard_asks_for_nothing_that_is_refused() {
+    var socket = UnixApiServer.forUsers(demo.directory().resolve("node1.sock"));
+    open(
+        ApiClient.over(
+            "relay",
+            "",
+            () -> {
+              var connection = DaemonDialer.unix(socket).dial();
+              connection.out().write((SampleKeys.fingerprint(1) + "\n").getBytes(US_ASCII));
+              return connection;
+            }));
+    press("", "ann: view");
+    press("", "PROBLEM");
+
+    press("3a", "ann may only view");
+    press("q\n", "stack bank is not granted to ann");
+    press("2\n", "not rehearsed: only for administrators");
+    press(":stack\n\n", "stack bank is not granted to ann");
+    press(":history\n", "WHEN");
+    assertThat(root("changes")).doesNotContainIgnoringCase("refus");
+
+    press(":service rm bank_web\n", "exit 1: Error response");
+    Await.await("that refusal is recorded", () -> root("changes").contains("refus"));
+  }
+
+  @Test
+  void a_read_only_socket_is_named() {
+    open(ApiClient.unix(demo.directory().resolve("node4.sock")));
+
+    press("", "READ-ONLY SOCKET");
+    press("3a", "this worker's socket is read-only");
+  }
+
+  private void press(String keys, String text) {
+    terminal.forget();
+    terminal.type(keys);
+    terminal.awaitRedrawn(text);
+  }
+
+  private void open(ApiClient client) {
+    var plain = Run.context(Map.of("HOME", directory.toString(), "LANG", "C.UTF-8"));
+    var context =
+        new CommandContext(
+            plain.console(),
+            new DaemonApi(client, _ -> {}),
+            plain.pacer(),
+            plain.daemonStarter(),
+            plain.nodeEntry(),
+            plain.release());
+    Thread.ofPlatform()
+        .daemon(true)
+        // The test ends it by hanging up.
+        .uncaughtExceptionHandler((_, _) -> {})
+        .start(
+            () -> {
+              try {
+                var _ = DashCommand.open(context, terminal, false, false);
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
+  }
+}
