@@ -21,7 +21,9 @@ import skep.model.ModelJson;
 import skep.model.VolumeInfo;
 import skep.shell.kit.CommandLineReader;
 import skep.text.ShellWords;
+import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
+import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.view.Problem;
 import skep.view.SwarmObjects.ObjectChange;
@@ -113,6 +115,10 @@ final class RepairOffersTest {
 
     var exit = "task: non-zero exit (1)";
     add("crash loop", () -> new FaultySwarm().restartedAfter(exit, exit).view(), BUG);
+    add(
+        "a lasting share of requests fails",
+        () -> new FaultySwarm().route("failing", "12% of the requests failed").view(),
+        BUG);
     add(
         "manager does not take part",
         () -> Views.view(Views.status(2), Views.node("m1", "ready"), Views.node("m3", "ready")),
@@ -249,6 +255,10 @@ final class RepairOffersTest {
         assertThat(row.repair().steps()).as(why).isEmpty();
         assertThat(dash.screen()).contains(advice);
         assertThat(dash.type("i").screen()).contains("Repair ").containsIgnoringCase(advice);
+        if (row.does().equals("logs")) {
+          assertThat(dash.type("q" + offered).calls)
+              .contains(new DashCall.OpenLogs(Ref.service("web-id")));
+        }
       }
     }
   }

@@ -141,7 +141,9 @@ public final class Repairs {
     var left = rows.dataOn(node).removalEffects();
     var loss =
         steps.isEmpty()
-            ? (left.isEmpty() ? "No service needs data on it." : String.join("; ", left) + ".")
+            ? (left.isEmpty()
+                ? "No service needs data on it."
+                : "Note: " + String.join("; ", left) + ".")
             : "Its data is not copied: do the steps above first.";
     steps.add(
         new RepairStep(

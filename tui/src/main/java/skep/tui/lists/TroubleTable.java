@@ -35,6 +35,10 @@ public final class TroubleTable {
       String does,
       Problem problem,
       Repair repair) {
+    public boolean offersSteps() {
+      return help == Action.Do.REPAIR && !repair.steps().isEmpty();
+    }
+
     public boolean offersRollback() {
       return help == Action.Do.ROLL_BACK;
     }

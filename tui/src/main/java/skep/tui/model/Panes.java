@@ -64,7 +64,12 @@ public final class Panes {
   /// Whose problems the repair key opens: those at the cursor, else the first that offers the key.
   static Optional<Ref> toRepair(DashRows sight, Place place) {
     var rows = TroubleTable.of(sight).items();
-    return troubleAt(rows, sight, place)
+    var near = troubleAt(rows, sight, place);
+    // Beside the list, a line with steps must not lose its key to one with advice only.
+    boolean isBeside = place.view() == View.OVERVIEW && place.pane() != Pane.TROUBLES;
+    return near.filter(row -> !isBeside || row.offersSteps())
+        .or(() -> rows.stream().filter(Trouble::offersSteps).findFirst())
+        .or(() -> near)
         .or(() -> rows.stream().filter(row -> row.help() == Action.Do.REPAIR).findFirst())
         .or(() -> rows.stream().findFirst())
         .map(Trouble::about);

@@ -208,14 +208,10 @@ final class Footer {
     }
     if (here.view() != View.OVERVIEW) {
       Panes.troubleAt(sight, here)
-          .filter(row -> row.help() != Action.Inspect.SERVICE_LOGS)
-          .ifPresent(
+          .filter(
               row ->
-                  add(
-                      hints,
-                      model,
-                      Action.Do.REPAIR,
-                      row.offersRollback() ? "repair" : row.does()));
+                  row.repair().steps().stream().anyMatch(it -> sight.rights().toTake(it).isEmpty()))
+          .ifPresent(_ -> add(hints, model, Action.Do.REPAIR, "repair"));
     }
     if (!isText && here.view() != View.PLOTS) {
       add(hints, model, Action.Go.OPEN, "open");

@@ -85,6 +85,24 @@ final class TroublesTest {
   }
 
   @Test
+  void a_service_page_offers_the_repair_of_its_own_problem() {
+    var page = pressed(SampleSwarm.failing(SMALL), "3", "/", "m", "a", "i", "l", "Enter", "Enter");
+
+    assertThat(rows(page)).anyMatch(row -> row.contains("i repair"));
+    assertThat(pressed(page, "i").popup()).isEqualTo(new Popup.Repair(Ref.service("s-mail")));
+  }
+
+  @Test
+  void a_dead_host_keeps_its_key_while_the_cursor_is_on_a_service_with_advice() {
+    var dead = SampleSwarm.changed(SampleSwarm.dashboard(SMALL), SampleSwarm.down(5));
+    var model = pressed(dead, "Tab", "/", "w", "e", "b", "Enter", "G");
+    assertThat(chosen(model)).isEqualTo(Ref.service("s-web"));
+
+    assertThat(rows(model)).anyMatch(row -> row.matches(".* n5 .* i repair.*"));
+    assertThat(pressed(model, "i").popup()).isEqualTo(new Popup.Repair(Ref.node("n5")));
+  }
+
+  @Test
   void a_service_without_an_earlier_version_is_not_rolled_back() {
     assertThat(pressed(SampleSwarm.failing(SMALL), "3", "j", "j", "b").echo().text())
         .isEqualTo("not possible: no earlier version");
