@@ -108,7 +108,7 @@ public record Plot(
       int row = rows - 1 - level(limit, top, 4 * rows) / 4;
       canvas.put(SCALE_WIDTH, row, "┄".repeat(columns), PlotInk.LIMIT);
     }
-    var cursorColumn = cursor.flatMap(time -> column(time, columns));
+    var cursorColumn = cursor.flatMap(time -> columnOfValue(time, columns));
     for (int row = 0; cursorColumn.isPresent() && row < rows; row++) {
       canvas.put(SCALE_WIDTH + cursorColumn.get(), row, "│", PlotInk.CURSOR);
     }
@@ -122,7 +122,7 @@ public record Plot(
   }
 
   /// The highest value in each of `count` equal periods; `NaN` if none is known.
-  public double[] peaks(int count) {
+  private double[] peaks(int count) {
     var peaks = new double[count];
     Arrays.fill(peaks, Double.NaN);
     long size = values.size();
@@ -145,6 +145,15 @@ public record Plot(
     long whole = Math.max(1, Duration.between(from, until()).toMillis());
     long column = Duration.between(from, time).toMillis() * columns / whole;
     return Optional.of((int) Math.min(column, columns - 1L));
+  }
+
+  /// The column that shows the value whose period has this time.
+  private Optional<Integer> columnOfValue(Instant time, int columns) {
+    if (time.isBefore(from) || !time.isBefore(until()) || values.isEmpty()) {
+      return Optional.empty();
+    }
+    long index = Duration.between(from, time).dividedBy(step);
+    return Optional.of((int) (Math.ceilDiv((index + 1) * 2 * columns, values.size()) - 1) / 2);
   }
 
   /// The dot of a value, from the bottom. Only zero is on the lowest one.

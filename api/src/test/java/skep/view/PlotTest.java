@@ -46,6 +46,18 @@ final class PlotTest {
   }
 
   @Test
+  void the_cursor_is_below_the_value_of_its_minute() {
+    for (int size : new int[] {20, 60, 144}) {
+      for (int minute = 0; minute < size; minute++) {
+        int spike = minute;
+        var plot = plot(size, PlotUnit.COUNT, i -> i == spike ? 1 : Double.NaN);
+        var lines = lines(plot.withCursor(FROM.plus(Duration.ofMinutes(minute))));
+        assertThat(lines.getFirst().charAt(lines.get(3).indexOf('┴'))).isBetween('⠁', '⣿');
+      }
+    }
+  }
+
+  @Test
   void noise_near_zero_does_not_fill_the_plot() {
     assertThat(lines(plot(60, PlotUnit.PERCENT, _ -> 0.2)).subList(0, 2))
         .containsExactly("  10%┤", "     │");

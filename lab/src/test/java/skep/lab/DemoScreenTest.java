@@ -29,6 +29,9 @@ final class DemoScreenTest {
           .shows(LONG, "DEMO: containers are simulated")
           .shows(LONG, "shop_web +5/5 +running .* [1-9][0-9.]*/s");
 
+      screen.press("<", "<", "<").shows(LONG, "PAST: .* problems? then");
+      screen.press("=").shows(LONG, "DEMO: containers are simulated");
+
       // Down arrives as an escape sequence. Only a request that reached a task is in its log.
       screen
           .press("3", "Down", "Down", "Down", "Down", "Enter")

@@ -17,6 +17,17 @@ final class DashCommandTest {
   }
 
   @Test
+  void a_time_that_has_not_come_is_refused() {
+    Run.of(new FakeApi(), "dash --at 2999-01-01", true)
+        .exits(2)
+        .complains(
+            """
+            error: invalid argument "2999-01-01" for "--at" flag: not a past time: write it as 03:00 or 2h (ago)
+            hint:  see 'skep dash --help'
+            """);
+  }
+
+  @Test
   void on_a_terminal_that_cannot_move_its_cursor_it_says_so() {
     Run.of(new FakeApi(), "top", true)
         .exits(2)

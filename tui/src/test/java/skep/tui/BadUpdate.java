@@ -105,7 +105,7 @@ public final class BadUpdate {
           SampleSwarm.withNews(
               model, new SwarmNews.Measured(new UsageReport(SampleSwarm.NOW, nodes)));
     }
-    return model;
+    return SampleRecord.read(model);
   }
 
   private static Service service(String image) {

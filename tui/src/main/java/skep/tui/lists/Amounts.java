@@ -58,15 +58,14 @@ public final class Amounts {
     return new Cell(PlotUnit.PERCENT.format(percent), style);
   }
 
-  /// One column for each value, `▁` to `█`; a space for `NaN`.
+  /// One column for each value, `▁` to `█`.
   ///
   /// @param most the value of a full column
   public static String spark(List<Double> values, double most) {
     var text = new StringBuilder();
     for (double value : values) {
       double share = most <= 0 ? 0 : Math.clamp(value / most, 0, 1);
-      text.append(
-          Double.isNaN(value) ? ' ' : BARS.charAt((int) Math.round(share * (BARS.length() - 1))));
+      text.append(BARS.charAt((int) Math.round(share * (BARS.length() - 1))));
     }
     return text.toString();
   }

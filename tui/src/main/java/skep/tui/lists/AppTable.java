@@ -31,7 +31,6 @@ import skep.view.VolumeText;
 /// The applications, now or in a past minute: each project with its services below it, then the
 /// services of no project.
 public final class AppTable {
-  private static final int SPARK = 12;
   private static final Cell NONE = Cell.of("");
 
   private final DashRows sight;
@@ -179,7 +178,6 @@ public final class AppTable {
               row -> traffic(row).orElse(-1.0)));
     }
     if (hasRequests) {
-      columns.add(Column.text("TREND", SPARK, 5, row -> new Cell(trend(row), Style.HEADING)));
       columns.add(
           Column.number(
               "ERRORS",
@@ -259,8 +257,8 @@ public final class AppTable {
 
   private String release(RevisionInfo revision) {
     var commit = revision.source().shortCommit();
-    var name = commit.isEmpty() ? "no. " + revision.number() : commit;
-    return sight.time().isPast() ? name : name + ", " + sight.age(revision.createdAt());
+    var name = commit.isEmpty() ? "rev " + revision.number() : commit;
+    return sight.time().isPast() ? name : name + ", " + sight.age(revision.createdAt()) + " ago";
   }
 
   private Optional<StatsPoint> recorded(AppRow row) {
@@ -306,28 +304,13 @@ public final class AppTable {
                     .max(Double::compare));
   }
 
-  /// Requests over the range of the plots.
-  private String trend(AppRow row) {
-    return sight
-        .time()
-        .series(row.kind(), row.name())
-        .filter(found -> found.series().total().requests().isPresent())
-        .map(found -> found.plot(PlotUnit.RATE, StatsPoint::requestsPerSecond).peaks(SPARK))
-        .map(
-            peaks ->
-                Amounts.spark(
-                    Arrays.stream(peaks).boxed().toList(),
-                    2 * Arrays.stream(peaks).filter(Double::isFinite).max().orElse(0)))
-        .orElse("");
-  }
-
   private Cell usage(AppRow row) {
     var point = recorded(row);
     long kills = point.flatMap(StatsPoint::memoryKills).orElse(0L);
     long restarts = point.flatMap(StatsPoint::restarts).orElse(0L);
     var parts = new ArrayList<String>();
     if (kills > 0) {
-      parts.add(kills + " out of memory");
+      parts.add(kills + " OOM-killed");
     } else if (restarts > 0) {
       parts.add(restarts + " failed");
     }

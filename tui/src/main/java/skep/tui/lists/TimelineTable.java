@@ -5,8 +5,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import skep.client.Incident;
 import skep.client.PastMinute;
@@ -86,7 +88,9 @@ public final class TimelineTable {
   /// Newest first.
   public static List<Moment> moments(DashRows rows, String subject) {
     var data = rows.time().data();
-    var incidents = data.incidents().stream().map(each -> moment(rows, each)).toList();
+    var stacks = new HashMap<String, String>();
+    rows.services().forEach(row -> stacks.put(row.name(), row.service().stack()));
+    var incidents = data.incidents().stream().map(each -> moment(each, stacks)).toList();
     var moments = new ArrayList<>(incidents);
     var changes = new LinkedHashMap<List<Object>, List<HistoryEntry>>();
     for (var entry : data.changes()) {
@@ -125,20 +129,18 @@ public final class TimelineTable {
     return incident.name().equals(failure.name()) && incident.covers(minute(failure.time()));
   }
 
-  private static Moment moment(DashRows rows, Incident incident) {
+  /// @param stacks by the names of services
+  private static Moment moment(Incident incident, Map<String, String> stacks) {
     var problem = incident.problem();
     var names = Stream.concat(Stream.of(problem.name()), problem.services().stream()).toList();
-    var stacks =
-        rows.services().stream()
-            .filter(service -> names.contains(service.name()))
-            .map(service -> service.service().stack());
     return new Moment(
         incident.since(),
         Duration.between(incident.since(), incident.until()),
         problem.isError() ? Tone.BAD : Tone.WARNING,
         problem.name(),
         problem.cause(),
-        Stream.concat(names.stream(), stacks).toList());
+        Stream.concat(names.stream(), names.stream().map(name -> stacks.getOrDefault(name, "")))
+            .toList());
   }
 
   private static Moment failure(HistoryEntry entry) {

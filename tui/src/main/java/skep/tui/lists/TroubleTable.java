@@ -57,7 +57,7 @@ public final class TroubleTable {
 
   /// Whether anything is wrong.
   public static boolean isEmpty(DashRows sight) {
-    return sight.swarm().problemList(sight.now()).isEmpty();
+    return sight.problemList().isEmpty();
   }
 
   /// The failed tasks whose last words belong to the list.

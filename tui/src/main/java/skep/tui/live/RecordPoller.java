@@ -38,7 +38,11 @@ final class RecordPoller implements AutoCloseable {
   /// The time line covers at least this, so that last night is always on it.
   private static final Duration TIMELINE = Duration.ofDays(2);
 
+  /// The minute of this long ago has ended, and its numbers have reached the managers.
+  private static final Duration DELIVERED = Duration.ofSeconds(80);
+
   private static final Duration REVISIONS_KEPT = Duration.ofMinutes(10);
+  private static final int CHANGES_MAX = 1000;
   private static final int STACKS_MAX = 100;
   private static final int NOT_FOUND = 404;
 
@@ -124,7 +128,7 @@ final class RecordPoller implements AutoCloseable {
               kept,
               () -> StatsHistory.read(client, query.subject(), from, until, range.points())));
       histories.peek(List.of(range, end, "")).ifPresent(found::add);
-      var at = query.at().orElse(found.getFirst().until().minusSeconds(1));
+      var at = query.at().orElse(now.minus(DELIVERED));
       minute = Optional.of(PastMinute.read(client, at));
       listed =
           incidents.get(
@@ -141,7 +145,10 @@ final class RecordPoller implements AutoCloseable {
         changes.get(
             List.of(span, spanEnd, query.stacks()),
             INTERVAL,
-            () -> orNone(() -> ChangeHistory.read(client, "", Optional.of(since), 0).entries()));
+            () ->
+                orNone(
+                    () ->
+                        ChangeHistory.read(client, "", Optional.of(since), CHANGES_MAX).entries()));
     var releases = new TreeMap<String, List<RevisionInfo>>();
     for (var stack : query.stacks().entrySet()) {
       revisions.peek(key(stack)).ifPresent(known -> releases.put(stack.getKey(), known));

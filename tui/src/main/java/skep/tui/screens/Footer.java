@@ -51,8 +51,9 @@ final class Footer {
     frame.horizontal(0, whole.right() - 1, bottom - 3);
     int limit = whole.right() - 2;
     if (model.time().isPast()) {
-      var whose = model.settings().demo() == DemoMode.NONE ? "THE PAST" : "THE DEMO'S MADE-UP PAST";
-      frame.put(2, bottom - 3, limit, " " + whose + ": nothing can be changed here ", Style.MATCH);
+      Line.of(" THE PAST: nothing can be changed here ", Style.MATCH)
+          .plus(model.settings().demo() == DemoMode.NONE ? "" : " made up before the demo's start ", Style.WARN)
+          .draw(frame, 2, bottom - 3, limit);
     } else if (model.settings().demo() != DemoMode.NONE) {
       int x = frame.put(2, bottom - 3, " DEMO: containers are simulated  ", Style.WARN);
       frame.put(

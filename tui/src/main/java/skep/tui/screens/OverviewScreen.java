@@ -30,6 +30,7 @@ final class OverviewScreen {
   private static final int PLOT_ROWS = 8;
   private static final int TOUR_ROWS = 11;
   private static final int TOUR_WIDTH = 60;
+  private static final int TIMELINE_WIDTH = 90;
   private static final int LEAST_MOMENTS = 5;
 
   /// Indexes of panes.
@@ -131,7 +132,7 @@ final class OverviewScreen {
   }
 
   /// Hands out the rows in the order of importance. Nodes stand beside the applications only if
-  /// that cuts nothing important.
+  /// that cuts nothing important, else beside the time line or by themselves.
   private static void panes(Frame frame, Area area, DashModel model, DashRows sight) {
     var here = model.here();
     var plots = new PlotBand(model, sight, Optional.empty());
@@ -145,28 +146,40 @@ final class OverviewScreen {
     int top = Math.min(isBeside ? Math.max(apps, nodes + 1) : apps, area.height() - reserved);
     int free = area.height() - top;
     free -= plots.height(area.width(), Math.min(free, PLOT_ROWS));
-    int below = !isBeside && nodes <= free ? nodes : 0;
+    boolean isBelow = !isBeside && nodes <= free;
+    boolean isAtBottom = isBelow && area.width() - nodesWidth >= TIMELINE_WIDTH;
+    int below = isBelow && !isAtBottom ? nodes : 0;
     free -= below;
-    int moments = HEAD + Math.max(1, Panes.count(sight, here, TIMELINE));
-    int least = free > HEAD ? Math.min(free, Math.min(moments, HEAD + LEAST_MOMENTS)) : 0;
+    int moments = Math.clamp(Panes.count(sight, here, TIMELINE), 1, LEAST_MOMENTS);
+    int least = free > HEAD ? Math.min(free, Math.max(HEAD + moments, isAtBottom ? nodes : 0)) : 0;
     int band = plots.height(area.width(), area.height() - top - below - least);
     int timeline = least == 0 ? 0 : area.height() - top - below - band;
     top = area.height() - below - band - timeline;
 
-    frame.horizontal(0, area.width() - 1, area.y());
-    var first = new Area(0, area.y(), area.width(), top + 1);
-    if (isBeside) {
-      int middle = area.width() - nodesWidth;
-      frame.vertical(middle, area.y(), area.y() + top);
-      pane(frame, first.rightOf(middle), model, sight, NODES);
-      first = first.left(middle + 1);
-    }
-    tabs(frame, first, model, sight, !isBeside && below == 0, timeline == 0);
+    var first = row(frame, area.top(top), isBeside ? nodesWidth : 0, model, sight);
+    tabs(frame, first, model, sight, !isBeside && !isBelow, timeline == 0);
     var rest = list(frame, area.below(top), below, model, sight, NODES);
     if (band > 0) {
       plots.draw(frame, rest.top(band));
     }
-    list(frame, rest.below(band), timeline, model, sight, TIMELINE);
+    if (timeline > 0) {
+      var last = row(frame, rest.below(band), isAtBottom ? nodesWidth : 0, model, sight);
+      pane(frame, last, model, sight, TIMELINE);
+    }
+  }
+
+  /// Draws the line above an area, and the nodes at its right unless their width is 0. Returns the
+  /// rest, with the lines around it.
+  private static Area row(Frame frame, Area area, int nodesWidth, DashModel model, DashRows sight) {
+    var framed = new Area(0, area.y(), area.width(), area.height() + 1);
+    frame.horizontal(0, area.width() - 1, area.y());
+    if (nodesWidth == 0) {
+      return framed;
+    }
+    int middle = area.width() - nodesWidth;
+    frame.vertical(middle, area.y(), area.bottom());
+    pane(frame, framed.rightOf(middle), model, sight, NODES);
+    return framed.left(middle + 1);
   }
 
   private static boolean isTour(DashRows sight) {

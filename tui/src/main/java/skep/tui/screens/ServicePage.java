@@ -99,7 +99,7 @@ final class ServicePage {
     if (book.entries().isEmpty()) {
       var text =
           book.about().isPresent() && !isRefused
-              ? (rows.time().isPast() ? "no lines" : "no lines yet")
+              ? (rows.time().isPast() ? "no lines, or none are kept" : "no lines yet")
               : "not followed here";
       frame.put(inner.x() + 1, inner.y(), inner.right(), text, Style.DIM);
     } else {

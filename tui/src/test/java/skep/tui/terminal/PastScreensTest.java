@@ -1,5 +1,6 @@
 package skep.tui.terminal;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.tui.SampleShop;
@@ -7,6 +8,11 @@ import skep.tui.cells.Area.Size;
 
 /// The screens with recorded numbers.
 final class PastScreensTest {
+  @Test
+  void nodes_give_way_to_a_long_row() {
+    Golden.check("applications-130x40", SampleShop.after(new Size(130, 40), "1"));
+  }
+
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',

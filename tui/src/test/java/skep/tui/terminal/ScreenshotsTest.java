@@ -21,15 +21,16 @@ import skep.tui.screens.DashView;
 final class ScreenshotsTest {
   private static final Path DIRECTORY = Path.of("..", "docs", "screens");
   private static final Size SIZE = new Size(100, 30);
+  private static final Size WIDE = new Size(140, 35);
 
   @Test
   void the_overview() throws IOException {
-    compare("overview", SampleShop.after(new Size(140, 36), "1"));
+    compare("overview", SampleShop.after(WIDE, "1"));
   }
 
   @Test
   void the_past() throws IOException {
-    compare("past", SampleShop.after(new Size(140, 36), "< < <"));
+    compare("past", SampleShop.after(WIDE, "< < <"));
   }
 
   @Test
@@ -66,7 +67,7 @@ final class ScreenshotsTest {
   /// The picture at the top of the README.
   @Test
   void a_node_dies_and_its_tasks_move() throws IOException {
-    var quiet = SampleSwarm.dashboard(SIZE);
+    var quiet = SampleShop.after(WIDE, "1");
     var dead = SampleSwarm.changed(quiet, SampleSwarm.down(5));
     var map = SampleSwarm.after(dead, new DashEvent.Pressed(new Key("9")));
     var moving = SampleSwarm.changed(map, SampleSwarm.moved("api", 5, "n7", TaskState.PREPARING));
@@ -75,7 +76,7 @@ final class ScreenshotsTest {
     compare(
         "moving",
         Svg.moving(
-            Stream.of(quiet, dead, moving, moved)
+            Stream.of(quiet, dead, moving, moved, SampleShop.after(WIDE, "< < <"))
                 .map(model -> DashView.draw(model, false))
                 .toList()));
   }
