@@ -5,8 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.model.ClusterObject.Version;
 import skep.model.HistoryEntry;
+import skep.model.HistoryEntry.EntryType;
 import skep.store.ClusterState;
+import skep.store.Draft;
 
 /// Reads the history.
 public record Timeline(ClusterState state) {
@@ -22,6 +25,30 @@ public record Timeline(ClusterState state) {
         .flatMap(series -> series.entries(state).values().stream())
         .sorted(Comparator.comparing(HistoryEntry::time))
         .toList();
+  }
+
+  /// What to store so that all entries so far date from `begin`, and `later` follow them. Only the
+  /// demo rewrites its history.
+  public List<HistoryEntry> backdated(Instant begin, List<HistoryEntry> later) {
+    var draft = new Draft(state);
+    entries().forEach(entry -> draft.put(entry.withTime(begin).withLastTime(begin)));
+    for (var entry : later) {
+      if (entry.type() == EntryType.CHANGE) {
+        HistorySeries.CHANGES.append(draft, entry);
+      } else {
+        (entry.nodes().isEmpty() ? HistorySeries.EVENTS : HistorySeries.TASKS).append(draft, entry);
+      }
+    }
+    return new Timeline(draft.state())
+        .entries().stream()
+            .map(
+                entry ->
+                    entry.withVersion(
+                        state
+                            .object(HistoryEntry.KIND, entry.id())
+                            .map(HistoryEntry::version)
+                            .orElse(Version.NONE)))
+            .toList();
   }
 
   /// No later change is missing; empty before the first one.

@@ -6,6 +6,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +20,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import skep.agent.Ingress;
 import skep.api.CommandHandler;
+import skep.api.ManagerAccess;
 import skep.base.Directories;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
@@ -28,7 +32,9 @@ import skep.engine.Engine;
 import skep.engine.EngineDialer;
 import skep.engine.docker.DockerEngine;
 import skep.engine.embedded.EmbeddedEngine;
+import skep.history.Timeline;
 import skep.log.DaemonLog;
+import skep.manager.requests.ControlRequest.StoreResult;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterSpec.CaConfig;
@@ -138,6 +144,47 @@ public final class Demo implements AutoCloseable {
       names.add(settings.get(number - 1).hostname());
     }
     return names;
+  }
+
+  /// Gives the deployed services a made-up day of numbers and history, see [DemoNight]. Its older
+  /// numbers are written in the background.
+  ///
+  /// @param front name of the service that gets the requests
+  /// @param leaking name of the service whose update leaks memory
+  public synchronized void makeUpPast(String front, String leaking) throws IOException {
+    var leader =
+        daemons.stream()
+            .flatMap(daemon -> daemon.node().manager().stream())
+            .filter(manager -> manager.group().isLeader())
+            .findFirst()
+            .orElseThrow(() -> new IOException("the demo swarm has no leader"));
+    // A node that has just joined has no name until its agent reports.
+    for (int i = 0;
+        i < 100
+            && leader.state().nodes().values().stream().anyMatch(node -> node.hostname().isEmpty());
+        i++) {
+      LockSupport.parkNanos(50_000_000);
+    }
+    var state = leader.state();
+    var night = new DemoNight(state, front, leaking, Instant.now(), ZoneId.systemDefault());
+    var entries = new Timeline(state).backdated(night.begin(), night.entries());
+    var stored =
+        leader.submit("demo-night", new StoreResult(List.copyOf(entries)), Optional.empty());
+    // The other managers get the numbers from this one, which cannot be killed.
+    var store = daemon(1).node().manager().flatMap(ManagerAccess::stats).orElseThrow();
+    night.writeRecent(store);
+    await(stored, "given a past");
+    Thread.ofPlatform()
+        .daemon(true)
+        .name("demo-night")
+        .start(
+            () -> {
+              try {
+                night.writeRest(store);
+              } catch (IOException e) {
+                System.getLogger(Demo.class.getName()).log(Level.DEBUG, "the demo has ended", e);
+              }
+            });
   }
 
   /// For a demo that has the whole screen: this process logs nothing any more, and until {@link

@@ -29,7 +29,7 @@ final class DemoScreenTest {
           .shows(LONG, "DEMO: containers are simulated")
           .shows(LONG, "shop_web +5/5 +running .* [1-9][0-9.]*/s");
 
-      screen.press("<", "<", "<").shows(LONG, "PAST: .* problems? then");
+      screen.shows(LONG, "REQUESTS").press("<", "<", "<").shows(LONG, "PAST: .* problems? then");
       screen.press("=").shows(LONG, "DEMO: containers are simulated");
 
       // Down arrives as an escape sequence. Only a request that reached a task is in its log.

@@ -27,6 +27,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
 
   private final Demo demo;
   private final SampleStack stack;
+  private String night = "< goes back into a made-up night";
   private volatile DemoMode mode = DemoMode.FIRST_SCREEN;
 
   private InteractiveDemo(Demo demo, SampleStack stack) {
@@ -64,6 +65,12 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
       var program = new Program(console, endpoint, version, Optional.of(running));
       var file = stack.writeTo(demo.directory());
       quietly(program, "stack", "deploy", "--detach", "-c", file.toString(), SampleStack.NAME);
+      try {
+        demo.makeUpPast(SampleStack.NAME + "_web", SampleStack.NAME + "_api");
+      } catch (IOException e) {
+        // A full disk, for example. The present is worth seeing without it.
+        running.night = "no night to explore (" + e.getMessage() + ")";
+      }
       // The first node cannot be killed, and an election is worth seeing. Not needed otherwise.
       program.command(
           List.of("swarm", "transfer-leader", "node2"),
@@ -123,7 +130,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
 
   /// The dashboard's first message.
   String greeting() {
-    return "the traffic is real: this process requests " + stack.url();
+    return night + "; the traffic to " + stack.url() + " is real";
   }
 
   @Override

@@ -72,7 +72,7 @@ final class SampleStack implements AutoCloseable {
           image: shop/api:2.1
           ports: ["127.0.0.1:%d:8080"]
           secrets: [db_password]
-          deploy: {replicas: 3}
+          deploy: {replicas: 3, resources: {limits: {memory: 64M}}}
         cache:
           image: redis:7
         db:

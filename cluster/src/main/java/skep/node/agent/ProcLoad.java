@@ -13,7 +13,7 @@ import skep.containers.UsageSampler.HostLoad;
 /// The host's load from Linux's `/proc`; see proc(5).
 ///
 /// @param proc where it is mounted
-record ProcLoad(Path proc) implements HostLoad {
+public record ProcLoad(Path proc) implements HostLoad {
   /// Interfaces whose traffic is counted elsewhere: inside the host, or on the interface below.
   private static final List<String> INNER = List.of("lo", "veth", "docker", "br-", "vxlan", "tap");
 

@@ -52,7 +52,9 @@ final class Footer {
     int limit = whole.right() - 2;
     if (model.time().isPast()) {
       Line.of(" THE PAST: nothing can be changed here ", Style.MATCH)
-          .plus(model.settings().demo() == DemoMode.NONE ? "" : " made up before the demo's start ", Style.WARN)
+          .plus(
+              model.settings().demo() == DemoMode.NONE ? "" : " made up before the demo's start ",
+              Style.WARN)
           .draw(frame, 2, bottom - 3, limit);
     } else if (model.settings().demo() != DemoMode.NONE) {
       int x = frame.put(2, bottom - 3, " DEMO: containers are simulated  ", Style.WARN);

@@ -87,6 +87,13 @@ final class PastTest {
   }
 
   @Test
+  void the_problems_of_the_past_are_listed_when_all_is_well_now() {
+    assertThat(screen(at(SwarmOfSize.of3(SIZE), SampleRecord.BURST)))
+        .contains("─ Problems 1 ─")
+        .doesNotContain("now:", "HEALTHY");
+  }
+
+  @Test
   void a_minute_without_a_record_is_not_a_minute_without_problems() {
     assertThat(screen(at(after("1"), SampleRecord.GAP)))
         .contains("nothing was recorded in this minute", "state not known")
