@@ -25,7 +25,6 @@ import skep.text.Value;
 /// ShownFields}. A deployer gets the objects of the granted stacks whole, since Docker's clients
 /// update a service by writing back what they have read.
 record ReadFilter(Caller caller, Audience audience) {
-  private static final String CONTAINER = "Spec.ContainerSpec";
 
   /// Empty if the sender may read everything.
   static Optional<ReadFilter> of(Call call, ClusterState state) {
@@ -85,10 +84,9 @@ record ReadFilter(Caller caller, Audience audience) {
       return object;
     }
     return switch (kind) {
-      case "service" -> ShownFields.SWARM_SERVICE.of(object, audience);
-      case "task" ->
-          ShownFields.SWARM_TASK.of(
-              object.withFilled("Status.Err", masked(object.at("Status.Err"), object)), audience);
+      case "service" ->
+          ShownFields.SWARM_SERVICE.of(masked(object, "UpdateStatus.Message", object), audience);
+      case "task" -> ShownFields.SWARM_TASK.of(masked(object, "Status.Err", object), audience);
       case "secret", "config" -> ShownFields.FILE.of(object, audience);
       case "network", "volume" -> ShownFields.ALL.of(object, audience);
       case "cluster", "node", "certificate" -> object;
@@ -101,7 +99,7 @@ record ReadFilter(Caller caller, Audience audience) {
   /// As {@link skep.access.Owners#stackOf}, but by the document itself: this manager's state may be
   /// older.
   private static String stackOf(String kind, Value object) {
-    var own = object.at(kind.equals("task") ? CONTAINER + ".Labels" : "Spec.Labels");
+    var own = object.at(kind.equals("task") ? "Spec.ContainerSpec.Labels" : "Spec.Labels");
     var mode = object.at("Spec.Mode");
     boolean isJob = mode.get("ReplicatedJob").isPresent() || mode.get("GlobalJob").isPresent();
     var labels =
@@ -114,14 +112,24 @@ record ReadFilter(Caller caller, Audience audience) {
   }
 
   /// An Engine's error may quote the task's command or a variable.
-  private static Value masked(Value error, Value task) {
-    var container = task.at(CONTAINER);
-    return Value.of(
-        FailureCause.masked(
-            ShownFields.withoutTrees(error.text()),
-            container.get("Env").texts(),
-            container.get("Command").texts(),
-            container.get("Args").texts()));
+  ///
+  /// @param path of the error's text in `document`
+  /// @param source the task or service
+  private static Value masked(Value document, String path, Value source) {
+    var text = ShownFields.withoutTrees(document.at(path).text());
+    if (text.isEmpty()) {
+      return document;
+    }
+    for (var spec : List.of("Spec", "Spec.TaskTemplate", "PreviousSpec.TaskTemplate")) {
+      var container = source.at(spec + ".ContainerSpec");
+      text =
+          FailureCause.masked(
+              text,
+              container.get("Env").texts(),
+              container.get("Command").texts(),
+              container.get("Args").texts());
+    }
+    return document.with(path, text);
   }
 
   private Value event(Value event) {
@@ -133,7 +141,7 @@ record ReadFilter(Caller caller, Audience audience) {
     if (!shown.isPresent() || shown.equals(whole)) {
       return shown.isPresent() ? event : shown;
     }
-    return event.with("object", shown).withFilled("cause", masked(event.get("cause"), whole));
+    return masked(event.with("object", shown), "cause", whole);
   }
 
   /// Drops the lines that become empty.

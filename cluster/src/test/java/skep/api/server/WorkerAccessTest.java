@@ -22,6 +22,7 @@ import skep.manager.requests.ControlException.Kind;
 import skep.model.Cluster;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Node.NodeRole;
+import skep.model.Service.UpdateStatus;
 
 /// What a worker's certificate may ask of a manager, for each setting of the swarm.
 class WorkerAccessTest {
@@ -79,13 +80,14 @@ class WorkerAccessTest {
 
   @Test
   void a_reading_worker_gets_no_value_of_a_variable_but_the_labels_of_proxies() {
-    var web = SampleSwarm.service("s9", "db", 1);
+    var paused = UpdateStatus.updating(SampleSwarm.T, 1).paused("cannot run hush-hush");
+    var web = SampleSwarm.service("s9", "db", 1).withUpdateStatus(Optional.of(paused));
     var template = web.spec().taskTemplate();
     var container =
         template
             .containerSpec()
             .withEnv(List.of("PASSWORD=hush", "VIRTUAL_HOST=a.test"))
-            .withArgs(List.of("hush"))
+            .withArgs(List.of("hush-hush"))
             .withLabels(new TreeMap<>(Map.of("traefik.port", "80", "skep.backup.command", "hush")));
     manager.write(
         draft ->

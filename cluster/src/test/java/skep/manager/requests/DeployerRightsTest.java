@@ -474,7 +474,7 @@ class DeployerRightsTest {
     ask(DEPLOYER, down("shop"));
     ask(DEPLOYER, deploy(old, spec("shop_web", mount("'Source':'shop_new'"))));
     ask(DEPLOYER, deploy(spec("shop-pr-1_db", mount("'Source':'shop-pr-1_data'"))));
-    assertThat(world.state().all(Volume.KIND).get("shop_new").labels())
+    assertThat(world.state().object(Volume.KIND, "shop_new").orElseThrow().labels())
         .containsOnly(Map.entry(Volume.OWNER_LABEL, "shop"), Map.entry(Volume.CLAIM_LABEL, "ci"));
     ask(DEPLOYER, down("shop"));
     ask(DEPLOYER, down("shop-pr-1"));

@@ -257,7 +257,7 @@ final class RightsInSwarmTest {
   @Test
   void both_clients_are_refused_each_field_and_erase_nothing() throws Exception {
     assumeTrue(
-        Stream.of(System.getenv("PATH").split(":"))
+        Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
             .anyMatch(it -> Files.isExecutable(Path.of(it, "docker"))),
         "no docker program on the PATH");
     var create =
