@@ -42,7 +42,7 @@ public final class Measures {
 
   /// Adds to a value, which is present afterwards.
   public Measures count(Quantity quantity, long more) {
-    return set(quantity, get(quantity).orElse(0L) + more);
+    return set(quantity, Math.max(0, values[quantity.ordinal()]) + more);
   }
 
   /// Adds responses by the groups of [RouteCounters#LIMITS_MILLIS].

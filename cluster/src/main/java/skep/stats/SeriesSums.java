@@ -49,7 +49,7 @@ final class SeriesSums {
     var reported = new HashSet<String>();
     boolean isWhole = true;
     for (var frame : frames.nodes()) {
-      for (var row : reader.rows(frame).orElse(List.of())) {
+      for (var row : reader.rows(frame, name).orElse(List.of())) {
         add(row);
         if (row.kind() == SeriesKind.NODE) {
           reported.add(frame.nodeId());
@@ -57,7 +57,7 @@ final class SeriesSums {
         }
       }
     }
-    var swarm = frames.swarm().flatMap(reader::rows);
+    var swarm = frames.swarm().flatMap(frame -> reader.rows(frame, name));
     var silent = new ArrayList<String>();
     for (var row : swarm.orElse(List.of())) {
       add(row);

@@ -26,7 +26,12 @@ public final class StatsDecoder implements AutoCloseable {
 
   /// In a node's frame, the first row is the node's own.
   public Optional<List<StatsRow>> rows(StatsFrame frame) {
-    return section(frame, 0, StatsDecoder::decoded);
+    return rows(frame, "");
+  }
+
+  /// The rows of nodes, and those with `name` as their name, stack or owner; all if it is empty.
+  Optional<List<StatsRow>> rows(StatsFrame frame, String name) {
+    return section(frame, 0, in -> decoded(in, name.getBytes(UTF_8)));
   }
 
   Optional<RecordedHealth> health(StatsFrame frame) {
@@ -59,26 +64,48 @@ public final class StatsDecoder implements AutoCloseable {
     return ModelJson.read(type, Arrays.copyOf(in.array(), in.limit()));
   }
 
-  /// Skips kinds and measures of later versions.
-  private static List<StatsRow> decoded(ByteBuffer in) {
+  /// Skips kinds and quantities of later versions.
+  private static List<StatsRow> decoded(ByteBuffer in, byte[] wanted) {
     var rows = new ArrayList<StatsRow>();
     while (in.hasRemaining()) {
       int kind = in.get();
-      var name = text(in);
-      var stack = text(in);
-      var owner = text(in);
-      var measures = new Measures();
-      numbers(in, count(in), measures.values);
-      int groups = count(in);
-      if (groups > 0) {
-        measures.latencies = new long[groups];
-        numbers(in, groups, measures.latencies);
+      int start = in.position();
+      boolean isWanted = wanted.length == 0 || kind == SeriesKind.NODE.ordinal();
+      for (int i = 0; i < 3; i++) {
+        int end = (int) number(in) + in.position();
+        isWanted |= Arrays.equals(in.array(), in.position(), end, wanted, 0, wanted.length);
+        in.position(end);
       }
-      if (kind < KINDS.size()) {
-        rows.add(new StatsRow(KINDS.get(kind), name, stack, owner, measures));
+      if (isWanted && kind < KINDS.size()) {
+        in.position(start);
+        rows.add(new StatsRow(KINDS.get(kind), text(in), text(in), text(in), measures(in)));
+      } else {
+        skipNumbers(in);
+        skipNumbers(in);
       }
     }
     return rows;
+  }
+
+  private static Measures measures(ByteBuffer in) {
+    var measures = new Measures();
+    numbers(in, count(in), measures.values);
+    int groups = count(in);
+    if (groups > 0) {
+      measures.latencies = new long[groups];
+      numbers(in, groups, measures.latencies);
+    }
+    return measures;
+  }
+
+  private static void skipNumbers(ByteBuffer in) {
+    int left = count(in);
+    var bytes = in.array();
+    int at = in.position();
+    while (left > 0) {
+      left -= bytes[at++] >= 0 ? 1 : 0;
+    }
+    in.position(at);
   }
 
   private static String text(ByteBuffer in) {
@@ -103,11 +130,14 @@ public final class StatsDecoder implements AutoCloseable {
 
   /// At most 49 bits, so that sums do not overflow.
   private static long number(ByteBuffer in) {
+    var bytes = in.array();
+    int at = in.position();
     long number = 0;
     for (int shift = 0; ; shift += 7) {
-      int next = in.get();
+      int next = bytes[at++];
       number = shift < 49 ? number | (long) (next & 0x7f) << shift : (1L << 49) - 1;
       if (next >= 0) {
+        in.position(at);
         return number;
       }
     }

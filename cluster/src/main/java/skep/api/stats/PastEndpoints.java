@@ -13,6 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import skep.access.Caller;
+import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.LogQuery;
@@ -40,9 +41,6 @@ import skep.view.Problem.Subject;
 public final class PastEndpoints {
   /// For all series of a response together.
   private static final int POINTS_MAX = 20_000;
-
-  /// Leaves time to write the response before a node that has forwarded the request gives up.
-  private static final Duration BUDGET = RequestLimits.FORWARD.minusSeconds(1);
 
   private final InstantSource clock;
 
@@ -90,7 +88,12 @@ public final class PastEndpoints {
                 .filter(service -> name.isEmpty() || service.stack().equals(name))
                 .count();
     int points = Math.clamp(POINTS_MAX / series, 1, points(call));
-    long deadline = System.nanoTime() + BUDGET.toNanos();
+    // Leaves time to write the response before the client, or a forwarding node, gives up.
+    var limit =
+        call.request().origin() instanceof Origin.Local
+            ? RequestLimits.RETRIES
+            : RequestLimits.FORWARD;
+    long deadline = System.nanoTime() + limit.minusSeconds(1).toNanos();
     return run(
         manager,
         call,
