@@ -29,7 +29,6 @@ final class StatsBenchmark {
   /// Two workers run the same tasks at the same time, and only one of them records.
   @Test
   void recording_on_a_node_with_30_tasks() throws InterruptedException {
-    skep.stopDaemon(3);
     skep.shell(3, "SKEP_STATS=off setsid skep daemon >>/var/log/skep.log 2>&1 </dev/null &").ok();
     Await.within(TIMEOUT, "the daemon answers", () -> skep.isAnswering(3));
     skep.form("worker", "worker");
@@ -88,13 +87,13 @@ final class StatsBenchmark {
     time("two weeks of incidents", "incidents?", Duration.ofDays(14));
   }
 
-  private void time(String what, String query, Duration range) {
-    var socket = skep.socket(1);
+  private void time(String what, String query, Duration range) throws IOException {
+    var socket = new UnixHttp(skep.host(1).root().resolve("run/skep/skep.sock"));
     var times = new ArrayList<Double>();
     for (int round = 0; round < 6; round++) {
       var path = "/skep/stats/" + query + "since=" + Instant.now().minus(range).getEpochSecond();
       long started = System.nanoTime();
-      var response = socket.exchange("GET", path, "");
+      var response = socket.ask(UnixHttp.Request.get(path), TIMEOUT).body();
       times.add((System.nanoTime() - started) / 1e6);
       if (response.contains("no time to read")) {
         System.out.println(what + ": cut short");
