@@ -39,12 +39,15 @@ final class GuideTest {
       assertThat(follow("Backups")).contains("FALLBACK").doesNotContain("LOST", "warning");
       assertThat(follow("Notices")).contains("0 problems");
       Await.within(Newcomer.SOON, "a notice arrives", () -> !receiver.bodies().isEmpty());
+      reader.writeVersion("from-ci");
+      follow("Team and CI");
+      assertEachHostServes("from-ci");
       reader.writeVersion("two");
       assertThat(follow("Staging"))
           .contains("https://staging.example.com")
           .doesNotContain("warning");
       assertEachHostServes("two");
-      assertThat(follow("What happened last night")).contains("shop_web");
+      assertThat(follow("What happened last night")).contains("shop_web", "REQUESTS");
       reader.findsTheOrder();
     } finally {
       Skep.scrap(lab);

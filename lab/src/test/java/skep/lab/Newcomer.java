@@ -40,8 +40,11 @@ final class Newcomer {
     operator.write("restic-password.txt", BackupSwarm.PASSWORD + "\n");
     operator.write("s3-key-id.txt", S3Server.KEY_ID + "\n");
     operator.write("s3-secret-key.txt", S3Server.KEY + "\n");
+    Result.of(SOON, List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", home + "/ann"))
+        .ok();
     writeVersion("one");
     replaces("postgres:15", lab.image("postgres"));
+    replaces("image postgres", "image " + lab.registry() + "/test/postgres");
   }
 
   /// From now on, types `actual` where a page says `written`.

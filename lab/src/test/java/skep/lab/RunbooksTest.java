@@ -53,10 +53,12 @@ final class RunbooksTest {
     reader.findsTheOrder();
   }
 
+  /// The deploy key still works afterwards.
   @Test
   void a_dead_host_with_data() {
     rent(5);
     deployAndBackUp();
+    reader.follows(guide("Team and CI"));
     reader.awaits("skep volume ls --format {{.Standby}}", " old");
     var dead = databaseHost();
     reader.replaces("n2", hostname(dead));
@@ -71,7 +73,9 @@ final class RunbooksTest {
 
     assertThat(reader.follows(steps.getLast())).contains("0 problems");
     assertThat(reader.types("skep swarm status").ok()).contains("3/3");
-    awaitSite(lab.host(4), "one");
+    reader.writeVersion("two");
+    reader.types("skep --context ci up -q").ok();
+    awaitSite(lab.host(4), "two");
   }
 
   /// The database's host is one of the two that die.

@@ -37,6 +37,8 @@ class DocumentedCommandsTest {
           "scp",
           "source",
           "ssh",
+          "ssh-keygen",
+          "ssh-keyscan",
           "update-ca-certificates");
 
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");

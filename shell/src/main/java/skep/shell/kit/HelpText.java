@@ -18,7 +18,7 @@ public final class HelpText {
           "run", "cp", "forward", "scale", "restart", "stop", "start");
 
   /// Commands that other programs run.
-  private static final List<String> INTERNAL = List.of("daemon", "dial-stdio", "relay");
+  private static final List<String> INTERNAL = List.of("daemon", "dial-stdio");
 
   private HelpText() {}
 
