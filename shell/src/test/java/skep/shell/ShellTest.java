@@ -70,6 +70,7 @@ class ShellTest {
               dash      Show the whole swarm live, and run it, in a full-screen terminal
               ps        List the running tasks of all services, or the tasks of some
               logs      Fetch the logs of services and tasks, or of all
+              stats     Show recorded CPU, memory, restarts, requests, errors and latency
               why       Explain why tasks of a service are not running
               doctor    Check this node and its swarm, and suggest fixes
               changes   Show who changed what, and what failed, oldest first
@@ -100,6 +101,7 @@ class ShellTest {
               service       Manage Swarm services
               stack         Manage stacks: services from Compose files
               swarm         Manage Swarm
+              user          Manage users: people and CI jobs with limited rights
               volume        Manage volumes: the data of services, on all nodes
 
             Other Commands:
