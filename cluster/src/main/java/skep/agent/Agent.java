@@ -84,6 +84,7 @@ public final class Agent {
   private boolean isStopped;
   private boolean isCleared;
   private volatile Optional<LastManager> lastManager = Optional.empty();
+  private long sessionNumber;
 
   /// The manager of the latest session.
   ///
@@ -173,6 +174,11 @@ public final class Agent {
   /// The node's tasks, and what has happened to them since the last call.
   public CompletableFuture<TaskTally.TallyReading> takeTally() {
     return CompletableFuture.supplyAsync(runner::takeTally, loop);
+  }
+
+  /// Counts the sessions. Call it on the agent's loop.
+  public long sessionNumber() {
+    return sessionNumber;
   }
 
   /// Empty before the first session.
@@ -358,6 +364,7 @@ public final class Agent {
     @Override
     public void connected(String address, String managerId, int level) {
       isSearching = false;
+      sessionNumber++;
       lastManager = Optional.of(new LastManager(address, level));
       fileData.clear();
       reports.restart();

@@ -29,6 +29,8 @@ final class PeerHttp implements AutoCloseable {
   /// The last one is current; the others take no more requests.
   private final List<HttpClient> clients = new ArrayList<>();
 
+  private boolean isStale;
+
   PeerHttp(Supplier<SSLContext> tls, Duration connectTimeout) {
     this.tls = tls;
     this.connectTimeout = connectTimeout;
@@ -42,6 +44,11 @@ final class PeerHttp implements AutoCloseable {
         : current().sendAsync(request, body);
   }
 
+  /// Later requests use new connections.
+  synchronized void reconnect() {
+    isStale = true;
+  }
+
   /// Threads for work that blocks. They are interrupted by {@link #close}.
   Executor threads() {
     return threads;
@@ -49,7 +56,8 @@ final class PeerHttp implements AutoCloseable {
 
   private HttpClient current() {
     var context = tls.get();
-    if (clients.isEmpty() || !clients.getLast().sslContext().equals(context)) {
+    if (clients.isEmpty() || isStale || !clients.getLast().sslContext().equals(context)) {
+      isStale = false;
       clients.removeIf(HttpClient::isTerminated);
       clients.forEach(HttpClient::shutdown);
       clients.add(

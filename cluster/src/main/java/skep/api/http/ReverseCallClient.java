@@ -35,6 +35,12 @@ public final class ReverseCallClient implements AutoCloseable {
     client = new PeerHttp(tls, CONNECT_TIMEOUT);
   }
 
+  /// Call it for each new session. A manager that lost power has not closed the pooled connections,
+  /// and a response that is sent on one of them is lost.
+  public void reconnect() {
+    client.reconnect();
+  }
+
   /// Sends a response; a stream as long as the manager reads it. Does not block.
   ///
   /// @param address `host:port` of the manager

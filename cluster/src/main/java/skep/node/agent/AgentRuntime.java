@@ -81,6 +81,10 @@ public final class AgentRuntime implements AutoCloseable {
   private final LogSaver logSaver;
   private final ContainerCalls desk;
   private final ReverseCallClient reverseCalls;
+
+  /// The session of the last call. Only the agent's loop uses it.
+  private long sessionOfCalls;
+
   private final Transfers transfers;
   private final RegistryCalls registries;
   private final NodeFiles files;
@@ -275,6 +279,10 @@ public final class AgentRuntime implements AutoCloseable {
   }
 
   private void answer(String address, AgentMessage.Call call) {
+    if (sessionOfCalls != agent.sessionNumber()) {
+      sessionOfCalls = agent.sessionNumber();
+      reverseCalls.reconnect();
+    }
     Thread.ofVirtual()
         .name("skep-answer")
         .start(() -> reverseCalls.answer(dialled.apply(address), call.id(), response(call)));

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static skep.Await.LIMIT;
 import static skep.Await.LIMIT_SECONDS;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +29,7 @@ import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
 import skep.api.SampleSwarm;
 import skep.manager.requests.ControlException;
+import skep.node.address.HostPort;
 import skep.session.AgentMessage;
 import skep.transport.WebSocketLink.LinkSettings;
 
@@ -93,6 +100,51 @@ class ReverseCallsTest {
     lines.close();
 
     assertThat(source.closed.await(LIMIT_SECONDS, SECONDS)).isTrue();
+  }
+
+  @Test
+  void a_new_session_does_not_use_the_connections_of_a_manager_that_lost_power() throws Exception {
+    try (var link = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      var boots = new AtomicInteger();
+      Thread.startVirtualThread(() -> relay(link, boots));
+      for (int session = 0; session < 5; session++) {
+        var response = pair.reverseCalls.call("w1", QUESTION, LIMIT);
+        worker.reconnect();
+        worker.answer("127.0.0.1:" + link.getLocalPort(), asked().id(), ApiResponse.empty(204));
+
+        assertThat(response.get(LIMIT_SECONDS, SECONDS).status()).isEqualTo(204);
+        Thread.sleep(20); // the connection returns to the pool
+        boots.incrementAndGet();
+      }
+    }
+  }
+
+  /// A connection of an earlier boot seems open until the client writes to it.
+  private void relay(ServerSocket link, AtomicInteger boots) {
+    try {
+      while (true) {
+        var near = link.accept();
+        var far = new Socket(link.getInetAddress(), HostPort.parse(pair.address(), 0).port());
+        int boot = boots.get();
+        Thread.startVirtualThread(() -> copy(far, near, () -> true));
+        Thread.startVirtualThread(() -> copy(near, far, () -> boots.get() == boot));
+      }
+    } catch (IOException closed) {
+      // The test has ended.
+    }
+  }
+
+  private static void copy(Socket from, Socket to, BooleanSupplier isKnown) {
+    try (from;
+        to) {
+      var in = from.getInputStream();
+      var buffer = new byte[4096];
+      for (int n = in.read(buffer); n >= 0 && isKnown.getAsBoolean(); n = in.read(buffer)) {
+        to.getOutputStream().write(buffer, 0, n);
+      }
+    } catch (IOException closed) {
+      // The other direction has ended.
+    }
   }
 
   @Test
