@@ -10,12 +10,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import skep.access.Caller;
 import skep.api.ApiResponse;
 import skep.api.ApiVersion;
 import skep.api.Call;
 import skep.api.ManagerAccess;
-import skep.client.ApiException;
+import skep.client.ApiException.ErrorBody;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.history.AccessRecorder;
@@ -54,10 +55,9 @@ public final class AccessLog {
     if (caller.isEmpty()) {
       return CompletableFuture.completedFuture(response);
     }
-    var details =
-        List.of(
-            request.method() + " " + Limits.shortened(ApiVersion.stripped(request.path())),
-            ApiException.reason(ApiException.of(response.status(), response.text())));
+    var path = Limits.shortened(ApiVersion.stripped(request.path()));
+    var reason = ErrorBody.parse(response.status(), response.text()).message();
+    var details = Stream.concat(Stream.of(request.method() + " " + path), reason.lines()).toList();
     var known = new Call(request, call.id(), caller.get());
     return once(manager, known, caller.get().user().orElseThrow(), AccessRecorder.REFUSED, details)
         .orTimeout(REFUSAL_WAIT_SECONDS, TimeUnit.SECONDS)

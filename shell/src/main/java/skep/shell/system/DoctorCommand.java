@@ -37,6 +37,8 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.User;
+import skep.model.User.UserRole;
 import skep.shell.context.DirectHosts;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
@@ -184,6 +186,11 @@ final class DoctorCommand {
                 list(Node.class, ApiPath.of("nodes"))));
     asked("problems", this::problems);
     asked("networks", this::networkWarnings);
+    if (isLimited()) {
+      asked("ingress", this::ingress);
+      notChecked("others", "sockets, outgoing connections, logins and probes need the role admin");
+      return;
+    }
     var sockets = ApiPath.of("skep", "engine-sockets");
     asked("sockets", () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
     var outgoing = ApiPath.of("skep", "outgoing");
@@ -247,6 +254,16 @@ final class DoctorCommand {
   private void addOnce(Finding finding) {
     if (!findings.contains(finding)) {
       findings.add(finding);
+    }
+  }
+
+  /// Refused checks would fill the history.
+  private boolean isLimited() {
+    try {
+      return !context.api().isLocal()
+          && context.get(User.class, ApiPath.of("skep", "whoami")).role() != UserRole.ADMIN;
+    } catch (ApiException | UnreachableException _) {
+      return false; // Earlier versions have no users, and the checks report anything else.
     }
   }
 

@@ -185,6 +185,8 @@ final class UsersInSwarmTest {
         .hasMessage("page not found");
     assertThatThrownBy(() -> client(3, 4).get("/nodes")).hasMessageContaining("no manager runs");
     as(3, "scale shop_web=2").exits(1);
+    assertThat(as(3, "doctor").out()).contains("need the role admin");
+    assertThat(changes("ann")).doesNotContain("/skep/probes");
     assertThat(changes("ann"))
         .containsOnlyOnce("/update; this needs the role deploy")
         .contains("ann (key SHA256:", "|refused|");
