@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.client.UserRequests;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.CommandContext;
@@ -115,8 +116,10 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   private Names names() {
     try {
-      return ShellCompletion.names(
-          daemon.client(), DaemonEndpoint.known(context.console().environment()));
+      var names =
+          ShellCompletion.names(
+              daemon.client(), DaemonEndpoint.known(context.console().environment()));
+      return daemon.isLocal() ? names : names.withUser(UserRequests.self(daemon.client()));
     } catch (ApiException | UnreachableException _) {
       // what the command table says is offered all the same
       return Names.NONE;

@@ -6,11 +6,13 @@ import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.client.ExecChannel;
 import skep.client.ExecChannel.Packet;
 import skep.client.ExecSpec;
 import skep.client.TaskTransfers;
 import skep.client.TransferStream;
+import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
@@ -68,7 +70,7 @@ final class ExecTransfer {
       input.start(hasInput, isTty);
       return print(context, channel);
     } catch (IOException e) {
-      return Optional.of(failed(e));
+      return Optional.of(failed(context, e));
     } finally {
       terminal.ifPresent(RawTerminal::close);
     }
@@ -125,10 +127,24 @@ final class ExecTransfer {
     to.flush();
   }
 
-  private static Exit failed(IOException e) {
+  private static Exit failed(CommandContext context, IOException e) {
     if (e instanceof InterruptedIOException) {
       return Exit.INTERRUPTED;
     }
+    requireKey(context);
     throw ServiceExec.lost(String.valueOf(e.getMessage()));
+  }
+
+  /// A revoked key ends a transfer like a broken connection.
+  private static void requireKey(CommandContext context) {
+    try {
+      var _ = context.api().get(ApiPath.of("skep", "whoami"));
+    } catch (ApiException e) {
+      if (e.status() == 401) {
+        throw e;
+      }
+    } catch (UnreachableException _) {
+      // The lost connection is the cause.
+    }
   }
 }

@@ -260,8 +260,7 @@ final class DoctorCommand {
   /// Refused checks would fill the history.
   private boolean isLimited() {
     try {
-      return !context.api().isLocal()
-          && context.get(User.class, ApiPath.of("skep", "whoami")).role() != UserRole.ADMIN;
+      return context.get(User.class, ApiPath.of("skep", "whoami")).role() != UserRole.ADMIN;
     } catch (ApiException | UnreachableException _) {
       return false; // Earlier versions have no users, and the checks report anything else.
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import skep.api.http.UnixApiServer;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
+import skep.client.StreamConnection;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.UserRequests;
@@ -58,16 +60,17 @@ final class UsersInSwarmTest {
     return Run.live(ApiClient.unix(demo.socket()), line.replace("DIR", directory.toString()));
   }
 
-  private static ApiClient client(int key, int node) {
+  private static DaemonDialer relay(int key, int node) {
     var socket = UnixApiServer.forUsers(demo.directory().resolve("node" + node + ".sock"));
-    return ApiClient.over(
-        "relay",
-        "",
-        () -> {
-          var connection = DaemonDialer.unix(socket).dial();
-          connection.out().write((SampleKeys.fingerprint(key) + "\n").getBytes(US_ASCII));
-          return connection;
-        });
+    return () -> {
+      var connection = DaemonDialer.unix(socket).dial();
+      connection.out().write((SampleKeys.fingerprint(key) + "\n").getBytes(US_ASCII));
+      return connection;
+    };
+  }
+
+  private static ApiClient client(int key, int node) {
+    return ApiClient.over("relay", "", relay(key, node));
   }
 
   private static Run as(int key, String line) {
@@ -259,6 +262,32 @@ final class UsersInSwarmTest {
     }
     assertThat(kept).isNotDone();
     assertThat(as(8, "service ls").exits(1).err()).contains("has expired");
+  }
+
+  @Test
+  void a_revoked_command_says_why_it_has_ended() {
+    root("user add di --key DIR/11.pub --role deploy --stack bank").exits(0);
+    DaemonDialer revoking =
+        () -> {
+          var connection = relay(11, 2).dial();
+          // A simulated command ends at once, so the node is left waiting for it.
+          var out =
+              new FilterOutputStream(connection.out()) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                  if (new String(bytes, offset, length, US_ASCII).contains("withheld")) {
+                    root("user rm di").exits(0);
+                  } else {
+                    out.write(bytes, offset, length);
+                  }
+                }
+              };
+          return new StreamConnection(connection.in(), out, connection);
+        };
+
+    var run = Run.live(ApiClient.over("relay", "", revoking), "exec bank_web echo withheld");
+
+    assertThat(run.exits(1).err()).contains("was removed");
   }
 
   private static void expireSoon(String name) {
