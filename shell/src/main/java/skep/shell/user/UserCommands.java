@@ -57,8 +57,8 @@ public record UserCommands(CommandContext context, Arguments arguments) {
                 Option.many("--stack", "Stack that the role is for, or a prefix such as shop-pr-*"))
             .examples(
                 "skep user add ann --key ann.pub --role view --stack shop",
-                "skep user add ci --key ci.pub --role deploy --stack shop --host shop.example.com"
-                    + " --image postgres --expires 90d")
+                "skep user add ci --key ci.pub --role deploy --stack shop --expires 90d",
+                "skep user add ci --host shop.example.com --image postgres")
             .dryRun()
             .runs((context, arguments) -> new UserCommands(context, arguments).add()),
         Command.of("user ls", "List users, with a row for each key")
