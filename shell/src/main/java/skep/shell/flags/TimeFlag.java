@@ -9,6 +9,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.util.Optional;
 import skep.text.GoDuration;
 
 /// Points in time as Docker's `--since` and `--until` take them: how long ago (`42m`), a date, a
@@ -24,7 +25,7 @@ public final class TimeFlag {
       int days = Integer.parseInt(text, 0, text.length() - 1, 10) * (text.endsWith("w") ? 7 : 1);
       return now.minus(Duration.ofDays(days));
     }
-    if (text.matches("([01]?\\d|2[0-3])(:[0-5]\\d){1,2}")) {
+    if (isTimeOfDay(text)) {
       var time = LocalTime.parse(text.indexOf(':') == 1 ? "0" + text : text);
       var today = now.atZone(zone).toLocalDate();
       var at = today.atTime(time).atZone(zone).toInstant();
@@ -35,6 +36,18 @@ public final class TimeFlag {
     } catch (IllegalArgumentException _) {
       return absolute(text, zone);
     }
+  }
+
+  /// The end of a range. At 03:00, `--since 02:55 --until 03:05` ends today, not yesterday.
+  public static Instant parseEnd(String text, Optional<Instant> since, Instant now, ZoneId zone) {
+    var end = parse(text, now, zone);
+    return isTimeOfDay(text) && since.filter(end::isBefore).isPresent()
+        ? end.atZone(zone).plusDays(1).toInstant()
+        : end;
+  }
+
+  private static boolean isTimeOfDay(String text) {
+    return text.matches("([01]?\\d|2[0-3])(:[0-5]\\d){1,2}");
   }
 
   private static Instant absolute(String text, ZoneId zone) {

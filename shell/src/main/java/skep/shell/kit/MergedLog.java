@@ -171,11 +171,10 @@ public final class MergedLog {
 
   /// The flag's time as the API takes it.
   public static Optional<String> time(CommandContext context, Arguments arguments, String flag) {
-    // At 03:00, `--since 02:55 --until 03:05` does not end yesterday.
-    var since = instant(context, arguments, "--since").orElse(Instant.MIN);
-    boolean isTimeOfDay = arguments.text(flag).matches("[0-9:]+:[0-9]{2}");
-    return instant(context, arguments, flag)
-        .map(time -> isTimeOfDay && time.isBefore(since) ? time.plus(Duration.ofDays(1)) : time)
+    var pacer = context.pacer();
+    var since = instant(context, arguments, "--since");
+    return arguments
+        .parsed(flag, text -> TimeFlag.parseEnd(text, since, pacer.now(), pacer.zone()))
         .map(TimeFlag::seconds);
   }
 

@@ -64,7 +64,11 @@ public final class EventsCommand {
         format.isEmpty() || format.equals("json")
             ? Optional.empty()
             : Optional.of(Template.compile(format));
-    this.until = arguments.parsed("--until", this::time);
+    var pacer = context.pacer();
+    var since = arguments.parsed("--since", this::time);
+    this.until =
+        arguments.parsed(
+            "--until", text -> TimeFlag.parseEnd(text, since, pacer.now(), pacer.zone()));
   }
 
   public static Command command() {

@@ -74,8 +74,11 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
 
   private Exit run() {
     var now = context.pacer().now();
-    var until = time("--until").orElse(now);
-    var since = time("--since").orElse(until.minus(Duration.ofHours(1)));
+    var zone = context.pacer().zone();
+    var begin = arguments.parsed("--since", text -> TimeFlag.parse(text, now, zone));
+    var until =
+        arguments.parsed("--until", text -> TimeFlag.parseEnd(text, begin, now, zone)).orElse(now);
+    var since = begin.orElse(until.minus(Duration.ofHours(1)));
     if (!since.isBefore(until)) {
       throw UserError.usage(
           "the range is empty: %s is not before %s".formatted(local(since), local(until)),
@@ -94,11 +97,6 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
     }
     show(history, name);
     return Exit.OK;
-  }
-
-  private Optional<Instant> time(String flag) {
-    var pacer = context.pacer();
-    return arguments.parsed(flag, text -> TimeFlag.parse(text, pacer.now(), pacer.zone()));
   }
 
   private StatsHistory read(String name, Instant since, Instant until, int points) {

@@ -54,6 +54,15 @@ class StatsCommandTest {
   }
 
   @Test
+  void a_time_of_day_that_has_not_come_yet_ends_the_range_today() {
+    var api = api(HISTORY);
+
+    Run.of(api, "stats --since 11:30 --until 12:30").exits(0);
+
+    assertThat(api.calls.getLast()).endsWith("since=1767267000&until=1767270600");
+  }
+
+  @Test
   void json_has_numbers_and_leaves_out_what_was_not_measured() {
     assertThat(Run.of(api(HISTORY), "stats --format json").exits(0).out())
         .contains("\"Requests\":12345", "\"Partial\":true")
