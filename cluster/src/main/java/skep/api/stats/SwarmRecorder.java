@@ -16,6 +16,7 @@ import skep.api.problems.LeaderReports;
 import skep.client.PastMinute.PastNode;
 import skep.client.PastMinute.PastService;
 import skep.client.PastProblem;
+import skep.history.FailureCause;
 import skep.model.Certificate;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -109,7 +110,7 @@ final class SwarmRecorder {
     if (leader.isPresent()) {
       var certificates = state.all(Certificate.KIND).values();
       ProblemList.of(services, state.nodes().values(), certificates, reports(now), now)
-          .forEach(problem -> add(state, PastProblem.of(problem)));
+          .forEach(problem -> add(state, masked(state, PastProblem.of(problem))));
     } else if (status instanceof LeaderStatus.Lost || group.leaderless().compareTo(ELECTION) > 0) {
       var quorum = group.quorum();
       var cause =
@@ -140,12 +141,33 @@ final class SwarmRecorder {
     }
   }
 
+  /// An Engine's error may quote a task's command or a variable. Viewers read the record, and its
+  /// files are not encrypted.
+  private static PastProblem masked(ClusterState state, PastProblem problem) {
+    if (!problem.kind().equals(Subject.SERVICE.word())) {
+      return problem;
+    }
+    var id = state.serviceIds().getOrDefault(problem.name(), "");
+    var specs =
+        state.tasksOfService(id).values().stream()
+            .filter(task -> !task.status().err().isEmpty())
+            .map(task -> task.spec().containerSpec())
+            .distinct();
+    var cause = problem.cause();
+    for (var spec : specs.toList()) {
+      cause = FailureCause.masked(cause, spec.env(), spec.command(), spec.args());
+    }
+    return new PastProblem(
+        problem.kind(), problem.name(), problem.isError(), cause, problem.services());
+  }
+
   private void add(ClusterState state, PastProblem problem) {
-    var stack =
+    var stacks =
         problem.services().stream()
-            .findFirst()
             .map(name -> StatsEndpoints.stackOf(state, name))
-            .orElse("");
+            .distinct()
+            .toList();
+    var stack = stacks.size() == 1 ? stacks.getFirst() : "";
     var cause = problem.cause();
     var shortened =
         new PastProblem(

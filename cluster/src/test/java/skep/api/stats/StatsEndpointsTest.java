@@ -32,6 +32,7 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.SeriesKind;
+import skep.model.Task;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserGrants;
@@ -205,6 +206,25 @@ class StatsEndpointsTest {
 
     assertThat(minute(M).problems()).map(PastProblem::name).containsExactly("beta");
     assertThat(minute(M + 1).problems()).isEmpty();
+  }
+
+  @Test
+  void a_recorded_cause_has_no_value_of_a_variable() throws IOException {
+    manager.write(
+        draft -> {
+          var task = draft.state().task("t1").orElseThrow();
+          var container = task.spec().containerSpec().withEnv(List.of("DSN=hush-hush"));
+          var status = "{\"State\":\"rejected\",\"Err\":\"invalid variable hush-hush\"}";
+          draft.put(
+              task.withSpec(task.spec().withContainerSpec(container))
+                  .withStatus(ModelJson.read(Task.TaskStatus.class, status)));
+        });
+    tick(M, 0);
+    tick(M + 1, 0);
+
+    assertThat(minute(M).problems())
+        .map(PastProblem::cause)
+        .containsExactly("invalid variable ***");
   }
 
   @Test
