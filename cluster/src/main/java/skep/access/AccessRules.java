@@ -46,11 +46,35 @@ public final class AccessRules {
   /// @param actions those that lead from `before` to `after`
   public static Optional<String> check(
       User user, ClusterState before, ClusterState after, List<StoreAction> actions) {
+    return check(user, before, after, actions, List.of());
+  }
+
+  /// The same for a dry run of `up`, which builds nothing. An image that is named after a granted
+  /// stack counts as built; [#foresee] has judged the project's real builds.
+  public static Optional<String> checkBeforeBuild(
+      User user, ClusterState before, ClusterState after, List<StoreAction> actions) {
+    var held = new Holdings(user, before, after);
+    var built =
+        after.services().values().stream()
+            .map(service -> Holdings.imageOf(service.spec()))
+            .filter(image -> PushedImage.idIn(image).isEmpty())
+            .filter(image -> held.namesake(Owners.repository(image), "-_").isPresent())
+            .toList();
+    return check(user, before, after, actions, built);
+  }
+
+  private static Optional<String> check(
+      User user,
+      ClusterState before,
+      ClusterState after,
+      List<StoreAction> actions,
+      List<String> built) {
     var rules = new AccessRules(user, before, after);
     for (var action : actions) {
       rules.written(
           before.object(action.kind(), action.id()).map(ClusterObject.class::cast),
-          after.object(action.kind(), action.id()).map(ClusterObject.class::cast));
+          after.object(action.kind(), action.id()).map(ClusterObject.class::cast),
+          built);
     }
     return rules.refusals.text();
   }
@@ -130,14 +154,15 @@ public final class AccessRules {
     return kind + " " + object.name();
   }
 
-  private void written(Optional<ClusterObject> old, Optional<ClusterObject> now) {
+  private void written(
+      Optional<ClusterObject> old, Optional<ClusterObject> now, List<String> built) {
     var object = now.or(() -> old);
     if (object.isEmpty()) {
       return;
     }
     var subject = subject(object.get());
     switch (object.get()) {
-      case Service _ -> service(old.map(Service.class::cast), now.map(Service.class::cast));
+      case Service _ -> service(old.map(Service.class::cast), now.map(Service.class::cast), built);
       case Task task ->
           held.before
               .service(task.serviceId())
@@ -225,7 +250,7 @@ public final class AccessRules {
     return held.mayChange(service);
   }
 
-  private void service(Optional<Service> old, Optional<Service> now) {
+  private void service(Optional<Service> old, Optional<Service> now, List<String> built) {
     if (!isOwn(old.map(it -> it), now.map(it -> it))
         || (old.isPresent() && now.isPresent() && isUnchanged(old.get().spec(), now.get().spec()))
         || (old.isPresent() && !mayTouch(old.get(), now.isPresent() ? "change" : "remove"))
@@ -233,7 +258,7 @@ public final class AccessRules {
       return;
     }
     var spec = now.get().spec();
-    var claims = spec(Owners.stackOf(spec), spec, List.of()).stream().map(Need::identity).toList();
+    var claims = spec(Owners.stackOf(spec), spec, built).stream().map(Need::identity).toList();
     old.stream()
         .flatMap(service -> new ServiceNeeds(held, service.spec()).claims().stream())
         .filter(need -> need.kind() == NeedKind.FIXED && !claims.contains(need.identity()))

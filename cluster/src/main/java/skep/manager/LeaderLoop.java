@@ -169,7 +169,7 @@ public final class LeaderLoop implements Store.Listener {
     var draft = new Draft(before);
     var result =
         new CheckedRequests(before, caller(before, author, now), now)
-            .handle(request, draft, own -> new ControlHandler(own, now, ids, group))
+            .preview(request, draft, own -> new ControlHandler(own, now, ids, group))
             .result();
     addVolumeLists(draft, lists, now);
     var touched = Dirty.of(before, draft.state(), draft.batch());

@@ -42,6 +42,23 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
   /// @throws ControlException when the request is refused; `draft` is then unchanged
   public Handled handle(
       ControlRequest request, Draft draft, Function<Draft, ControlHandler> handlers) {
+    return handle(request, draft, handlers, false);
+  }
+
+  /// The same for a dry run, whose draft is never stored.
+  public Handled preview(
+      ControlRequest request, Draft draft, Function<Draft, ControlHandler> handlers) {
+    boolean isUp =
+        request instanceof DeployStack deploy
+            && deploy.services().stream().anyMatch(spec -> ComposeLabels.isMarked(spec.labels()));
+    return handle(request, draft, handlers, isUp);
+  }
+
+  private Handled handle(
+      ControlRequest request,
+      Draft draft,
+      Function<Draft, ControlHandler> handlers,
+      boolean isBeforeBuild) {
     caller
         .limited()
         .ifPresent(user -> refuse(AccessRules.checkOwners(user, before, compared(request))));
@@ -51,7 +68,10 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     var after = own.state();
     if (caller.limited().isPresent()) {
       var user = caller.limited().get();
-      refuse(AccessRules.check(user, before, after, actions));
+      refuse(
+          isBeforeBuild
+              ? AccessRules.checkBeforeBuild(user, before, after, actions)
+              : AccessRules.check(user, before, after, actions));
       Owners.claimed(user, before, after, actions, now).forEach(own::put);
     } else if (before.level() >= Feature.USERS.level()) {
       checkInputs(request, after, actions);
