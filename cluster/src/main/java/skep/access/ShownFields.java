@@ -221,6 +221,8 @@ public final class ShownFields {
                               : each.replaceFirst("(?s)=.*", "="))
                   .toList());
       case Value.Text _ when name.equals("Command") && value.isTrue() -> Value.of("***");
+      case Value.Fields _ when name.equals("Backup") && audience == Audience.USER ->
+          withoutErrors(value);
       case Value.Fields(var labels) when name.equals("Labels") || name.equals("Attributes") -> {
         var shown = new LinkedHashMap<>(labels);
         shown.keySet().removeIf(label -> !isShown(label, audience));
@@ -230,6 +232,20 @@ public final class ShownFields {
       }
       default -> value;
     };
+  }
+
+  /// The error of a backup or of its verification quotes what the command has printed.
+  private static Value withoutErrors(Value backup) {
+    if (!(backup instanceof Value.Fields(var fields))) {
+      return backup;
+    }
+    var shown = new LinkedHashMap<>(fields);
+    shown.replaceAll(
+        (name, value) ->
+            List.of("Failure", "Error").contains(name) && value.isTrue()
+                ? Value.of("only administrators see the cause")
+                : withoutErrors(value));
+    return new Value.Fields(shown);
   }
 
   /// Proxies and monitors come for the labels that are not skep's.

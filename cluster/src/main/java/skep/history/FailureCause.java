@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.model.Limits;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.TaskCause.CauseKind;
 
@@ -18,7 +19,17 @@ public final class FailureCause {
   private static final Pattern CREDENTIAL =
       Pattern.compile("(?i)((?:pass|secret|token|key)\\w{0,20}=)[^\\s,&]+|(//)[^\\s/@]+(?=@)");
 
+  private static final Pattern CHECK_OUTPUT =
+      Pattern.compile(
+          "(?s)(health check (?:failed|exited with \\d+)): .*?((?:%s)?)$"
+              .formatted(Pattern.quote(StatusTexts.NO_RETRIES_LEFT)));
+
   private FailureCause() {}
+
+  /// `text` without what a health check has printed, for those who may not read the task's log.
+  public static String withoutCheckOutput(String text) {
+    return CHECK_OUTPUT.matcher(text).replaceFirst("$1$2");
+  }
 
   static String of(Task task) {
     var spec = task.spec().containerSpec();

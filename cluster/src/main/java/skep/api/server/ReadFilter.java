@@ -85,8 +85,12 @@ record ReadFilter(Caller caller, Audience audience) {
     }
     return switch (kind) {
       case "service" ->
-          ShownFields.SWARM_SERVICE.of(masked(object, "UpdateStatus.Message", object), audience);
-      case "task" -> ShownFields.SWARM_TASK.of(masked(object, "Status.Err", object), audience);
+          ShownFields.SWARM_SERVICE.of(
+              masked(object, "UpdateStatus.Message", kind, object), audience);
+      case "task" ->
+          ShownFields.SWARM_TASK.of(
+              masked(masked(object, "Status.Err", kind, object), "Status.Message", kind, object),
+              audience);
       case "secret", "config" -> ShownFields.FILE.of(object, audience);
       case "network", "volume" -> ShownFields.ALL.of(object, audience);
       case "cluster", "node", "certificate" -> object;
@@ -111,14 +115,18 @@ record ReadFilter(Caller caller, Audience audience) {
     return labels.get(ClusterObject.STACK_LABEL).text();
   }
 
-  /// An Engine's error may quote the task's command or a variable.
+  /// An Engine's error may quote the task's command or a variable. The output of a health check is
+  /// for those who may read the log.
   ///
   /// @param path of the error's text in `document`
   /// @param source the task or service
-  private static Value masked(Value document, String path, Value source) {
+  private Value masked(Value document, String path, String kind, Value source) {
     var text = ShownFields.withoutTrees(document.at(path).text());
     if (text.isEmpty()) {
       return document;
+    }
+    if (!caller.has(UserRole.VIEW, stackOf(kind, source))) {
+      text = FailureCause.withoutCheckOutput(text);
     }
     for (var spec : List.of("Spec", "Spec.TaskTemplate", "PreviousSpec.TaskTemplate")) {
       var container = source.at(spec + ".ContainerSpec");
@@ -141,7 +149,7 @@ record ReadFilter(Caller caller, Audience audience) {
     if (!shown.isPresent() || shown.equals(whole)) {
       return shown.isPresent() ? event : shown;
     }
-    return masked(event.with("object", shown), "cause", whole);
+    return masked(event.with("object", shown), "cause", event.get("kind").text(), whole);
   }
 
   /// Drops the lines that become empty.

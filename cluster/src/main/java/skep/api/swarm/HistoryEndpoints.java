@@ -10,6 +10,7 @@ import skep.api.LogQuery;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.client.ChangeHistory;
+import skep.history.FailureCause;
 import skep.history.Timeline;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
@@ -19,6 +20,7 @@ import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.Limits;
 import skep.model.Node;
+import skep.model.User.UserRole;
 import skep.store.ClusterState;
 import skep.text.ClosestWord;
 
@@ -46,6 +48,7 @@ public final class HistoryEndpoints {
         all.stream()
             .filter(entry -> name.isEmpty() || entry.isAbout(name))
             .filter(entry -> !entry.lastTime().isBefore(since))
+            .map(entry -> shown(call, entry))
             .toList();
     int limit = limit(call);
     int omitted = limit == 0 ? 0 : Math.max(0, entries.size() - limit);
@@ -57,6 +60,13 @@ public final class HistoryEndpoints {
             state.managersWithout(Feature.HISTORY).stream().map(Node::name).sorted().toList(),
             omitted,
             entries.subList(omitted, entries.size())));
+  }
+
+  private static HistoryEntry shown(Call call, HistoryEntry entry) {
+    return call.caller().has(UserRole.VIEW, entry.stack())
+        ? entry
+        : entry.withDetails(
+            entry.details().stream().map(FailureCause::withoutCheckOutput).distinct().toList());
   }
 
   /// The name under which the history knows what the user calls `given`.
