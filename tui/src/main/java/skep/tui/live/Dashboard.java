@@ -291,7 +291,7 @@ public final class Dashboard {
       case DashCall.Alert(var text) -> screen.alert(text);
       case DashCall.Lend(var line) -> lend(line);
       case DashCall.OpenLogs(var about) -> logs.open(about);
-      case DashCall.OpenPastLogs(var about, var until) -> logs.open(about, until);
+      case DashCall.OpenPastLogs(var about, var name, var until) -> logs.open(about, name, until);
       case DashCall.CloseLogs _ -> logs.close();
       case DashCall.Poll(var request) -> request.ifPresentOrElse(poller::open, poller::close);
       case DashCall.Refresh _ -> {

@@ -52,11 +52,14 @@ final class LogFeed implements AutoCloseable {
   }
 
   /// The lines of the minutes before `until`, once.
-  void open(Ref about, Instant until) {
+  void open(Ref about, String name, Instant until) {
     close();
     running =
         Optional.of(
-            Thread.ofPlatform().daemon(true).name("dash-logs").start(() -> read(about, until)));
+            Thread.ofPlatform()
+                .daemon(true)
+                .name("dash-logs")
+                .start(() -> read(about, name, until)));
   }
 
   @Override
@@ -119,12 +122,10 @@ final class LogFeed implements AutoCloseable {
     }
   }
 
-  private void read(Ref about, Instant until) {
+  private void read(Ref about, String name, Instant until) {
     var since = until.minus(LogBook.PAST);
     var path =
-        (about.kind() == Ref.Kind.SEARCH
-                ? path(about)
-                : path(about).with(SavedLogs.PARAMETER, about.id()))
+        pastPath(about, name)
             .with("since", String.valueOf(since.getEpochSecond()))
             .with("until", String.valueOf(until.getEpochSecond()));
     var lines = new LinkedBlockingQueue<Optional<LogLine>>(QUEUE);
@@ -171,6 +172,18 @@ final class LogFeed implements AutoCloseable {
     }
   }
 
+  /// A service's saved logs are found by its name: it has a new id after `down` and `up`, and none
+  /// while it is gone.
+  static ApiPath pastPath(Ref about, String name) {
+    return switch (about.kind()) {
+      case SEARCH -> path(about);
+      case SERVICE ->
+          (name.equals(about.id()) ? asLines(ApiPath.of("skep", "logs")) : path(about))
+              .with(SavedLogs.PARAMETER, SavedLogs.service(name));
+      default -> path(about).with(SavedLogs.PARAMETER, about.id());
+    };
+  }
+
   private static ApiPath path(Ref about) {
     var logs =
         switch (about.kind()) {
@@ -181,6 +194,10 @@ final class LogFeed implements AutoCloseable {
           case TASK -> ApiPath.of("tasks", about.id(), "logs");
           default -> ApiPath.of("services", about.id(), "logs");
         };
+    return asLines(logs);
+  }
+
+  private static ApiPath asLines(ApiPath logs) {
     return logs.with("format", "json").with("stdout", "1").with("stderr", "1");
   }
 

@@ -28,7 +28,9 @@ public sealed interface DashCall {
   record OpenLogs(Ref about) implements DashCall {}
 
   /// The same for the minutes before `until`, without following.
-  record OpenPastLogs(Ref about, Instant until) implements DashCall {}
+  ///
+  /// @param name of a service; the id in `about` if the service is gone
+  record OpenPastLogs(Ref about, String name, Instant until) implements DashCall {}
 
   record CloseLogs() implements DashCall {}
 

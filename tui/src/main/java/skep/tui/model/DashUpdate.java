@@ -238,7 +238,8 @@ public final class DashUpdate {
             .<DashCall>map(
                 about ->
                     at.isPresent()
-                        ? new DashCall.OpenPastLogs(about, at.get().plusSeconds(60))
+                        ? new DashCall.OpenPastLogs(
+                            about, Texts.nameOf(step.model(), about), at.get().plusSeconds(60))
                         : new DashCall.OpenLogs(about))
             .orElseGet(DashCall.CloseLogs::new));
     var book = wanted.map(LogBook::of).orElse(LogBook.CLOSED);

@@ -113,7 +113,7 @@ final class PastTest {
     var web = Ref.service("s-web");
     var back = DashUpdate.update(page, new DashEvent.Pressed(new Key("<")));
     assertThat(back.calls())
-        .contains(new DashCall.OpenPastLogs(web, Instant.parse("2026-01-01T13:41:00Z")));
+        .contains(new DashCall.OpenPastLogs(web, "web", Instant.parse("2026-01-01T13:41:00Z")));
     var late = SampleSwarm.after(back.model(), new DashEvent.Logged(web, SampleSwarm.log()));
     assertThat(late.logs().entries()).allMatch(entry -> entry.task().isEmpty());
     assertThat(DashUpdate.update(late, new DashEvent.Pressed(new Key("="))).calls())
