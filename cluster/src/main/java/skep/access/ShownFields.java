@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.history.FailureCause;
 import skep.model.ProjectMount;
 import skep.model.RouteLabels;
 import skep.model.SocketAccess;
@@ -221,6 +222,8 @@ public final class ShownFields {
                               : each.replaceFirst("(?s)=.*", "="))
                   .toList());
       case Value.Text _ when name.equals("Command") && value.isTrue() -> Value.of("***");
+      case Value.Text(var text) when name.equals("Message") && audience == Audience.CONTAINER ->
+          Value.of(FailureCause.withoutCheckOutput(text));
       case Value.Fields _ when name.equals("Backup") && audience == Audience.USER ->
           withoutErrors(value);
       case Value.Fields(var labels) when name.equals("Labels") || name.equals("Attributes") -> {

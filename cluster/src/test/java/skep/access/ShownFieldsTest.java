@@ -9,6 +9,14 @@ import skep.text.JsonText;
 final class ShownFieldsTest {
 
   @Test
+  void a_container_does_not_see_what_a_health_check_has_printed() {
+    var task = JsonText.read("{\"Status\":{\"Message\":\"starting: health check failed: hush\"}}");
+
+    assertThat(ShownFields.TASK.of(task, Audience.CONTAINER).at("Status.Message").text())
+        .isEqualTo("starting: health check failed");
+  }
+
+  @Test
   void a_user_sees_that_a_backup_has_failed_but_not_what_its_command_printed() {
     var volume =
         JsonText.read(
