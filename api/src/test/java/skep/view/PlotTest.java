@@ -94,7 +94,7 @@ final class PlotTest {
       var plot =
           plot(
                   random.nextInt(600),
-                  PlotUnit.values()[random.nextInt(PlotUnit.values().length)],
+                  List.of(PlotUnit.values()).get(random.nextInt(PlotUnit.values().length)),
                   _ -> random.nextInt(5) == 0 ? Double.NaN : random.nextDouble(most))
               .withLimit(random.nextDouble(most))
               .withCursor(FROM.plusSeconds(random.nextInt(-600, 40_000)))

@@ -6,7 +6,7 @@ import skep.engine.TaskContainer;
 /// Saves a container's log before the agent removes the container.
 @FunctionalInterface
 public interface LogKeeper {
-  LogKeeper NONE = _ -> CompletableFuture.completedFuture(null);
+  LogKeeper NONE = _ -> CompletableFuture.allOf();
 
   /// Does not block. Completes within seconds on any thread, and never fails.
   CompletableFuture<Void> save(TaskContainer container);

@@ -10,6 +10,7 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 
 /// The numbers of one subject, and how they add up over nodes and over time. Mutable, because a
 /// query adds millions of them; not thread-safe.
+@SuppressWarnings("EnumOrdinal") // the order is part of the format
 public final class Measures {
   static final long ABSENT = -1;
 

@@ -20,6 +20,7 @@ import skep.model.Node.NodeState;
 import skep.stats.StatsFrame.FrameSource;
 
 /// Makes frames; [StatsDecoder] reads them. Minutes count from 1970, see [StatsFrame#minuteOf].
+@SuppressWarnings("EnumOrdinal") // the order is part of the format
 public final class StatsEncoder {
   private StatsEncoder() {}
 

@@ -14,6 +14,7 @@ import java.util.zip.CRC32C;
 
 /// What one node or manager has recorded of one minute, as it is stored and sent. Immutable. The
 /// format is in docs/design/stats.md.
+@SuppressWarnings("EnumOrdinal") // the order is part of the format
 public final class StatsFrame {
   /// In base64 it fits the body of a request.
   public static final int BYTES_MAX = 1 << 20;

@@ -136,7 +136,7 @@ public record StatsQueries(
     }
     ended.addAll(open.values());
     return ended.stream()
-        .sorted(Comparator.comparing(Episode::first))
+        .sorted(Comparator.comparingLong(Episode::first))
         .skip(Math.max(0, ended.size() - INCIDENTS_MAX))
         .map(
             one ->

@@ -28,12 +28,16 @@ final class DemoNightTest {
     try (var demo = Demo.start(false, "test", CommandHandler.NONE)) {
       var api = ApiClient.unix(demo.socket()).withTimeout(Await.LIMIT);
       for (var name : List.of("web", "api")) {
-        var spec =
-            """
+        assertThat(
+                api.post(
+                        "/services/create",
+                        """
             {"Name":"%s","Mode":{"Replicated":{"Replicas":3}},
              "TaskTemplate":{"ContainerSpec":{"Image":"shop/%1$s:2.1"}}}
-            """;
-        assertThat(api.post("/services/create", spec.formatted(name), name).status())
+            """
+                            .formatted(name),
+                        name)
+                    .status())
             .isEqualTo(201);
       }
 

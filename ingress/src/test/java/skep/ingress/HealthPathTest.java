@@ -92,8 +92,11 @@ class HealthPathTest extends DataPathFixture {
 
     for (var method : List.of("GET", "HEAD", "OPTIONS")) {
       for (var host : List.of("", "Host: \r\n", "Host: 10.0.0.1:80\r\n", "Host: a.test\r\n")) {
-        var request = "%s /.well-known/skep/health?a HTTP/1.1\r\n%sConnection: close\r\n\r\n";
-        assertThat(ask(request.formatted(method, host))).startsWith("HTTP/1.1 200");
+        assertThat(
+                ask(
+                    "%s /.well-known/skep/health?a HTTP/1.1\r\n%sConnection: close\r\n\r\n"
+                        .formatted(method, host)))
+            .startsWith("HTTP/1.1 200");
       }
     }
     assertThat(requests.from(0, 0).requests()).isEmpty();

@@ -117,9 +117,11 @@ final class BalancersTest {
   }
 
   private String serial() {
-    var script =
-        "openssl s_client -connect %s:443 -servername %s </dev/null | openssl x509 -noout -serial";
-    return skep.shell(1, script.formatted(skep.host(3).address(), NAME)).ok();
+    return skep.shell(
+            1,
+            "openssl s_client -connect %s:443 -servername %s </dev/null | openssl x509 -noout -serial"
+                .formatted(skep.host(3).address(), NAME))
+        .ok();
   }
 
   private void startBalancers() throws IOException {

@@ -71,7 +71,7 @@ final class DocsTest {
   private static List<Path> pages() throws IOException {
     try (var files = Files.walk(Path.of("../docs"))) {
       return files
-          .filter(file -> file.toString().endsWith(".md") && !file.getParent().endsWith("design"))
+          .filter(file -> file.toString().endsWith(".md") && !file.startsWith("../docs/design"))
           .filter(file -> !file.endsWith("guide.md") && !file.endsWith("runbooks.md"))
           .sorted()
           .toList();

@@ -157,7 +157,8 @@ final class NightTest {
 
   private void create(String name, String flags, String script) {
     var words =
-        ("service create -d --name %s %s %s sh -c".formatted(name, flags, skep.image("nginx:1")))
+        "service create -d --name %s %s %s sh -c"
+            .formatted(name, flags, skep.image("nginx:1"))
             .replace(' ', '\0');
     skep.ok(1, (words + '\0' + script).split("\0", -1));
   }

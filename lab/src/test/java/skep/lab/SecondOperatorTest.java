@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +22,7 @@ final class SecondOperatorTest {
 
   /// Bob's SSH configuration has none of Ann's aliases.
   private Operator bob(Operator ann, Host first) throws IOException {
-    var lab = ann.sshConfig().getParent();
+    var lab = Objects.requireNonNull(ann.sshConfig().getParent());
     var keys = Files.readAllLines(lab.resolve("known_hosts"));
     Files.write(
         bobsHome.resolve("known_hosts"),

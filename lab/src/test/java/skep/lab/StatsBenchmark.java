@@ -33,9 +33,11 @@ final class StatsBenchmark {
     Await.within(TIMEOUT, "the daemon answers", () -> skep.isAnswering(3));
     skep.form("worker", "worker");
     for (int host : List.of(2, 3)) {
-      var create =
-          "service create -d --name s%d --replicas %d --constraint node.hostname==docker-node0%d %s";
-      skep.typed(1, create.formatted(host, TASKS, host, skep.image("nginx"))).ok();
+      skep.typed(
+              1,
+              "service create -d --name s%d --replicas %d --constraint node.hostname==docker-node0%d %s"
+                  .formatted(host, TASKS, host, skep.image("nginx")))
+          .ok();
     }
     Await.within(
         TIMEOUT, "all run", () -> skep.running("s2", 2) + skep.running("s3", 3) == 2 * TASKS);

@@ -21,6 +21,7 @@ import skep.stats.StatsStore;
 
 /// Sends another manager the frames that it lacks. Every manager does so for every other, so all
 /// come to have the same. Blocks; one thread at a time may call [#fill].
+@SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
 final class StatsCopier {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int BATCH_BYTES = 256 << 10;

@@ -46,6 +46,7 @@ import skep.stats.StatsStore;
 import skep.store.ClusterState;
 
 /// Takes frames from nodes and from other managers; see [StatsCalls].
+@SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
 public record StatsEndpoints(InstantSource clock) {
   private static final int NODE_FRAME_BYTES_MAX = 64 << 10;
 

@@ -142,8 +142,8 @@ public final class AccessAccount implements LoginAccount, AutoCloseable {
     if (entry().filter(line -> line.contains(":" + HOME + ":")).isEmpty()) {
       throw new IOException("the account %s has another home than %s".formatted(ACCOUNT, HOME));
     }
-    for (var path :
-        List.of(HOME, KEYS.getParent(), socket.getParent(), socket.getParent().getParent())) {
+    var directory = Objects.requireNonNull(socket.getParent());
+    for (var path : List.of(HOME, KEYS.getParent(), directory, directory.getParent())) {
       Files.createDirectories(path);
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
     }

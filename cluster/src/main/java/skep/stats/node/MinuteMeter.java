@@ -67,7 +67,7 @@ final class MinuteMeter {
 
   void disks(List<DiskSpace> disks) {
     disks.stream()
-        .min(Comparator.comparing(DiskSpace::free))
+        .min(Comparator.comparingLong(DiskSpace::free))
         .ifPresent(
             disk ->
                 own.addPart(

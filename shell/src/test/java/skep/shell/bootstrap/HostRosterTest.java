@@ -42,12 +42,15 @@ class HostRosterTest {
   }
 
   private void node(int number, String role, String labels) {
-    var json =
-        """
+    nodes.put(
+        number,
+        ModelJson.read(
+            Node.class,
+            """
         {"ID":"id%1$d","Spec":{"Role":"%2$s","Availability":"active","Labels":{%3$s}},
          "Description":{"Hostname":"node%1$d"},"Status":{"State":"ready","Addr":"10.0.0.%1$d"}}
-        """;
-    nodes.put(number, ModelJson.read(Node.class, json.formatted(number, role, labels)));
+        """
+                .formatted(number, role, labels)));
   }
 
   /// A name with `m` is listed as a manager.

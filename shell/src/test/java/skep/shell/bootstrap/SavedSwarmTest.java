@@ -88,14 +88,15 @@ class SavedSwarmTest {
 
   private Run withStoredHost(String address, String line) throws IOException {
     saveContext("other", "127.0.0.2", "");
-    var hosts =
-        """
-        {"Hosts":[{"Name":"far","NodeName":"node9","Role":"manager","SSH":{"Address":"%s","Port":1}}]}
-        """;
     var api =
         new FakeApi()
             .inContext("other")
-            .on("GET /skep/hosts", hosts.formatted(address))
+            .on(
+                "GET /skep/hosts",
+                """
+        {"Hosts":[{"Name":"far","NodeName":"node9","Role":"manager","SSH":{"Address":"%s","Port":1}}]}
+        """
+                    .formatted(address))
             .on("GET /nodes", "[]");
     return Run.in(environment, api, "bootstrap " + line + " --jar " + jar);
   }

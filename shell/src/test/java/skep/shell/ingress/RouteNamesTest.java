@@ -22,13 +22,14 @@ class RouteNamesTest {
           HostList.class, "{\"Hosts\":[{\"NodeID\":\"id1\",\"SSH\":{\"Address\":\"192.0.2.1\"}}]}");
 
   private static Node node(int number, String label, String addresses) {
-    var json =
+    return ModelJson.read(
+        Node.class,
         """
         {"ID":"id%1$d","Spec":{"Role":"worker","Labels":{"skep.address":"%2$s"}},
          "Description":{"Hostname":"n%1$d","SkepAddresses":[%3$s]},
          "Status":{"State":"ready","Addr":"10.0.0.%1$d"}}
-        """;
-    return ModelJson.read(Node.class, json.formatted(number, label, addresses));
+        """
+            .formatted(number, label, addresses));
   }
 
   @ParameterizedTest

@@ -66,8 +66,14 @@ final class RightsInSwarmTest {
 
   @TempDir static Path tools;
   @AutoClose private static Demo demo;
-  @AutoClose private static ServerSocketChannel ci;
-  @AutoClose private static ServerSocketChannel viewer;
+
+  @SuppressWarnings("UnusedVariable") // JUnit closes it
+  @AutoClose
+  private static ServerSocketChannel ci;
+
+  @SuppressWarnings("UnusedVariable") // JUnit closes it
+  @AutoClose
+  private static ServerSocketChannel viewer;
 
   @TempDir Path directory;
 

@@ -151,7 +151,7 @@ public final class AppTable {
         name,
         active.stream().mapToLong(AppRow::running).sum(),
         active.stream().mapToLong(AppRow::wanted).sum(),
-        Collections.max(members, Comparator.comparing(row -> order.indexOf(row.state().style())))
+        Collections.max(members, Comparator.comparingInt(row -> order.indexOf(row.state().style())))
             .state(),
         "",
         members.stream().flatMap(row -> row.live().stream()).toList());

@@ -33,8 +33,11 @@ public final class RightsTest {
 
   /// The dashboard of the user `ann`, who has a grant for one stack.
   public static DashModel as(DashModel model, String role, String stack) {
-    var json = "{\"ID\":\"ann\",\"Role\":\"%s\",\"Grants\":{\"Stacks\":[\"%s\"]}}";
-    var user = ModelJson.read(User.class, json.formatted(role, stack));
+    var user =
+        ModelJson.read(
+            User.class,
+            "{\"ID\":\"ann\",\"Role\":\"%s\",\"Grants\":{\"Stacks\":[\"%s\"]}}"
+                .formatted(role, stack));
     return after(model, new DashEvent.Identified(new DashUser(user, "")));
   }
 
