@@ -12,6 +12,7 @@ import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
 import skep.model.HistoryEntry.EntryType;
+import skep.model.HostList;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
@@ -21,6 +22,7 @@ import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.User;
+import skep.model.VolumeBackup;
 import skep.model.VolumeMove;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -96,6 +98,12 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
           .service(task.serviceId())
           .map(service -> entry(service, "update", List.of("task " + task.name())));
     }
+    // The operation says it all; the fields of a run are not settings.
+    if (old instanceof VolumeBackup was
+        && current instanceof VolumeBackup backup
+        && !was.run().equals(backup.run())) {
+      return Optional.of(entry(current, "update", List.of()));
+    }
     var details = SafeDifference.of(document(before, old), document(after, current));
     if (old instanceof Service was && current instanceof Service service) {
       boolean isForced =
@@ -128,11 +136,22 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
       case Service service -> document(state, service.spec());
       case Node node -> JsonText.read(ModelJson.write(node.spec()));
       case User user -> document(user);
+      case HostList list -> document(list);
       // Clients send back the defaults that they have read.
       case Cluster cluster ->
           JsonText.read(ModelJson.write(cluster.withSpec(cluster.spec().withDefaults())));
       default -> JsonText.read(ModelJson.write(object));
     };
+  }
+
+  /// One field for each host, with how it is reached. The nodes have the entries for roles.
+  private static Value document(HostList list) {
+    var document = Value.noFields();
+    for (var host : list.hosts()) {
+      var access = List.of(ModelJson.write(host.ssh()), host.hostKey());
+      document = document.with("Host " + host.name(), Value.ofTexts(access));
+    }
+    return document;
   }
 
   private static Value document(User user) {

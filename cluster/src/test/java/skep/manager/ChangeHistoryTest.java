@@ -25,6 +25,7 @@ import skep.model.ContainerSpec;
 import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
+import skep.model.HostList;
 import skep.model.JobSchedule;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -43,8 +44,12 @@ import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.VolumeBackup;
+import skep.model.VolumeBackup.BackupRun;
+import skep.model.VolumeBackup.BackupSource;
 import skep.model.VolumeMove;
 import skep.model.Webhook;
+import skep.spec.BackupOptions;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreCodec;
@@ -125,6 +130,35 @@ class ChangeHistoryTest {
     return entries().stream()
         .map(e -> "%s %s x%d %s".formatted(e.action(), e.name(), e.count(), e.details()))
         .toList();
+  }
+
+  @Test
+  void a_stored_host_is_one_detail_and_its_progress_is_none() {
+    for (var fields : List.of("", "'Pending':true", "'Pending':false", "'HostKey':'SHA256:x'")) {
+      var host =
+          fields.isEmpty() ? "" : "{'Name':'n4','SSH':{'Address':'192.0.2.4'}," + fields + "}";
+      var json = ("{'Hosts':[" + host + "]}").replace('\'', '"');
+      change("", draft -> draft.put(ModelJson.read(HostList.class, json)));
+    }
+
+    assertThat(lines())
+        .containsExactly(
+            "create hosts x1 []",
+            "update hosts x1 [Host n4 added]",
+            "update hosts x1 [Host n4 changed]");
+  }
+
+  @Test
+  void the_start_of_a_backup_lists_no_fields_of_its_run() {
+    var backup = ModelJson.read(VolumeBackup.class, "{\"ID\":\"data\"}");
+    var plan = BackupOptions.ofFlags(Map.of("repo", "/b", "password-secret", "pw")).plan();
+    var source = new BackupSource("w1", "w1", List.of("data"), new TreeMap<>(), "");
+    var run = new BackupRun("r1", plan, false, source, now, "", Optional.empty());
+    change("", draft -> draft.put(backup));
+
+    change("start backup", draft -> draft.put(backup.withRun(Optional.of(run))));
+
+    assertThat(lines()).endsWith("start backup data x1 []");
   }
 
   @Test
