@@ -323,7 +323,9 @@ final class TraefikMiddlewares {
   private static SortedMap<String, String> with(
       SortedMap<String, String> headers, String name, String value) {
     if (!name.matches("[a-z0-9_-]+") || value.matches(".*\\p{Cntrl}.*")) {
-      throw new IllegalArgumentException("'%s: %s' is not a valid header".formatted(name, value));
+      // Everybody reads the notes of routes, and the value may be a token.
+      throw new IllegalArgumentException(
+          "header '%s' has an invalid name or value".formatted(name));
     }
     var more = new TreeMap<>(headers);
     more.put(name, value);

@@ -144,13 +144,18 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     var since =
         route.backends().stream()
             .flatMap(backend -> state.task(backend.taskId()).stream())
-            .map(task -> task.updatedAt().plus(SETTLING))
+            .map(RouteView::settledAt)
             .max(Comparator.naturalOrder())
             .orElse(Instant.MIN);
     return facts
         .outcomes()
         .getOrDefault(route.match(), RouteOutcomes.NONE)
         .failure(since, now, threshold);
+  }
+
+  /// Each kill for memory updates a task, so frequent kills would hide the errors that they cause.
+  static Instant settledAt(Task task) {
+    return (task.oomKills().isPresent() ? task.createdAt() : task.updatedAt()).plus(SETTLING);
   }
 
   private static String stateOfProxies(List<RequestsOfNode> nodes) {

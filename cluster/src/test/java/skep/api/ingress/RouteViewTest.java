@@ -26,9 +26,11 @@ import skep.ingress.table.RouteOutcomes;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Node.NodeRole;
+import skep.model.OomKills;
 import skep.model.PortConfig;
 import skep.model.RouteSpec.Match;
 import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.Task;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoredObjects;
@@ -121,6 +123,31 @@ class RouteViewTest {
     service("web", Map.of("skep.route.a.test", "80/http", "skep.error-threshold", "40%"));
     var tolerant = new RouteView(draft.state(), facts).routes(Instant.EPOCH).getFirst();
     assertThat(tolerant.state()).isEqualTo(RouteInfo.SERVING);
+  }
+
+  @Test
+  void a_kill_for_memory_does_not_discard_the_errors_before_it() {
+    var task = StoredObjects.task("t1", "n1");
+    var later = task.createdAt().plusSeconds(3_600);
+    var container =
+        new Task.ContainerStatus("c", 1, 0).withOomKills(Optional.of(new OomKills(1, later)));
+    var killed = task.withStatus(task.status().withContainerStatus(Optional.of(container)));
+
+    assertThat(RouteView.settledAt(task.withUpdatedAt(later))).isAfter(later);
+    assertThat(RouteView.settledAt(killed.withUpdatedAt(later))).isBefore(later);
+  }
+
+  @Test
+  void a_note_does_not_quote_the_value_of_a_header() {
+    service(
+        "web",
+        Map.of(
+            "traefik.http.routers.r.rule", "Host(`a.test`)",
+            "traefik.http.routers.r.middlewares", "m",
+            "traefik.http.services.r.loadbalancer.server.port", "80",
+            "traefik.http.middlewares.m.headers.customrequestheaders.X Key", "hush"));
+
+    assertThat(routes().getFirst().notes().toString()).contains("x key").doesNotContain("hush");
   }
 
   @Test
