@@ -1,6 +1,7 @@
 package skep.stats;
 
 import io.avaje.jsonb.Json;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import skep.model.Fields;
@@ -21,11 +22,20 @@ public final class StatsCalls {
 
   private StatsCalls() {}
 
+  /// The time over which the nodes spread their frames. Each costs every manager a TLS handshake,
+  /// and a hundred at once would hold up the sessions.
+  public static Duration spread(int nodes) {
+    return Duration.ofMillis(Math.clamp(nodes * 200L, 2_000, 20_000));
+  }
+
   /// @param time by the clock of the manager that answers
   /// @param addresses of the managers whose version stores frames
+  /// @param nodes of the swarm
   @Json
   public record StatsReceivers(
-      @Json.Property("Time") Instant time, @Json.Property("Addresses") List<String> addresses) {
+      @Json.Property("Time") Instant time,
+      @Json.Property("Addresses") List<String> addresses,
+      @Json.Property("Nodes") int nodes) {
     public StatsReceivers {
       time = Fields.need(time, "Time");
       addresses = Fields.list(addresses);

@@ -24,11 +24,12 @@ import skep.stats.SwarmRecord.RecordedProblem;
 
 /// Answers questions about the past from a manager's files, one hour at a time. Blocks.
 ///
+/// @param now less the time over which nodes spread their frames
 /// @param shown makes of a problem what the asker may see
 public record StatsQueries(
     StatsStore store, Instant now, Function<RecordedProblem, PastProblem> shown) {
-  /// The frames of a minute arrive within this time after its end.
-  private static final Duration DELIVERY = Duration.ofSeconds(8);
+  /// A frame arrives within this time after it is due.
+  private static final Duration DELIVERY = Duration.ofSeconds(6);
 
   private static final int INCIDENTS_MAX = 1_000;
 

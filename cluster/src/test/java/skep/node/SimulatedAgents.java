@@ -104,7 +104,7 @@ public final class SimulatedAgents {
             joined.saved()::managersForAgent,
             agent::lastManager,
             InstantSource.system(),
-            FrameSender.delayOf(identity.nodeId()));
+            FrameSender.turnOf(identity.nodeId()));
     new NodeRecorder(
             new RecorderSources(agent::takeTally, engine, Optional::empty, Ingress.NONE),
             sender,

@@ -32,6 +32,7 @@ import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.User.UserRole;
+import skep.stats.StatsCalls;
 import skep.stats.StatsQueries;
 import skep.stats.StatsStore;
 import skep.stats.SwarmRecord.RecordedProblem;
@@ -119,13 +120,13 @@ public final class PastEndpoints {
   }
 
   private CompletableFuture<ApiResponse> run(ManagerAccess manager, Call call, Query query) {
+    var due = clock.instant().minus(StatsCalls.spread(manager.state().nodes().size()));
     StatsEndpoints.StoreHandler handler =
         store ->
             ApiResponse.json(
                 200,
                 query.answer(
-                    new StatsQueries(
-                        store, clock.instant(), problem -> shown(call.caller(), problem))));
+                    new StatsQueries(store, due, problem -> shown(call.caller(), problem))));
     try {
       return CompletableFuture.supplyAsync(() -> StatsEndpoints.answer(manager, handler), thread);
     } catch (RejectedExecutionException _) {

@@ -108,7 +108,8 @@ public record StatsEndpoints(InstantSource clock) {
 
   private ApiResponse receivers(ManagerAccess manager) {
     var addresses = receivers(manager.state()).map(ManagerStatus::addr).toList();
-    return ApiResponse.json(200, new StatsReceivers(clock.instant(), addresses));
+    return ApiResponse.json(
+        200, new StatsReceivers(clock.instant(), addresses, manager.state().nodes().size()));
   }
 
   /// The frame is written again, so that a node can speak only for itself.

@@ -231,7 +231,7 @@ public final class AgentRuntime implements AutoCloseable {
                 managers,
                 agent::lastManager,
                 InstantSource.system(),
-                FrameSender.delayOf(identity.nodeId())),
+                FrameSender.turnOf(identity.nodeId())),
             InstantSource.system());
   }
 

@@ -20,6 +20,7 @@ import skep.model.ModelJson;
 import skep.stats.StatsCalls;
 import skep.stats.StatsCalls.StatsReceivers;
 import skep.stats.StatsFrame;
+import skep.stats.StatsTicker;
 
 /// Sends a node's frames to every manager, which needs no leader. A frame is kept until one of them
 /// has it; they copy it among themselves. Not thread-safe.
@@ -31,36 +32,42 @@ public final class FrameSender {
   /// More than half a minute, so that a clock near the limit does not move frames back and forth.
   private static final Duration SKEW_MAX = Duration.ofSeconds(40);
 
+  /// A longer delay waits for the caller's next quarter of a minute, so that no reading is late.
+  private static final long SLEEP_MILLIS_MAX = 10_000;
+
   private final PeerCalls peers;
   private final Supplier<List<String>> managers;
   private final Supplier<Optional<LastManager>> leader;
   private final InstantSource clock;
-  private final Duration delay;
+  private final double turn;
   private final ArrayDeque<StatsFrame> unsent = new ArrayDeque<>();
   private List<String> receivers = List.of();
+
+  /// Until a manager has told, the swarm may be large.
+  private int nodes = Integer.MAX_VALUE;
 
   /// Minutes by which the managers' clock is ahead.
   private long shift;
 
   /// @param managers their addresses
   /// @param leader of the agent's latest session
-  /// @param delay before it sends, so that not all nodes connect at once
+  /// @param turn from 0 to 1: when it sends within [StatsCalls#spread]
   public FrameSender(
       PeerCalls peers,
       Supplier<List<String>> managers,
       Supplier<Optional<LastManager>> leader,
       InstantSource clock,
-      Duration delay) {
+      double turn) {
     this.peers = peers;
     this.managers = managers;
     this.leader = leader;
     this.clock = clock;
-    this.delay = delay;
+    this.turn = turn;
   }
 
-  /// A node's own delay, below two seconds.
-  public static Duration delayOf(String nodeId) {
-    return Duration.ofMillis(Math.floorMod(nodeId.hashCode(), 2_000));
+  /// A node's own turn.
+  public static double turnOf(String nodeId) {
+    return Math.floorMod(nodeId.hashCode(), 1_000) / 1e3;
   }
 
   void add(StatsFrame frame) {
@@ -73,10 +80,12 @@ public final class FrameSender {
 
   /// Blocks. What no manager takes stays for the next call.
   void send() throws InterruptedException {
-    if (unsent.isEmpty()) {
+    long delay = (long) (turn * StatsCalls.spread(nodes).toMillis());
+    long quarter = Math.floorMod(clock.millis(), 60_000) / StatsTicker.PERIOD.toMillis();
+    if (unsent.isEmpty() || quarter < delay / SLEEP_MILLIS_MAX) {
       return;
     }
-    Thread.sleep(delay);
+    Thread.sleep(delay % SLEEP_MILLIS_MAX);
     var targets = new ArrayList<>(findReceivers());
     while (!unsent.isEmpty() && !targets.isEmpty()) {
       var frame = unsent.getFirst();
@@ -112,6 +121,7 @@ public final class FrameSender {
           shift = Math.round(ahead.toSeconds() / 60.0);
         }
         receivers = found.addresses();
+        nodes = found.nodes();
         return receivers;
       }
     }

@@ -2,7 +2,6 @@ package skep.stats.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ class FrameSenderTest {
           () -> List.of("old", "m1", "m2"),
           () -> Optional.of(new LastManager("m1", leadersLevel)),
           InstantSource.fixed(Instant.EPOCH),
-          Duration.ZERO);
+          0);
 
   private CompletableFuture<ApiResponse> respond(String address, ApiRequest request) {
     asked.add(address);
@@ -39,7 +38,7 @@ class FrameSenderTest {
       return CompletableFuture.failedFuture(new IllegalStateException("no response"));
     }
     if (request.method().equals("GET")) {
-      var receivers = new StatsReceivers(managersTime, List.of("m1", "m2"));
+      var receivers = new StatsReceivers(managersTime, List.of("m1", "m2"), 100);
       return CompletableFuture.completedFuture(ApiResponse.json(200, receivers));
     }
     received.add(address + ":" + StatsFrame.parse(request.body()).minute());
@@ -59,6 +58,25 @@ class FrameSenderTest {
 
     assertThat(received).containsExactly("m1:1", "m2:1", "m2:2");
     assertThat(asked).doesNotContain("old");
+  }
+
+  @Test
+  void in_a_large_swarm_half_of_the_nodes_wait_for_the_next_quarter() throws Exception {
+    var late =
+        new FrameSender(
+            (address, request, _) -> respond(address, request),
+            () -> List.of("m1"),
+            Optional::empty,
+            () -> managersTime,
+            0.5);
+    late.add(SampleFrames.node(1, "a"));
+
+    late.send();
+    assertThat(asked).isEmpty();
+
+    managersTime = Instant.ofEpochSecond(15);
+    late.send();
+    assertThat(received).containsExactly("m1:1", "m2:1");
   }
 
   @Test

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ class NodeRecorderTest {
               () -> List.of("m"),
               Optional::empty,
               () -> now,
-              Duration.ZERO),
+              0),
           () -> now);
 
   private CompletableFuture<TallyReading> tally() {
@@ -48,7 +47,7 @@ class NodeRecorderTest {
 
   private ApiResponse respond(ApiRequest request) {
     if (request.method().equals("GET")) {
-      return ApiResponse.json(200, new StatsReceivers(now, List.of("m")));
+      return ApiResponse.json(200, new StatsReceivers(now, List.of("m"), 1));
     }
     var frame = StatsFrame.parse(request.body());
     try (var decoder = new StatsDecoder()) {
