@@ -34,6 +34,7 @@ public final class SampleRecord {
   public static final Instant BEGIN = Instant.parse("2025-12-27T12:00:00Z");
   public static final Instant BURST = Instant.parse("2026-01-01T02:58:00Z");
   public static final Instant GAP = Instant.parse("2026-01-01T03:20:00Z");
+  public static final Instant PARTIAL = Instant.parse("2026-01-01T08:01:00Z");
 
   private static final Instant END = SampleSwarm.NOW.truncatedTo(ChronoUnit.MINUTES);
   private static final Instant RESTARTS = Instant.parse("2026-01-01T13:40:00Z");
@@ -164,6 +165,7 @@ public final class SampleRecord {
     return StatsPointBuilder.builder()
         .time(time)
         .minutes((int) step.toMinutes())
+        .isPartial(time.equals(PARTIAL))
         .cpuPercent(Optional.of(45 * load))
         .memoryBytes(Optional.of((memory + (isHost ? 3000 : 0)) << 20))
         .memoryLimitBytes(Optional.of((isHost ? 8192L : 384L) << 20))

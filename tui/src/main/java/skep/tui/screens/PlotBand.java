@@ -124,8 +124,18 @@ final class PlotBand {
     if (deploys.stream().anyMatch(at -> !at.isBefore(since) && !at.isAfter(until))) {
       line = line.plus(" ▲", Style.STRONG).plus(" deploy ", Style.DIM);
     }
+    if (recorded.filter(PlotBand::lacksNodes).isPresent()) {
+      line = line.plus(" some minutes lack a node ", Style.WARN);
+    }
     var notes = recorded.map(SeriesInRange::history).map(StatsHistory::notes).orElse(List.of());
     return notes.isEmpty() ? line : line.plus(" " + String.join("; ", notes) + " ", Style.WARN);
+  }
+
+  /// Whether a step has all its minutes and is still incomplete, so that its sums may be too low.
+  private static boolean lacksNodes(SeriesInRange found) {
+    long whole = found.history().step().toMinutes();
+    return found.series().points().stream()
+        .anyMatch(point -> point.isPartial() && point.minutes() >= whole);
   }
 
   private void addRecorded(SeriesInRange found) {

@@ -71,6 +71,12 @@ final class PastTest {
   }
 
   @Test
+  void plots_say_when_a_minute_lacks_a_node() {
+    assertThat(screen(at(after("1"), SampleRecord.PARTIAL))).contains("some minutes lack a node");
+    assertThat(screen(at(after("1"), SampleRecord.BURST))).doesNotContain("lack a node");
+  }
+
+  @Test
   void the_past_shows_nothing_of_the_present() {
     var model = at(after("1"), SampleRecord.BURST.plusSeconds(130));
     assertThat(screen(model))
