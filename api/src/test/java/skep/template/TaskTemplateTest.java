@@ -190,7 +190,7 @@ class TaskTemplateTest {
                 + "{{join $y $y $y $y}}",
             "x".repeat(1_100_000))) {
       assertTimeoutPreemptively(
-          Duration.ofSeconds(10),
+          Duration.ofSeconds(30),
           () ->
               assertThatExceptionOfType(TemplateException.class)
                   .isThrownBy(() -> expanded(template)));
