@@ -117,9 +117,13 @@ class SecondSwarmTest {
   void hosts_are_added_to_and_replaced_in_the_swarm_in_use() {
     assertThat(Run.at(home, "bootstrap add root@127.0.0.1:4" + jar).exits(4).out())
         .contains("Preflight  4 hosts", "\nn4 ");
-    Run.at(home, "bootstrap replace m7 root@n4")
+    Run.at(home, "bootstrap replace m7 root@n4" + jar)
         .exits(3)
-        .complains("error: no host m7 in the swarm skep\nhint:  there are: m1 m2 m3\n");
+        .complains(
+"""
+error: no host m7 in the swarm skep
+hint:  there are: m1 (127.0.0.1), m2 (127.0.0.1), m3 (127.0.0.1); a node that joined by hand needs skep bootstrap add USER@HOST first
+""");
     Run.at(home, "bootstrap add --cluster two root@n4")
         .exits(3)
         .complains(

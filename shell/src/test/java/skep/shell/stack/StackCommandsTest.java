@@ -112,7 +112,7 @@ class StackCommandsTest {
             """
             [{"ID":"a","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"shutdown",
               "Spec":{"ContainerSpec":{}},"Status":{"State":"failed","Err":"task: non-zero exit (1)"}},
-             {"ID":"b","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"ready",
+             {"ID":"b","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"ready","Attempt":1,
               "CreatedAt":"2026-01-01T00:00:00Z","Spec":{"ContainerSpec":{}},"Status":{"State":"ready"}}]
             """);
 
