@@ -115,12 +115,15 @@ public final class Rehearser {
           var service = present.state().service(id).orElseThrow();
           var lacking = new TreeSet<String>();
           var completed = new TreeSet<String>();
-          for (var task : present.state().tasksOfService(id).values()) {
+          var newest = new TreeMap<String, Task>();
+          present.state().tasksOfService(id).values().stream()
+              .sorted(Comparator.comparing(Task::createdAt).thenComparingInt(Task::attempt))
+              .forEach(task -> newest.put(task.name(), task));
+          for (var task : newest.values()) {
             if (!slots.containsKey(task.name())) {
               (task.state() == TaskState.COMPLETE ? completed : lacking).add(task.name());
             }
           }
-          completed.removeAll(lacking);
           long wanted = wanted(service, slots.size());
           if (slots.size() + completed.size() < wanted) {
             var reason = present.reason(service, lacking);

@@ -30,6 +30,7 @@ import skep.model.SharedNetwork;
 import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
 import skep.model.StandbyPolicy;
+import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
 import skep.model.Volume.Storage;
@@ -61,6 +62,27 @@ class RehearserTest {
             quorum     holds: 2 of 3 managers left, 2 needed
             moves      web: 2 tasks to n1, n2
             """);
+  }
+
+  @Test
+  void a_task_that_completed_is_not_short_whatever_came_before_it() {
+    swarm.run(spec("migrate", 1, "'RestartPolicy':{'Condition':'on-failure'}"));
+    world.report(liveTask(), TaskState.FAILED, "task: non-zero exit (1)");
+    world.run();
+    world.report(liveTask(), TaskState.COMPLETE, "");
+    world.run();
+
+    var report = new Rehearser(swarm.copy()).report(new Outage(List.of(), "", false));
+
+    assertThat(report.shortAlready()).isEmpty();
+  }
+
+  private String liveTask() {
+    return world.state().tasks().values().stream()
+        .filter(Task::isLive)
+        .findFirst()
+        .orElseThrow()
+        .id();
   }
 
   @Test
