@@ -20,6 +20,11 @@ final class DocsTest {
   private static final Pattern FOR_OTHER_HOSTS =
       Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt-ports)).*");
 
+  /// Pages that need a deployed project. `GuideTest`, `RunbooksTest`, `TeamTest` and `NightTest`
+  /// cover their commands.
+  private static final List<String> WITH_PROJECT =
+      List.of("guide.md", "runbooks.md", "team.md", "stats.md");
+
   /// What the reader of a page has already.
   private static final Map<String, String> GIVEN =
       Map.of(
@@ -67,12 +72,11 @@ final class DocsTest {
     assertThat(typed).hasSizeGreaterThan(15);
   }
 
-  /// `GuideTest` and `RunbooksTest` run the guide and the runbooks.
   private static List<Path> pages() throws IOException {
     try (var files = Files.walk(Path.of("../docs"))) {
       return files
           .filter(file -> file.toString().endsWith(".md") && !file.startsWith("../docs/design"))
-          .filter(file -> !file.endsWith("guide.md") && !file.endsWith("runbooks.md"))
+          .filter(file -> WITH_PROJECT.stream().noneMatch(file::endsWith))
           .sorted()
           .toList();
     }
