@@ -16,7 +16,8 @@ import skep.stats.SwarmRecord.RecordedHealth;
 import skep.stats.SwarmRecord.RecordedObjects;
 
 /// Reads the sections of frames; a malformed one gives no result. Not thread-safe.
-@SuppressWarnings("ByteBufferBackingArray") // each buffer wraps its array from the start
+// Each buffer wraps its array from the start, and ordinals are part of the format.
+@SuppressWarnings({"ByteBufferBackingArray", "EnumOrdinal"})
 public final class StatsDecoder implements AutoCloseable {
   private static final int INFLATED_BYTES_MAX = 8 << 20;
   private static final int NUMBERS_MAX = 64;

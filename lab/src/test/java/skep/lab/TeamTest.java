@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -251,7 +251,7 @@ final class TeamTest {
 
     /// Runs the manual's set-up and then `lines` in the project's directory.
     Result job(String lines) {
-      System.out.println(LocalTime.now() + " job: " + lines);
+      System.out.println(Instant.now() + " job: " + lines);
       return sh("sh " + script(lines));
     }
 
@@ -294,7 +294,7 @@ final class TeamTest {
       var result = Result.of(Operator.LIMIT, List.of("sh", "-ec", "cd " + home + "\n" + lines));
       System.out.printf(
           "%s $ %s%n%s%s[exit %d]%n",
-          LocalTime.now(), lines, result.stdout(), result.stderr(), result.exit());
+          Instant.now(), lines, result.stdout(), result.stderr(), result.exit());
       return result;
     }
   }
