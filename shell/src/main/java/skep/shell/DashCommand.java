@@ -158,7 +158,8 @@ public final class DashCommand {
             demo.map(running -> running),
             at,
             () -> projects(context));
-    try (var screen = DashScreen.open(device, environment)) {
+    try (var _ = daemon.notes().mute();
+        var screen = DashScreen.open(device, environment)) {
       return Dashboard.run(setup, screen);
     }
   }

@@ -11,6 +11,7 @@ import skep.bootstrap.host.FactsScript;
 import skep.client.ApiClient;
 import skep.node.DaemonMain;
 import skep.node.Demo;
+import skep.shell.context.ConnectionNotes;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.Api;
@@ -103,7 +104,10 @@ public final class NodeEntries implements NodeEntry {
   private int command(Demo demo, List<String> words) {
     var api =
         new DaemonApi(
-            ApiClient.unix(demo.socket()), DaemonEndpoint.local(demo.socket()), console::warn);
+            ApiClient.unix(demo.socket()),
+            DaemonEndpoint.local(demo.socket()),
+            console::warn,
+            new ConnectionNotes(console::warn));
     var context = new CommandContext(console, api, new SystemPacer(), () -> {}, this, version);
     return new Shell(Commands.table(), context).run(words);
   }

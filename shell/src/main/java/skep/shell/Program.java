@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import skep.client.ApiClient;
 import skep.shell.ShellCompletion.DaemonNames;
+import skep.shell.context.ConnectionNotes;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.RemoteDaemon;
@@ -50,6 +51,7 @@ public final class Program {
   private final Console console;
   private final DaemonEndpoint endpoint;
   private final ApiClient client;
+  private final ConnectionNotes notes;
   private final Supplier<String> version;
 
   /// The demo that runs in this process.
@@ -72,6 +74,7 @@ public final class Program {
     this.demo = demo;
     this.console = console;
     this.endpoint = endpoint;
+    this.notes = new ConnectionNotes(console::warn);
     this.client =
         endpoint
             .socket()
@@ -82,7 +85,7 @@ public final class Program {
                         () ->
                             DaemonService.hint(
                                 socket, console.environment(), BootUnit.ofThisHost())))
-            .orElseGet(() -> RemoteDaemon.client(endpoint, console));
+            .orElseGet(() -> RemoteDaemon.client(endpoint, console, notes));
     this.version = version;
   }
 
@@ -136,7 +139,7 @@ public final class Program {
   }
 
   CommandContext context(Console own, Pacer pacer) {
-    var api = new DaemonApi(client(), endpoint, own::warn);
+    var api = new DaemonApi(client(), endpoint, own::warn, notes);
     return new CommandContext(
         own,
         api,

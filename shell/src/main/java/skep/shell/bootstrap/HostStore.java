@@ -11,6 +11,7 @@ import skep.client.ApiPath;
 import skep.model.HostList;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.shell.context.ConnectionNotes;
 import skep.shell.context.Contexts;
 import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.context.DaemonApi;
@@ -41,11 +42,12 @@ record HostStore(Api api) {
     }
     var endpoint = new DaemonEndpoint(name, ways(context, name), List.of());
     var socket = endpoint.socket();
+    var notes = new ConnectionNotes(context::warn);
     var client =
         socket.isPresent()
             ? ApiClient.unix(socket.get())
-            : RemoteDaemon.client(endpoint, context.console());
-    return new HostStore(new DaemonApi(client, endpoint, context::warn));
+            : RemoteDaemon.client(endpoint, context.console(), notes);
+    return new HostStore(new DaemonApi(client, endpoint, context::warn, notes));
   }
 
   /// The managers of a context; none if it does not exist.

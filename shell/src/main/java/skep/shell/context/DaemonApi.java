@@ -31,26 +31,36 @@ public final class DaemonApi implements Api {
   private final String place;
   private final String title;
   private final Consumer<String> warnings;
+  private final ConnectionNotes notes;
   private boolean hasWarned;
 
   /// @param endpoint where `client` leads to
   /// @param warnings receives the warnings that accompany a response
-  public DaemonApi(ApiClient client, DaemonEndpoint endpoint, Consumer<String> warnings) {
+  /// @param notes of the client's connection
+  public DaemonApi(
+      ApiClient client, DaemonEndpoint endpoint, Consumer<String> warnings, ConnectionNotes notes) {
     this(
         client,
         endpoint.socket().isPresent(),
         endpoint.socket().map(Path::toString).orElseGet(endpoint::title),
         endpoint.context().isEmpty() && endpoint.socket().isPresent() ? "" : endpoint.title(),
-        warnings);
+        warnings,
+        notes);
   }
 
   /// A daemon of which nothing else is known.
   public DaemonApi(ApiClient client, Consumer<String> warnings) {
-    this(client, false, "its socket", "", warnings);
+    this(client, false, "its socket", "", warnings, new ConnectionNotes(warnings));
   }
 
   private DaemonApi(
-      ApiClient client, boolean isLocal, String place, String title, Consumer<String> warnings) {
+      ApiClient client,
+      boolean isLocal,
+      String place,
+      String title,
+      Consumer<String> warnings,
+      ConnectionNotes notes) {
+    this.notes = notes;
     this.client = client;
     this.isLocal = isLocal;
     this.place = place;
@@ -60,7 +70,11 @@ public final class DaemonApi implements Api {
 
   /// The same daemon, for somebody else.
   public DaemonApi telling(Consumer<String> others) {
-    return new DaemonApi(client, isLocal, place, title, others);
+    return new DaemonApi(client, isLocal, place, title, others, notes);
+  }
+
+  public ConnectionNotes notes() {
+    return notes;
   }
 
   @Override

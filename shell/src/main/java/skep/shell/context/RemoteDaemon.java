@@ -5,6 +5,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.RemoteHost;
@@ -36,25 +39,32 @@ public final class RemoteDaemon implements DaemonDialer {
 
   private final DaemonEndpoint endpoint;
   private final Console console;
+  private final ConnectionNotes notes;
   private final AskedSecrets secrets;
+
+  /// Begins with the one that answered last, because a dead host costs a timeout.
+  private final List<Contexts.Way> ways;
+
   private Optional<Entrance> connected = Optional.empty();
   private long askedNanos;
 
-  private RemoteDaemon(DaemonEndpoint endpoint, Console console) {
+  RemoteDaemon(DaemonEndpoint endpoint, Console console, ConnectionNotes notes) {
     this.endpoint = endpoint;
+    this.notes = notes;
+    this.ways = new ArrayList<>(endpoint.ways());
     this.console = console;
     this.secrets = new AskedSecrets(console, Optional.empty());
   }
 
   /// A client that connects when it is used.
-  public static ApiClient client(DaemonEndpoint endpoint, Console console) {
+  public static ApiClient client(DaemonEndpoint endpoint, Console console, ConnectionNotes notes) {
     var name = endpoint.context().isEmpty() ? endpoint.ways().getFirst().url() : endpoint.context();
     return ApiClient.over(
             name,
             endpoint.ways().getFirst().isOfUser()
                 ? "an administrator sees keys with `skep user ls`, and logins with `skep doctor`"
                 : "see `skep bootstrap status`, or name another swarm: --context",
-            new RemoteDaemon(endpoint, console))
+            new RemoteDaemon(endpoint, console, notes))
         .withConnectTimeout(CONNECT_TIMEOUT);
   }
 
@@ -109,14 +119,17 @@ public final class RemoteDaemon implements DaemonDialer {
     try {
       return entrance.dial();
     } catch (IOException e) {
-      forget(entrance);
+      // A cancelled request says nothing about the connection, which other requests share.
+      if (!Thread.currentThread().isInterrupted()) {
+        forget(entrance);
+      }
       throw e;
     }
   }
 
   private synchronized void forget(Entrance entrance) {
     entrance.close();
-    connected = Optional.empty();
+    connected = connected.filter(current -> !current.equals(entrance));
   }
 
   private synchronized Entrance entrance() throws IOException {
@@ -145,16 +158,17 @@ public final class RemoteDaemon implements DaemonDialer {
     }
     var passed = new StringBuilder();
     var outsider = Optional.<Entrance>empty();
-    for (var way : endpoint.ways()) {
+    for (var way : List.copyOf(ways)) {
       try {
         var entrance = way.url().startsWith(DaemonEndpoint.UNIX) ? unix(way) : ssh(way);
         if (endpoint.ways().size() == 1 || !isOutsider(entrance)) {
           outsider.ifPresent(Entrance::close);
           if (!passed.isEmpty()) {
-            console.warn("note: " + way.url() + " answers, not" + passed);
-          } else {
+            notes.print(way.url() + " answers, not" + passed);
+          } else if (way.equals(endpoint.ways().getFirst())) {
             kept.ifPresent(KeptConnection::reopen);
           }
+          Collections.rotate(ways, -ways.indexOf(way));
           return entrance;
         }
         passed.append("\n      ").append(way.url()).append(": it is in no swarm");
@@ -168,7 +182,7 @@ public final class RemoteDaemon implements DaemonDialer {
       }
     }
     if (outsider.isPresent()) {
-      console.warn("note: no host of " + endpoint.title() + " that answers is in a swarm" + passed);
+      notes.print("no host of " + endpoint.title() + " that answers is in a swarm" + passed);
       return outsider.get();
     }
     throw new IOException("no manager can be reached" + passed);
@@ -238,6 +252,10 @@ public final class RemoteDaemon implements DaemonDialer {
       if (e.reason() == HostException.Reason.AUTHENTICATION && way.isOfUser()) {
         var why = "; the key is unknown, removed or expired, or the host is no manager";
         throw new HostException(e.reason(), e.text() + why, e.hint());
+      }
+      if (e.reason() == HostException.Reason.KEY_UNKNOWN) {
+        var fix = "; check this host key, then add it to your known_hosts file (ssh-keyscan)";
+        throw new HostException(e.reason(), e.text() + fix, e.hint());
       }
       throw e;
     }
