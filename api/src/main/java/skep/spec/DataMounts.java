@@ -168,6 +168,13 @@ public final class DataMounts {
         texts(mount.volumeOptions().get("Labels")));
   }
 
+  /// @param mount of a volume, in Docker's JSON
+  public static Value asScratch(Value mount) {
+    var labels = new TreeMap<>(mount.at("VolumeOptions.Labels").fields());
+    labels.put(Volume.SCRATCH_LABEL, Value.of("true"));
+    return mount.with("VolumeOptions.Labels", new Value.Fields(labels));
+  }
+
   private static SortedMap<String, String> texts(Value object) {
     var texts = new TreeMap<String, String>();
     object.fields().forEach((key, value) -> texts.put(key, value.text()));

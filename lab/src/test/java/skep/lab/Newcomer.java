@@ -57,6 +57,11 @@ final class Newcomer {
     operator.write("shop/version", version + "\n");
   }
 
+  /// Adds to the guide's Compose file.
+  void overrides(String yaml) {
+    operator.write("shop/compose.override.yaml", substituted(yaml));
+  }
+
   /// @return what the commands printed
   String follows(List<ManualBlock> blocks) {
     var output = new StringBuilder();

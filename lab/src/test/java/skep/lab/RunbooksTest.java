@@ -18,6 +18,18 @@ final class RunbooksTest {
   private static final String THREE_HOSTS =
       "root@192.0.2.%1$d1 root@192.0.2.%1$d2 root@192.0.2.%1$d3";
 
+  private static final String MIGRATION =
+      """
+      services:
+        web:
+          depends_on: {migrate: {condition: service_completed_successfully}}
+        migrate:
+          image: postgres:15
+          command: pg_isready -h db
+          depends_on: {db: {condition: service_healthy}}
+          deploy: {placement: {constraints: [%s]}}
+      """;
+
   @TempDir Path home;
   private Lab lab;
   private Newcomer reader;
@@ -53,7 +65,8 @@ final class RunbooksTest {
     reader.findsTheOrder();
   }
 
-  /// The deploy key still works afterwards.
+  /// The deploy key still works afterwards. A migration in the database's image has last run on the
+  /// dead host.
   @Test
   void a_dead_host_with_data() {
     rent(5);
@@ -65,6 +78,11 @@ final class RunbooksTest {
     reader.replaces("192.0.2.14", lab.host(4).address());
     var steps = runbook("A dead host with data");
     assertThat(steps).hasSize(4);
+    reader.overrides(MIGRATION.formatted("node.hostname==" + hostname(dead)));
+    assertThat(reader.types("skep up -q && skep rehearse --only hosts").stdout())
+        .contains("FALLBACK")
+        .doesNotContain("LOST");
+    reader.overrides(MIGRATION.formatted(""));
 
     dead.kill();
     reader.awaits("skep node ls", "Down");

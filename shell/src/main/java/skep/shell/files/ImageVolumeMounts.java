@@ -29,15 +29,21 @@ import skep.model.ContainerSpec.Mount;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.model.Volume.Storage;
+import skep.model.VolumeInfo.CopyRole;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.spec.DataMounts;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
 
 /// Mounts a named volume at each `VOLUME` of an image that nothing else mounts. The scheduler must
 /// know of it before the first task, so an image that no node has is pulled on one.
+///
+/// The volume of a one-shot or job is scratch, unless another service inherits it. A migration in a
+/// database's image never writes there, and a home would stop all deployments when its host dies.
 record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan) {
   private static final int NODES_TRIED = 3;
 
@@ -63,7 +69,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
       if (!mayPull && paths.isEmpty()) {
         plan.row(service.name(), "image", "not pulled yet; each VOLUME in it will get a home");
       }
-      own.put(service.name(), add(service, paths.orElseGet(() -> deployed(service))));
+      own.put(service.name(), add(service, paths.orElseGet(() -> deployed(service)), volumesFrom));
     }
     new InheritedVolumes(facts, plan, services, own).add(volumesFrom);
     for (var service : services) {
@@ -204,17 +210,35 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
   }
 
   /// @return the added mounts, by target
-  private SortedMap<Path, Value> add(ServiceMounts service, List<String> paths) {
+  private SortedMap<Path, Value> add(
+      ServiceMounts service, List<String> paths, List<VolumesFrom> volumesFrom) {
+    boolean isShared = volumesFrom.stream().anyMatch(from -> from.source().equals(service.name()));
     var added = new TreeMap<Path, Value>();
     for (var path : paths) {
       var target = Path.of("/").resolve(Utf8Paths.of(path)).normalize();
       if (!service.targets().contains(target)) {
         var mount = mount(facts.stack(), service.name(), target);
+        if (service.runsToCompletion() && !isShared && !hasData(service, mount)) {
+          mount = DataMounts.asScratch(mount);
+        }
         service.put(mount);
         added.put(target, mount);
       }
     }
     return added;
+  }
+
+  /// Whether an earlier deployment has treated the volume as data, which it then remains.
+  private boolean hasData(ServiceMounts service, Value mount) {
+    var name = mount.get("Source").text();
+    return facts.mountsOf(service.name()).stream()
+            .anyMatch(
+                each ->
+                    facts.mounts(each, name) && DataMounts.spec(each).storage() != Storage.SCRATCH)
+        || facts
+            .volume(name.replace("{{.Task.Slot}}", "1"))
+            .filter(volume -> !volume.copies(CopyRole.HOME).isEmpty())
+            .isPresent();
   }
 
   /// The mount of a service's own volume for a `VOLUME`.
@@ -231,7 +255,8 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
         && !facts.isMounted(service.name(), name)) {
       plan.row(
           "VOLUME " + Utf8Paths.text(target),
-          "volume " + name.replace("{{.Task.Slot}}", "SLOT"),
+          (ServiceMounts.isScratch(mount) ? "scratch volume " : "volume ")
+              + name.replace("{{.Task.Slot}}", "SLOT"),
           "declared by the image of " + service.name());
     }
   }

@@ -9,12 +9,14 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.model.ClusterObject;
+import skep.model.ComposeOrder;
 import skep.model.Constraint;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.model.StoredFile.FileTarget;
+import skep.model.Volume;
 import skep.shell.data.DataMount;
 import skep.shell.data.VolumeAliases;
 import skep.text.JsonText;
@@ -116,6 +118,14 @@ final class ServiceMounts {
   boolean isGlobal() {
     var mode = spec.get("Mode").fields();
     return mode.containsKey("Global") || mode.containsKey("GlobalJob");
+  }
+
+  /// Whether it is a job, or a one-shot that others wait for.
+  boolean runsToCompletion() {
+    var mode = spec.get("Mode").fields();
+    return mode.containsKey("ReplicatedJob")
+        || mode.containsKey("GlobalJob")
+        || spec.get("Labels").fields().containsKey(ComposeOrder.ONE_SHOT);
   }
 
   boolean allows(Node node) {
@@ -243,6 +253,10 @@ final class ServiceMounts {
         .with("Source", source)
         .with("Target", Utf8Paths.text(target))
         .withFilled("ReadOnly", Value.of(!isWritable));
+  }
+
+  static boolean isScratch(Value mount) {
+    return mount.at("VolumeOptions.Labels").fields().containsKey(Volume.SCRATCH_LABEL);
   }
 
   /// @param stack empty for a volume that belongs to none

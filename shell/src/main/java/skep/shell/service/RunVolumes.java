@@ -2,7 +2,6 @@ package skep.shell.service;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiPath;
@@ -12,7 +11,6 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.model.Volume;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
@@ -26,7 +24,6 @@ import skep.text.Value;
 final class RunVolumes {
   private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
   private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
-  private static final String LABELS = "VolumeOptions.Labels";
 
   private RunVolumes() {}
 
@@ -62,7 +59,7 @@ final class RunVolumes {
               service.withSpec(service.spec().withTaskTemplate(single)),
               task.map(Task::number).orElse(service.spec().mode().isReplicated() ? 1 : 0))) {
         var mount = mounts.get(i).with("Source", use.name());
-        mounts.set(i, perNode.contains(use.name()) ? asScratch(mount) : mount);
+        mounts.set(i, perNode.contains(use.name()) ? DataMounts.asScratch(mount) : mount);
       }
     }
     spec = spec.with(MOUNTS, new Value.Items(mounts));
@@ -123,11 +120,5 @@ final class RunVolumes {
                     && task.state() == TaskState.RUNNING
                     && active.contains(task.nodeId().orElse("")))
         .min(Comparator.comparingInt(Task::number));
-  }
-
-  private static Value asScratch(Value mount) {
-    var labels = new LinkedHashMap<>(mount.at(LABELS).fields());
-    labels.put(Volume.SCRATCH_LABEL, Value.of("true"));
-    return mount.with(LABELS, new Value.Fields(labels));
   }
 }
