@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import skep.model.BackupInfo;
+import skep.model.BackupResult;
 import skep.model.RetiredCopy;
 import skep.model.StandbyInfo;
 import skep.model.VolumeInfo;
@@ -94,13 +96,40 @@ public final class StandbyText {
 
   /// Whether the data at the home is lost or out of reach, and a standby copy can take its place.
   public static boolean isPromotable(VolumeInfo volume) {
-    boolean isLost =
-        volume.state() == VolumeState.MISSING
-            || volume.copies(CopyRole.HOME).stream()
-                .anyMatch(home -> List.of("down", CopyInfo.REMOVED).contains(home.nodeState()));
-    return isLost
+    return isLost(volume)
         && volume.standby().flatMap(StandbyInfo::asOf).isPresent()
         && runningMove(volume).isEmpty();
+  }
+
+  /// Whether the data at the home is gone or out of reach.
+  public static boolean isLost(VolumeInfo volume) {
+    return volume.state() == VolumeState.MISSING
+        || volume.copies(CopyRole.HOME).stream()
+            .anyMatch(home -> List.of("down", CopyInfo.REMOVED).contains(home.nodeState()));
+  }
+
+  /// The last snapshot of a lost volume's files outside the swarm, unless the standby copy is at
+  /// least as new.
+  public static Optional<BackupResult> newerBackup(VolumeInfo volume) {
+    var copied = volume.standby().flatMap(StandbyInfo::asOf).orElse(Instant.MIN);
+    return volume
+        .backup()
+        .flatMap(BackupInfo::last)
+        .filter(_ -> isLost(volume))
+        .filter(last -> !last.snapshot().isEmpty() && !last.isDump() && !last.isOnNode())
+        .filter(last -> last.takenAt().filter(copied::isBefore).isPresent());
+  }
+
+  /// `the last backup is 2h old; restore it: ...`, if there is a [#newerBackup].
+  public static Optional<String> backupOffer(VolumeInfo volume, Instant now) {
+    return newerBackup(volume)
+        .map(
+            last ->
+                "the last backup is %s%s old; restore it: skep volume restore --node NODE %s"
+                    .formatted(
+                        isPromotable(volume) ? "newer than the standby copy, " : "",
+                        age(last.takenAt().orElseThrow(), now),
+                        volume.name()));
   }
 
   /// `the standby copy on n5 is 2m old`, if it can be promoted.

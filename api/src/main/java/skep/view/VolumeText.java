@@ -201,6 +201,7 @@ public final class VolumeText {
         default -> lines.add("bring %s back; its tasks then continue".formatted(home.node()));
       }
     }
+    StandbyText.backupOffer(volume, now).ifPresent(lines::add);
     var offer = StandbyText.offer(volume, now);
     offer.ifPresent(
         text ->

@@ -155,7 +155,9 @@ public final class ProblemList {
 
   private String promotion(VolumeInfo volume) {
     return "%s: `%s`"
-        .formatted(StandbyText.offer(volume, now).orElse(""), StandbyText.promoteCommand(volume));
+            .formatted(
+                StandbyText.offer(volume, now).orElse(""), StandbyText.promoteCommand(volume))
+        + (StandbyText.newerBackup(volume).isPresent() ? " (its last backup is newer)" : "");
   }
 
   private void disk(Node node) {

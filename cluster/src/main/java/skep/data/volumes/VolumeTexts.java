@@ -37,7 +37,7 @@ public final class VolumeTexts {
     if (node.status().state() == NodeState.DOWN) {
       return blocked(
           volume,
-          "volume %s is on %s, which is down; if it is gone for good: `skep volume home %s NODE`"
+          "volume %s is on %s, which is down; if it is gone for good, see `skep volume inspect --pretty %s`"
               .formatted(volume, node.name(), volume));
     }
     var availability = node.spec().availability();
@@ -84,7 +84,7 @@ public final class VolumeTexts {
   static TaskReason removed(String volume, String node) {
     return blocked(
         volume,
-        "volume %s is on %s, which was removed; join that host again, or choose another node: `skep volume home %s NODE`"
+        "volume %s is on %s, which was removed; for the ways to continue, see `skep volume inspect --pretty %s`"
             .formatted(volume, node, volume));
   }
 

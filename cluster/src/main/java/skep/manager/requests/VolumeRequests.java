@@ -223,12 +223,17 @@ final class VolumeRequests {
   private void requireCopy(String name, Node node, boolean mayBeEmpty) {
     boolean isUnknown = !VolumeFacts.canReport(node);
     if (!mayBeEmpty && !isUnknown && facts.copy(node.id(), name).isEmpty()) {
+      var copies = new CopyFacts(facts);
+      var withData =
+          facts.homes(name).stream().anyMatch(home -> copies.isLost(home.nodeId()))
+              ? "look for a copy or backup with `skep volume inspect --pretty %s`".formatted(name)
+              : "move it with `skep volume mv %s %s`".formatted(name, node.name());
       throw new ControlException(
           Kind.PRECONDITION,
           "node %s has no copy of volume %s, and this command moves no data"
               .formatted(node.name(), name),
-          "move it with `skep volume mv %1$s %2$s`, or start without it: `skep volume home %1$s %2$s --empty`"
-              .formatted(name, node.name()));
+          "%s, or start without it: `skep volume home %s %s --empty`"
+              .formatted(withData, name, node.name()));
     }
   }
 

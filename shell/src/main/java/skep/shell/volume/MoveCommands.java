@@ -130,6 +130,7 @@ final class MoveCommands {
         "Volume %s continues from the standby copy on %s."
             .formatted(plan.name(), plan.target().nodeName()));
     context.warn("LOST: everything that was written after %s.".formatted(when));
+    StandbyText.backupOffer(volume, now).ifPresent(offer -> context.warn("warning: " + offer));
     if (volume.state() != VolumeInfo.VolumeState.MISSING) {
       context.warn(
           ("If %1$s is only cut off, it may still be running the services and accepting writes."

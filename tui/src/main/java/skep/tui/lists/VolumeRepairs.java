@@ -1,6 +1,7 @@
 package skep.tui.lists;
 
 import static skep.text.ShellWords.quoted;
+import static skep.view.StandbyText.isLost;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import skep.model.RetiredCopy;
 import skep.model.StandbyInfo;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
-import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.VolumeState;
 import skep.model.VolumeInfo.VolumeType;
 import skep.tui.lists.RepairStep.Start;
 import skep.view.BackupText;
@@ -32,7 +31,9 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
       return List.of();
     }
     if (canPromote(volume)) {
-      return List.of(promotion(volume.standby().orElseThrow()));
+      var newer = StandbyText.newerBackup(volume).flatMap(_ -> restore());
+      return Stream.concat(newer.stream(), Stream.of(promotion(volume.standby().orElseThrow())))
+          .toList();
     }
     var steps = new ArrayList<RepairStep>();
     if (isLost(volume)) {
@@ -50,12 +51,6 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
       steps.add(settleDiverged());
     }
     return steps;
-  }
-
-  private static boolean isLost(VolumeInfo volume) {
-    return volume.state() == VolumeState.MISSING
-        || volume.copies(CopyRole.HOME).stream()
-            .anyMatch(home -> List.of("down", CopyInfo.REMOVED).contains(home.nodeState()));
   }
 
   private static boolean canPromote(VolumeInfo volume) {
@@ -93,7 +88,10 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
         last.volumes().contains(volume.name())
             && last.volumes().stream()
                 .flatMap(name -> rows.swarm().data().volume(name).stream())
-                .allMatch(each -> isLost(each) && !canPromote(each));
+                .allMatch(
+                    each ->
+                        isLost(each)
+                            && (!canPromote(each) || StandbyText.newerBackup(each).isPresent()));
     var names = isWhole ? last.volumes() : List.of(volume.name());
     var first = quoted(names.getFirst());
     return new RepairStep(

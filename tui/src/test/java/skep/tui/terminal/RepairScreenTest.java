@@ -4,6 +4,7 @@ import static skep.tui.SampleSwarm.after;
 import static skep.tui.SampleSwarm.pressed;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.ModelJson;
@@ -35,7 +36,11 @@ final class RepairScreenTest {
       """;
 
   static DashModel steps(Size size) {
-    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, VOLUMES), List.of());
+    return steps(size, VOLUMES);
+  }
+
+  private static DashModel steps(Size size, String volumes) {
+    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, volumes), List.of());
     var dead = SampleSwarm.changed(SampleSwarm.dashboard(size), SampleSwarm.down(5));
     return pressed(SampleSwarm.withNews(dead, new SwarmNews.DataRead(data)), "g", "i");
   }
@@ -56,6 +61,19 @@ final class RepairScreenTest {
     var error = "error: not confirmed; nothing was changed";
     var printed = after(pressed(question(size), "Enter"), new DashEvent.Printed(List.of(error)));
     return after(printed, new DashEvent.Ran("volume promote pgdata", 9, "", error));
+  }
+
+  @Test
+  void a_backup_that_is_newer_than_the_standby_copy_comes_first() {
+    var volumes =
+        VOLUMES.replace(
+            "\"Standby\":",
+            """
+            "Backup":{"Volume":"pgdata","Last":{"TakenAt":"2026-01-01T14:02:00Z",
+              "Snapshot":"5e6f","Destination":"s3:host/bucket","Volumes":["pgdata"]}},"Standby":
+            """);
+
+    Golden.check("repair-newer-backup-160x45", steps(new Size(160, 45), volumes));
   }
 
   @ParameterizedTest
