@@ -52,7 +52,7 @@ public final class CommandRuns {
   }
 
   /// The line for bash.
-  private static String pasteable(String line) {
+  public static String pasteable(String line) {
     return line.contains(" && ") ? "skep -c " + ShellWords.quoted(line) : "skep " + line;
   }
 

@@ -266,7 +266,7 @@ final class Footer {
     if (!help.isEmpty()) {
       hints.add(new Hint(help, "help", true));
     }
-    add(hints, model, Action.Do.QUIT, "quit");
+    add(hints, model, Action.Do.QUIT, model.trail().isTop() ? "quit" : "back");
     return hints;
   }
 

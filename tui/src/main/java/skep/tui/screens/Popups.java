@@ -7,6 +7,7 @@ import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
+import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
 import skep.tui.model.EditLine;
@@ -152,7 +153,7 @@ final class Popups {
     lines.add(Line.EMPTY);
     for (var command : proposal.commands()) {
       var mark = "$ ";
-      for (var part : TablePane.wrapped("skep " + command, area.width() - 8)) {
+      for (var part : TablePane.wrapped(CommandRuns.pasteable(command), area.width() - 8)) {
         lines.add(Line.of(mark, Style.DIM).plus(part, Style.ACCENT));
         mark = "  ";
       }

@@ -7,6 +7,7 @@ import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.lists.Ref;
+import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.RepairKeys;
 
@@ -72,7 +73,8 @@ final class RepairWindow {
         lines.addAll(wrapped(INDENT, step.effect(), Style.PLAIN, width));
       }
       if (detail == Detail.COMMAND) {
-        lines.addAll(wrapped(INDENT, "$ skep " + step.command(), Style.DIM, width));
+        lines.addAll(
+            wrapped(INDENT, "$ " + CommandRuns.pasteable(step.command()), Style.DIM, width));
       }
     }
     return lines;
