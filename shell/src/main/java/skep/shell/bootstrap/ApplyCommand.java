@@ -82,12 +82,12 @@ final class ApplyCommand {
     }
     var plan = plan();
     if (isDry) {
-      PlanText.print(context.console(), bootstrap, plan);
+      PlanText.print(context.console(), bootstrap, plan, leaving);
       return Exit.OK;
     }
     boolean isNewKey = !HostProbe.newKeys(bootstrap.sights()).isEmpty();
     if (!plan.isEmpty() || isNewKey) {
-      say(PlanText.summary(plan, bootstrap.inventory()));
+      say(PlanText.summary(plan, bootstrap.inventory(), leaving));
       if (!bootstrap.mayChange("Go on? [y/N] ")) {
         throw new UserError(
             Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
@@ -251,7 +251,7 @@ final class ApplyCommand {
                       Duration.between(start, context.pacer().now()).minus(lines.uploading())),
                   directory));
       if (plan.steps().stream().anyMatch(step -> step.work() instanceof Work.Found)) {
-        say("Next: skep service create --name web --replicas 3 -p 80:80 nginx");
+        say("Next: `skep up` in a Compose project's directory, or `skep service create`");
       }
       tell(health, result.changeCount(), start, lines.uploading());
       return ended();

@@ -430,6 +430,10 @@ final class Bootstrap implements AutoCloseable {
         .print(
             PreflightText.table(
                 sights, firewalls().relevant(tries), OutputFlags.width(context.console())));
+    var legend = HostNames.legend(this);
+    if (!legend.isEmpty()) {
+      context.line(legend);
+    }
     context.console().out().print(PreflightText.faults(faults));
     var keys = HostProbe.newKeys(sights);
     if (!keys.isEmpty() && !probe.isNewTrusted()) {

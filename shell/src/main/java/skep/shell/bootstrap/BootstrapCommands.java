@@ -210,7 +210,7 @@ public final class BootstrapCommands {
         return Exit.CONFLICT;
       }
       var plan = bootstrap.plan();
-      PlanText.print(context.console(), bootstrap, plan);
+      PlanText.print(context.console(), bootstrap, plan, "");
       return !plan.isEmpty() && arguments.isOn("--exit-code") ? Exit.CHANGES_PENDING : Exit.OK;
     }
   }

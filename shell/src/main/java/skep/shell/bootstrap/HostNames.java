@@ -1,6 +1,7 @@
 package skep.shell.bootstrap;
 
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
@@ -51,13 +52,30 @@ final class HostNames {
     return all.stream().filter(test).toList();
   }
 
-  private static String text(Bootstrap bootstrap, HostReport host) {
+  /// `m1 (web-1, 192.0.2.11)`
+  static String text(Bootstrap bootstrap, HostReport host) {
     var node = nodeName(bootstrap, host);
     return "%s (%s%s)"
         .formatted(
             host.name(),
             node.isEmpty() || node.equals(host.name()) ? "" : node + ", ",
             host.entry().address());
+  }
+
+  /// Says which name `node ls` has for each host, where it is another; empty if none is.
+  static String legend(Bootstrap bootstrap) {
+    var pairs = new StringJoiner("  ", "Node names: ", "").setEmptyValue("");
+    for (var host : bootstrap.sights()) {
+      var known = nodeName(bootstrap, host);
+      var node =
+          known.isEmpty()
+              ? host.facts().map(facts -> facts.platform().hostname()).orElse("")
+              : known;
+      if (!node.isEmpty() && !node.equals(host.name())) {
+        pairs.add(host.name() + "=" + node);
+      }
+    }
+    return pairs.toString();
   }
 
   static boolean isPending(Bootstrap bootstrap, String name) {

@@ -21,7 +21,11 @@ final class PlanText {
   private PlanText() {}
 
   /// One line: what is done where, and the result.
-  static String summary(BootstrapPlan plan, Inventory inventory) {
+  ///
+  /// @param leaving name of a host that is replaced by another; empty: none
+  static String summary(BootstrapPlan plan, Inventory all, String leaving) {
+    var inventory =
+        all.withHosts(all.hosts().stream().filter(host -> !host.name().equals(leaving)).toList());
     var parts = new StringJoiner(" · ", "Plan: ", "");
     add(parts, plan, "docker.install", "install Docker on ");
     add(parts, plan, "programs.install", "install missing programs on ");
@@ -47,6 +51,9 @@ final class PlanText {
     }
     add(parts, plan, FirewallPlan.ALLOW, "keep ports open in the firewall of ");
     add(parts, plan, "version.roll", "restart ");
+    if (!leaving.isEmpty()) {
+      parts.add("remove " + leaving);
+    }
     parts.add(
         "managers "
             + names(inventory.managers())
@@ -75,11 +82,11 @@ final class PlanText {
   }
 
   /// To programs with what was found on the hosts.
-  static void print(Console console, Bootstrap bootstrap, BootstrapPlan plan) {
+  static void print(Console console, Bootstrap bootstrap, BootstrapPlan plan, String leaving) {
     if (bootstrap.isJson()) {
       console.line(JsonText.write(bootstrap.json().with("Stages", json(plan))));
     } else {
-      console.out().print(of(plan, bootstrap.inventory()));
+      console.out().print(of(plan, bootstrap.inventory(), leaving));
     }
   }
 
@@ -104,11 +111,11 @@ final class PlanText {
   }
 
   /// Every step with its cause.
-  static String of(BootstrapPlan plan, Inventory inventory) {
+  static String of(BootstrapPlan plan, Inventory inventory, String leaving) {
     if (plan.isEmpty()) {
       return "0 changes\n";
     }
-    var out = new StringBuilder(summary(plan, inventory)).append('\n');
+    var out = new StringBuilder(summary(plan, inventory, leaving)).append('\n');
     for (var stage : plan.stages()) {
       out.append(stage.title())
           .append(stage.isParallel() ? " (all at once)" : " (one at a time)")

@@ -73,12 +73,12 @@ final class Replacement {
     if (isResumed && isMember) {
       say("the replacement of %s is being finished".formatted(old.name()));
     } else {
+      var oldText = HostNames.text(bootstrap, bootstrap.sight(old));
       say(
           isMember
               ? "%s takes the place of %s, which is then drained and removed"
-                  .formatted(newcomer.name(), old.name())
-              : "the node that %s was is removed, then %s joins"
-                  .formatted(old.name(), newcomer.name()));
+                  .formatted(newcomer.name(), oldText)
+              : "%s is removed from the swarm, then %s joins".formatted(oldText, newcomer.name()));
       warnOfData();
     }
     var saved = new SavedSwarm(context, bootstrap);
@@ -90,7 +90,7 @@ final class Replacement {
             forget();
           }
         };
-    var apply = new ApplyCommand(context, bootstrap, old.name(), first);
+    var apply = new ApplyCommand(context, bootstrap, isInPlace ? "" : old.name(), first);
     var exit = apply.run(isDry);
     if (isDry) {
       return exit;
