@@ -18,6 +18,7 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
+import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Task;
@@ -66,6 +67,10 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
   private List<HistoryEntry> entries(ClusterState after, List<StoreAction> actions) {
     var entries = new ArrayList<HistoryEntry>();
     for (var action : actions) {
+      if (action instanceof StoreAction.Put(PushedImage image)
+          && hasPassedOnItsName(image, actions)) {
+        continue;
+      }
       var old = existing(before, action);
       var current = existing(after, action);
       if (action instanceof StoreAction.Put(VolumeMove move)) {
@@ -81,6 +86,20 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
       }
     }
     return entries;
+  }
+
+  /// The entry of the image that has the name now says it all.
+  private boolean hasPassedOnItsName(PushedImage image, List<StoreAction> actions) {
+    return before.object(PushedImage.KIND, image.id()).stream()
+        .flatMap(old -> old.tags().stream())
+        .filter(tag -> !image.tags().contains(tag))
+        .anyMatch(
+            tag ->
+                actions.stream()
+                    .anyMatch(
+                        each ->
+                            each instanceof StoreAction.Put(PushedImage other)
+                                && other.tags().contains(tag)));
   }
 
   /// A removed network stays in the state until its tasks have stopped.

@@ -35,7 +35,8 @@ final class SafeDifference {
   private static final Pattern DERIVED =
       Pattern.compile(
           "ID|Version|CreatedAt|UpdatedAt|(Secrets|Configs)\\..*\\.(Secret|Config)ID"
-              + "|(Homes|SetAside)\\.\\d+\\.(NodeID|Marker|Since)");
+              + "|(Homes|SetAside)\\.\\d+\\.(NodeID|Marker|Since)"
+              + "|HeldUntil|BuiltTags|Labels\\.skep\\.compose\\.mounts");
 
   private static final Pattern PREFIX =
       Pattern.compile("^\\.(Spec\\.)?(TaskTemplate\\.)?(ContainerSpec\\.)?");

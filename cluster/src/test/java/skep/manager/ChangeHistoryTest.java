@@ -33,7 +33,10 @@ import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.NodeDescription.Platform;
 import skep.model.OomKills;
+import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
 import skep.model.ScheduleStatus;
 import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
@@ -130,6 +133,30 @@ class ChangeHistoryTest {
     return entries().stream()
         .map(e -> "%s %s x%d %s".formatted(e.action(), e.name(), e.count(), e.details()))
         .toList();
+  }
+
+  @Test
+  void a_build_that_takes_over_a_name_is_one_entry_and_the_end_of_its_hold_is_none() {
+    var first = built("1");
+    change("push image", draft -> draft.put(first));
+    var second = built("2").withHeldUntil(Optional.of(now));
+    change(
+        "push image",
+        draft -> {
+          draft.put(first.withTags(List.of()).withBuiltTags(List.of()));
+          draft.put(second);
+        });
+    change("", draft -> draft.put(second.withHeldUntil(Optional.empty())));
+
+    assertThat(lines())
+        .filteredOn(line -> line.contains("app:1"))
+        .containsExactly("push image app:1 x1 []", "push image app:1 x1 []");
+  }
+
+  private static PushedImage built(String digit) {
+    var config = "sha256:" + digit.repeat(64);
+    var variant = new ImageVariant(new Platform("amd64", "linux"), config, List.of(), 0, List.of());
+    return PushedImage.of("app:1", List.of(variant)).withBuiltTags(List.of("app:1"));
   }
 
   @Test
