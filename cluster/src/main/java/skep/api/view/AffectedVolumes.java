@@ -2,6 +2,7 @@ package skep.api.view;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.client.DryRun;
@@ -122,7 +123,7 @@ public final class AffectedVolumes {
     } else if (before.services().equals(after.services())
         && !before.labels().equals(after.labels())) {
       action = StackChange.UPDATE;
-      details.add("labels %s -> %s".formatted(before.labels(), after.labels()));
+      details.addAll(labelChanges(before.labels(), after.labels()));
     }
     var setAside = VolumeText.nodes(after.copies(CopyRole.SET_ASIDE));
     if (!setAside.isEmpty()) {
@@ -132,6 +133,21 @@ public final class AffectedVolumes {
       details.add(after.problem());
     }
     return new DryRun.Change(action, KIND, after.name(), after.name(), String.join("; ", details));
+  }
+
+  private static List<String> labelChanges(
+      SortedMap<String, String> before, SortedMap<String, String> after) {
+    var changes = new ArrayList<String>();
+    after.forEach(
+        (key, value) -> {
+          if (!value.equals(before.get(key))) {
+            changes.add("label %s=%s".formatted(key, value));
+          }
+        });
+    before.keySet().stream()
+        .filter(key -> !after.containsKey(key))
+        .forEach(key -> changes.add("no label " + key));
+    return changes;
   }
 
   /// The result of a stack's dry run, with its volumes. No changes remain no changes.

@@ -40,6 +40,7 @@ final class OutsideProbe {
         : Finding.note(
             CHECK,
             "this machine cannot reach %s of %s".formatted(closed, host),
-            "unless that is intended, allow %s in your provider's firewall".formatted(closed));
+            "if the host is up and should serve them, allow %s in your provider's firewall"
+                .formatted(closed));
   }
 }
