@@ -1,6 +1,8 @@
 package skep.dispatcher;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -50,6 +52,10 @@ final class Liveness {
   /// Nodes that have just come back from a restart.
   private final TreeMap<String, WarmUp> warmUp = new TreeMap<>();
 
+  /// The ends of announced restarts, until the node's warm-up is over. The store forgets them when
+  /// a node reconnects, but on a slow host that may still be the daemon that is about to stop.
+  private final TreeMap<String, Instant> announcedUntil = new TreeMap<>();
+
   private final boolean isColdStart;
   private long lastArrival;
   private long lastNanoTime;
@@ -77,6 +83,9 @@ final class Liveness {
   }
 
   void opened(Node node) {
+    if (node.status().isAwaited(loop.now())) {
+      announcedUntil.put(node.id(), node.status().awaitedUntil().orElseThrow());
+    }
     if (isExpectedAfterColdStart(node)
         || node.status().isAwaited(loop.now())
         || startingSince.containsKey(node.id())) {
@@ -100,6 +109,9 @@ final class Liveness {
             state.heartbeatsLeft() > 1
                 ? new WarmUp(state.heartbeatsLeft() - 1, state.timeoutNanos())
                 : null);
+    if (!warmUp.containsKey(nodeId)) {
+      announcedUntil.remove(nodeId);
+    }
   }
 
   void closed(String nodeId) {
@@ -132,11 +144,17 @@ final class Liveness {
   boolean isOverdue(Node node) {
     long now = now();
     long since = missingSince.computeIfAbsent(node.id(), _ -> now);
-    if (now < deadline(node, since) || node.status().isAwaited(loop.now())) {
+    if (now < deadline(node, since) || isRestarting(node)) {
       return false;
     }
     return !isStartingManager(node)
         || now - startingSince.computeIfAbsent(node.id(), _ -> now) >= nanos(MANAGER_START_PERIODS);
+  }
+
+  private boolean isRestarting(Node node) {
+    var remembered = Optional.ofNullable(announcedUntil.get(node.id()));
+    return node.status().isAwaited(loop.now())
+        || node.status().withAwaitedUntil(remembered).isAwaited(loop.now());
   }
 
   private long deadline(Node node, long since) {

@@ -448,6 +448,7 @@ class DispatcherTest {
     await("n1", 60);
     var back = welcomed("n1");
     assertThat(status("n1")).isEqualTo(new NodeStatus(NodeState.READY, "", "10.0.0.7"));
+    beat(back, true, 10);
 
     back.breakOff();
     world.runFor(Duration.ofSeconds(16));
@@ -466,6 +467,26 @@ class DispatcherTest {
     world.runFor(Duration.ofSeconds(10));
 
     assertThat(status("n1").state()).isEqualTo(NodeState.DISCONNECTED);
+  }
+
+  @Test
+  void nor_do_sessions_that_the_stopping_daemon_loses_and_opens_again() {
+    lead();
+    var link = welcomed("n1");
+    await("n1", 60);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      link.breakOff();
+      settle();
+      link = welcomed("n1");
+      beat(link, true, 3);
+    }
+
+    link.breakOff();
+    world.runFor(Duration.ofSeconds(50));
+    assertThat(status("n1").state()).isEqualTo(NodeState.DISCONNECTED);
+    world.runFor(Duration.ofSeconds(5));
+
+    assertThat(status("n1").state()).isEqualTo(NodeState.DOWN);
   }
 
   @Test
