@@ -176,8 +176,9 @@ final class AssignedTask {
   void assign(Task assigned, SortedMap<String, FileSpec> data, NodeDescription node) {
     name = assigned.name();
     serviceName = assigned.serviceName();
-    // A removed service has no labels.
-    if (assigned.desiredState() != TaskState.REMOVE) {
+    // A removed service has no labels, and its tasks may be sent again before they are to stop.
+    boolean hasLostLabels = stack.isPresent() && assigned.serviceLabels().isEmpty();
+    if (assigned.desiredState() != TaskState.REMOVE && !hasLostLabels) {
       stack = Optional.of(stackOf(assigned));
     }
     mounts = TaskMounts.of(assigned, node);
