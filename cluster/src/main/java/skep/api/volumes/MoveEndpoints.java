@@ -110,7 +110,15 @@ public final class MoveEndpoints {
                     .manager()
                     .state()
                     .object(VolumeMove.KIND, id)
-                    .orElseThrow(ControlException::noLeader)));
+                    .orElseThrow(MoveEndpoints::idReused)));
+  }
+
+  /// A repeated request id gets the first result again, whatever that request was.
+  private static ControlException idReused() {
+    return new ControlException(
+        ControlException.Kind.PRECONDITION,
+        "this request id was used before, for another request or for a move that is no longer stored",
+        "send a new id with each request");
   }
 
   private static VolumeMove planned(Preview preview) {

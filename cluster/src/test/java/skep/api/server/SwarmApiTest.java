@@ -402,6 +402,15 @@ class SwarmApiTest {
   }
 
   @Test
+  void a_move_with_the_id_of_another_request_is_refused_at_once() {
+    var response = call("POST", "/skep/volumes/data/cancel-move", "");
+
+    assertThat(response.status()).isBetween(400, 499);
+    assertThat(response.text()).contains("request id was used before");
+    assertThat(manager.submitted).hasSize(1);
+  }
+
+  @Test
   void create_and_update_warn_of_a_closed_route() {
     var labels =
         Map.of(
