@@ -1,10 +1,13 @@
 package skep.shell.project;
 
+import static java.util.stream.Collectors.toSet;
 import static skep.shell.project.KeptLines.path;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
@@ -16,9 +19,36 @@ import skep.text.Value;
 import skep.tree.Utf8Paths;
 
 /// Finds the volumes and host directories of another copy that a project would write. Pure.
-///
-/// @param owners by the name of a volume, the project that has mounted it last
-record DataClashes(ProjectCopies copies, Map<String, String> owners, ClashReport report) {
+final class DataClashes {
+  private final ProjectCopies copies;
+  private final Map<String, String> owners;
+  private final ClashReport report;
+
+  /// What this project's deployed services write already.
+  private final Set<DataStore> written;
+
+  /// What belongs to other copies, each with the first service that mounts it.
+  private final Map<DataStore, String> taken = new LinkedHashMap<>();
+
+  /// @param owners by the name of a volume, the project that has mounted it last
+  DataClashes(ProjectCopies copies, Map<String, String> owners, ClashReport report) {
+    this.copies = copies;
+    this.owners = owners;
+    this.report = report;
+    this.written =
+        copies.own().stream()
+            .flatMap(DataClashes::mounts)
+            .filter(mount -> !mount.readOnly())
+            .flatMap(mount -> stores(mount).stream())
+            .collect(toSet());
+    // A copy that only reads the original's data does not own it.
+    for (var other : copies.services()) {
+      mounts(other)
+          .filter(mount -> !mount.readOnly() || copies.isCopyOf(other.stack()))
+          .flatMap(mount -> stores(mount).stream())
+          .forEach(store -> taken.putIfAbsent(store, other.name()));
+    }
+  }
 
   private enum StoreKind {
     VOLUME,
@@ -45,7 +75,7 @@ record DataClashes(ProjectCopies copies, Map<String, String> owners, ClashReport
   void check(Value spec) {
     for (var mount : CommandChanges.read(spec).taskTemplate().containerSpec().mounts()) {
       var stores = mount.readOnly() ? List.<DataStore>of() : stores(mount);
-      if (stores.isEmpty() || isWrittenAlready(stores)) {
+      if (stores.isEmpty() || stores.stream().anyMatch(written::contains)) {
         continue;
       }
       for (var store : stores) {
@@ -61,24 +91,13 @@ record DataClashes(ProjectCopies copies, Map<String, String> owners, ClashReport
     }
   }
 
-  private boolean isWrittenAlready(List<DataStore> stores) {
-    return copies.own().stream()
-        .flatMap(DataClashes::mounts)
-        .filter(mount -> !mount.readOnly())
-        .anyMatch(mount -> stores(mount).stream().anyMatch(stores::contains));
-  }
-
-  /// A copy that only reads the original's data does not own it. The original does, also when it is
-  /// down.
+  /// The original owns its volumes also when it is down.
   private Optional<String> owner(DataStore store) {
     // Files of the project are sent, unless `stack deploy` has bound this very directory.
     boolean isOfProject = (store.name + "/").startsWith(copies.app().directory() + "/");
-    for (var other : copies.services()) {
-      if (mounts(other)
-          .filter(mount -> !mount.readOnly() || copies.isCopyOf(other.stack()))
-          .flatMap(mount -> stores(mount).stream())
-          .anyMatch(isOfProject ? store::equals : store::overlaps)) {
-        return Optional.of(other.name());
+    for (var other : taken.entrySet()) {
+      if (isOfProject ? store.equals(other.getKey()) : store.overlaps(other.getKey())) {
+        return Optional.of(other.getValue());
       }
     }
     return Optional.ofNullable(owners.get(store.name))
