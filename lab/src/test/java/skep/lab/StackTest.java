@@ -119,6 +119,8 @@ final class StackTest {
     for (var stack : List.of(OURS, THEIRS)) {
       stack.deploy(stack.client, "nginx:2");
       stack.awaitVote(1, "dogs", 2, "2", "sesame2, all");
+      // The end of the update changes the service's version, and Docker's client does not retry.
+      skep.shell(1, "skep service wait " + stack.name + "_result").ok();
       skep.shell(1, stack.client + " service rollback " + stack.name + "_result").ok();
       stack.awaitVote(1, "birds", 2, "1", "sesame1");
     }
