@@ -2,9 +2,11 @@ package skep.sim;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.manager.requests.ControlRequest;
 import skep.model.ModelJson;
@@ -33,6 +35,10 @@ final class SimOrder {
 
   /// The one-shots that have ended by themselves, with their `SpecVersion`.
   private final Set<String> ended = new TreeSet<>();
+
+  /// The id of each run's last task. An earlier one was given up with its node, and its late end
+  /// does not end the run.
+  private final Map<String, String> newest = new TreeMap<>();
 
   private final Set<String> seen = new TreeSet<>();
   private int release;
@@ -79,7 +85,11 @@ final class SimOrder {
       if (isNew && ended.contains(run)) {
         throw new AssertionError("%s of release %s runs again".formatted(name, release(task)));
       }
-      if (task.state() == TaskState.COMPLETE || task.state() == TaskState.FAILED) {
+      if (isNew) {
+        newest.put(run, task.id());
+      }
+      boolean hasEnded = task.state() == TaskState.COMPLETE || task.state() == TaskState.FAILED;
+      if (hasEnded && task.id().equals(newest.get(run))) {
         ended.add(run);
       }
     }
