@@ -146,7 +146,7 @@ final class TraefikRoutes {
               && own.priority() > route.priority()
               && own.protectsLike(router)
               && own.protectsLike(route);
-      if (route.wantsTls()
+      if ((route.wantsTls() || takesSecureRequests(route, router))
           && overlap(route.match(), router.match())
           && secure.getOrDefault(route.match(), route.withPriority(0)).priority()
               < router.priority()
@@ -155,6 +155,16 @@ final class TraefikRoutes {
         routes.put(route.match(), closed(route));
       }
     }
+  }
+
+  /// Whether the route of a router that names a plain entry point would get requests with TLS that
+  /// are `router`'s. The proxy lets it have those that no secure route has.
+  private boolean takesSecureRequests(RouteSpec route, RouteSpec router) {
+    return route.priority() > router.priority()
+        && includes(router.match(), route.match())
+        && maybeSecure.stream().noneMatch(other -> other.match().equals(route.match()))
+        && routes.values().stream()
+            .noneMatch(other -> other.wantsTls() && includes(other.match(), route.match()));
   }
 
   private RouteSpec closed(RouteSpec route) {

@@ -222,6 +222,8 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) || HostRegexp(`x`) ~ a.test -> 80 plain
           r.rule=Host(`a.test`) || HostRegexp(`x`) & r.middlewares=m & m.basicauth.users=a:b & s.rule=Host(`b.test`) ~ a.test -> 80 plain users=a:b; b.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.forwardauth.address=http://x ~ a.test -> 80 plain ask=http://x[][]
+          r.rule=Host(`a.test`) & r.middlewares=m & m.basicauth.users=a:b & s.rule=Host(`a.test`) && Path(`/x`) ~ a.test -> 80 plain users=a:b; a.test/x$ -> 80 plain
+          r.rule=Host(`a.test`) & r.middlewares=m & m.basicauth.users=a:b & s.rule=Host(`a.test`) && Path(`/x`) & s.entrypoints=web ~ a.test -> 80 plain users=a:b; a.test/x$ -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.new.thing=1 ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=sso ~ a.test -> 80 plain closed=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.chain.middlewares=n & n.basicauth.users=a:b ~ a.test -> 80 plain users=a:b
