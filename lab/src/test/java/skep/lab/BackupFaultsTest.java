@@ -78,7 +78,7 @@ final class BackupFaultsTest {
     // Once in this hour, in the next minute that is at least 5 s away.
     var minute = "\"$(date -d '+65 seconds' +%-M) * * * *\"";
     swarm.typed("volume backup pgdata --keep last=1 --schedule " + minute + " " + sftp(swarm)).ok();
-    awaitOnHome(swarm, "pgrep -f '^[^ ]*restic .*unlock' >/dev/null");
+    awaitOnHome(swarm, "pgrep -f '^[^ ]*restic .* (init|backup)' >/dev/null");
     assertThat(swarm.sh(2, "cat /proc/*/cmdline 2>/dev/null | tr '\\0' ' '").stdout())
         .doesNotContain(BackupSwarm.PASSWORD);
     swarm.skep().host(1).kill();
