@@ -11,9 +11,9 @@ public record Masquerading(String rules) {
       Pattern.compile("-j (MASQUERADE|SNAT)|\\s(masquerade|snat( ip)? to)\\b");
   private static final Pattern SOURCE = Pattern.compile("(?: -s|saddr) (\\S+)");
 
-  /// Rules for a VPN, a published port or the host's own packets.
+  /// Rules for a VPN, a published port or the host's own packets, and those that keep the source.
   private static final Pattern SPECIAL =
-      Pattern.compile("mark|addrtype|ct status|ipv6|[^!] -d |daddr [^!]");
+      Pattern.compile("mark|addrtype|ct status|ipv6|[^!] -d |daddr [^!]|to ip6? saddr");
 
   /// Whether a rule of Docker or of the host's owner applies to what `address` sends outside.
   public boolean covers(String address) {

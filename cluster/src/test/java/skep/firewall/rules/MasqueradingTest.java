@@ -20,9 +20,13 @@ class MasqueradingTest {
           false | -A POSTROUTING -s 10.0.1.1/32 -d 10.0.1.1/32 -p tcp --dport 80 -j MASQUERADE
           false | -A POSTROUTING -o sk-1 -m addrtype --src-type LOCAL -j MASQUERADE
           false | fib saddr type local counter masquerade
+          false | fib saddr . oif type local snat to 192.0.2.1
+          false | snat to ip saddr
+          false | snat ip to ip saddr
+          false | snat to ip6 saddr
           false | -A ts-postrouting -m mark --mark 0x40000/0xff0000 -j MASQUERADE
           """)
   void only_a_rule_for_what_containers_send_outside_counts(boolean expected, String rule) {
-    assertThat(new Masquerading(rule).covers("10.0.1.1")).isEqualTo(expected);
+    assertThat(new Masquerading("\t" + rule).covers("10.0.1.1")).isEqualTo(expected);
   }
 }
