@@ -87,14 +87,21 @@ public final class ServiceLogs implements MergedLog.Lines {
 
   private static Exit run(CommandContext context, Arguments arguments) {
     MergedLog.checkFormat(arguments);
-    var sources =
-        arguments.positionals().stream()
-            .flatMap(name -> found(context, arguments, name).stream())
-            .toList();
+    return print(context, arguments, found(context, arguments));
+  }
+
+  private static Exit print(CommandContext context, Arguments arguments, List<LogSource> sources) {
     var logs = new ServiceLogs(context, arguments, sources);
     try {
       return MergedLog.print(context, arguments, logs);
     } catch (ApiException e) {
+      // Something was removed since its lookup. Only a followed log may have printed lines by now.
+      if (e.status() == NOT_FOUND && !arguments.isOn("--follow")) {
+        var left = found(context, arguments);
+        if (!left.equals(sources)) {
+          return print(context, arguments, left);
+        }
+      }
       if (e.status() == NOT_FOUND && !logs.isOfOne()) {
         throw new UserError(
             Exit.FAILED,
@@ -103,6 +110,12 @@ public final class ServiceLogs implements MergedLog.Lines {
       }
       throw e;
     }
+  }
+
+  private static List<LogSource> found(CommandContext context, Arguments arguments) {
+    return arguments.positionals().stream()
+        .flatMap(name -> found(context, arguments, name).stream())
+        .toList();
   }
 
   private static List<LogSource> found(CommandContext context, Arguments arguments, String name) {

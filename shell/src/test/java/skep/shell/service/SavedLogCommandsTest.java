@@ -57,7 +57,7 @@ final class SavedLogCommandsTest {
     assertThat(found.out()).hasLineCount(2).contains("gone.1.", "gone.2.");
     assertThat(found.err()).matches("note: the record begins at [-0-9]+ [:0-9]+\n");
     assertThat(skep("logs --until 1h gone").exits(0).out()).isEmpty();
-    assertThat(skep("logs --since 1h --format json gone.2").out())
+    assertThat(skep("logs --since 1h --format json gone.2").exits(0).out())
         .hasLineCount(2)
         .doesNotContain("begin");
     assertThat(skep("logs gone").exits(3).err()).contains("skep logs --since 14d gone");

@@ -56,6 +56,22 @@ class ServiceLogsTest {
   }
 
   @Test
+  void what_is_removed_after_its_lookup_is_found_among_the_saved_logs() {
+    var api =
+        new FakeApi()
+            .on("GET /services/web", "{\"ID\":\"s1\",\"Spec\":{\"Name\":\"web\"}}")
+            .refuse("GET /services/web", 404, "service web not found")
+            .refuse("GET /services/s1/logs", 404, "service s1 not found")
+            .on("GET /services", "[]")
+            .refuse("GET /tasks/web", 404, "task web not found")
+            .on("GET /tasks", "[]")
+            .on("GET /skep/saved-logs", "[{\"Node\":\"node1\",\"Service\":\"web\",\"Logs\":1}]")
+            .on("GET /skep/logs", line("stdout", 1, "last words", false) + "\n" + end());
+
+    Run.of(api, "service logs --since 1h --raw web").exits(0).prints("last words\n");
+  }
+
+  @Test
   void a_missing_node_is_named_and_costs_the_exit_code() {
     Run.of(
             logs(
