@@ -2,12 +2,16 @@ package skep.shell.ingress;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toList;
 
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.BlockedPort;
@@ -19,8 +23,8 @@ import skep.view.SafeText;
 public final class FirewallWarnings {
   public static final ApiPath PATH = ApiPath.of("skep", "blocked-ports");
 
-  /// Short, because in a busy swarm some node is always behind.
-  private static final Duration BEHIND_TIMEOUT = Duration.ofSeconds(2);
+  /// For the first port of a swarm, a node has to start its proxy.
+  private static final Duration BEHIND_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PENDING_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(100);
@@ -54,6 +58,8 @@ public final class FirewallWarnings {
   private static List<BlockedPort> settled(CommandContext context, Collection<String> services)
       throws InterruptedException {
     var start = context.pacer().now();
+    // In a busy swarm some node is always behind, but one that has caught up once knows the ports.
+    var uninformed = Optional.<Set<String>>empty();
     while (true) {
       var ports =
           context.list(BlockedPort.class, PATH).stream()
@@ -61,19 +67,23 @@ public final class FirewallWarnings {
                   port -> services.contains(port.service()) || services.contains(port.serviceId()))
               .toList();
       var waited = Duration.between(start, context.pacer().now());
-      if (ports.stream().allMatch(port -> waited.compareTo(timeout(port)) >= 0)) {
+      var behind = nodes(ports, BlockedPort.BEHIND);
+      uninformed.ifPresent(behind::retainAll);
+      uninformed = Optional.of(behind);
+      if ((behind.isEmpty() || waited.compareTo(BEHIND_TIMEOUT) >= 0)
+          && (nodes(ports, BlockedPort.PENDING).isEmpty()
+              || waited.compareTo(PENDING_TIMEOUT) >= 0)) {
         return ports;
       }
       context.pacer().pause(POLL);
     }
   }
 
-  private static Duration timeout(BlockedPort port) {
-    return switch (port.state()) {
-      case BlockedPort.BEHIND -> BEHIND_TIMEOUT;
-      case BlockedPort.PENDING -> PENDING_TIMEOUT;
-      default -> Duration.ZERO;
-    };
+  private static Set<String> nodes(List<BlockedPort> ports, String state) {
+    return ports.stream()
+        .filter(port -> port.state().equals(state))
+        .map(BlockedPort::node)
+        .collect(toCollection(TreeSet::new));
   }
 
   public static List<Warning> of(List<BlockedPort> ports) {

@@ -1,5 +1,7 @@
 package skep.shell.ingress;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.client.BlockedPort;
@@ -15,10 +17,11 @@ class FirewallWarningsTest {
       new BlockedPort(
           "s1", "web", "80/tcp", "n1", BlockedPort.PENDING, "opening 80/tcp in ufw", "");
 
-  private final FakeApi api =
-      new FakeApi()
-          .on("POST /services/create", "{\"ID\":\"s1\"}")
-          .on(ROUTE, ModelJson.write(List.of(OPENING)));
+  private final FakeApi api = creating().on(ROUTE, ModelJson.write(List.of(OPENING)));
+
+  private static FakeApi creating() {
+    return new FakeApi().on("POST /services/create", "{\"ID\":\"s1\"}");
+  }
 
   private static BlockedPort blocked(String service, String node) {
     return new BlockedPort(
@@ -46,6 +49,32 @@ class FirewallWarningsTest {
   @Test
   void a_port_that_skep_opens_is_waited_for() {
     Run.of(api.on(ROUTE, "[]"), CREATE).exits(0).complains("");
+  }
+
+  @Test
+  void a_node_that_needs_seconds_to_start_its_proxy_is_waited_for() {
+    var api = creating();
+    for (int poll = 0; poll < 50; poll++) {
+      api.on(ROUTE, ModelJson.write(List.of(behind("n1"))));
+    }
+    api.on(ROUTE, ModelJson.write(List.of(blocked("s1", "n1"))));
+
+    assertThat(Run.of(api, CREATE).exits(0).err()).contains("ufw blocks 80/tcp on n1");
+  }
+
+  @Test
+  void nodes_that_fall_behind_in_turn_are_not() {
+    var api = creating();
+    api.on(ROUTE, ModelJson.write(List.of(behind("n1"))))
+        .on(ROUTE, ModelJson.write(List.of(behind("n2"))));
+
+    Run.of(api, CREATE).exits(0).complains("");
+
+    assertThat(api.calls).filteredOn(call -> call.startsWith(ROUTE)).hasSize(2);
+  }
+
+  private static BlockedPort behind(String node) {
+    return new BlockedPort("s1", "web", "80/tcp", node, BlockedPort.BEHIND, "", "");
   }
 
   @Test
