@@ -233,6 +233,21 @@ class StandbyCopiesTest {
     assertThat(swarm.places("db")).isEqualTo("n1");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n3"})
+  void a_backup_is_restored_beside_the_copy_or_elsewhere_and_copies_resume(String target) {
+    start();
+    swarm.set("n2", NodeState.DOWN);
+
+    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), target, "upload"));
+    nodes.finishAll();
+    after(Duration.ofMinutes(5));
+    nodes.finishAll();
+
+    assertThat(swarm.places("db")).isEqualTo(target);
+    assertThat(copyNode()).isEqualTo(target.equals("n1") ? "n3" : "n1");
+  }
+
   @Test
   void a_home_that_has_its_data_is_not_replaced() {
     start();
