@@ -239,7 +239,8 @@ final class OverlayTest {
                   .formatted(host)
               + " node.hostname==docker-node0%d %s".formatted(host, skep.image("nginx")));
     }
-    Await.within(CONVERGED, "they run", () -> skep.running("in2", 2) == 1);
+    Await.within(
+        CONVERGED, "they run", () -> skep.running("in1", 1) == 1 && skep.running("in2", 2) == 1);
     Await.within(CONVERGED, "they meet", () -> page(1, "in1", "in2").startsWith("this is"));
     var ipv6 =
         skep.shell(
