@@ -67,7 +67,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
       image.ifPresent(found -> images.put(service.name(), found));
       var paths = image.map(DeclaredVolumes::paths);
       if (!mayPull && paths.isEmpty()) {
-        plan.row(service.name(), "image", "not pulled yet; each VOLUME in it will get a home");
+        plan.row(service.name(), "image", "not pulled yet; each VOLUME in it will get a volume");
       }
       own.put(service.name(), add(service, paths.orElseGet(() -> deployed(service)), volumesFrom));
     }
