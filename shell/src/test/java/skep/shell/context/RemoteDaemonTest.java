@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,8 @@ final class RemoteDaemonTest {
       try (var _ = manager("second")) {
         remote.dial().close();
       }
+      // A closed socket accepts connections until its thread has left `accept`.
+      Files.deleteIfExists(directory.resolve("second"));
       assertThatThrownBy(remote::dial).isInstanceOf(IOException.class);
 
       remote.dial().close();
