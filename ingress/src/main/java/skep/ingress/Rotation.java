@@ -67,9 +67,9 @@ public final class Rotation {
     return next();
   }
 
-  /// How often one connection may request the next task. A single task is tried twice: it may be
+  /// The attempts in one round of [ConnectRetries]. A single task is tried twice: it may be
   /// restarting, or this node may briefly lack source ports.
-  public int attempts() {
+  int attempts() {
     return attempts;
   }
 
@@ -84,7 +84,7 @@ public final class Rotation {
   }
 
   /// Whether `target`, which just failed, is the only task.
-  public boolean isAlone(Target target) {
+  boolean isAlone(Target target) {
     var targets = ready;
     return targets.length == 1 && targets[0].equals(target);
   }

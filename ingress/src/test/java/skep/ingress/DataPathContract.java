@@ -331,6 +331,23 @@ abstract class DataPathContract extends DataPathFixture {
   }
 
   @Test
+  void a_client_waits_for_a_task_that_is_too_busy_to_accept() throws IOException {
+    try (var busy = new SilentServer()) {
+      var backends =
+          List.of(TcpTask.backend("a", busy.port()), TcpTask.backend("dead", Client.freePort()));
+      apply(route(PublishedPort.tcp(port), RouteOptions.NONE, backends));
+
+      try (var socket = Client.connect(port)) {
+        socket.getOutputStream().write('?');
+        await("a times out twice", () -> traffic().backends().getFirst().failedConnects() >= 2);
+        busy.respondToNext("a");
+
+        assertThat(socket.getInputStream().read()).isEqualTo('a');
+      }
+    }
+  }
+
+  @Test
   void an_ejected_task_returns_when_it_answers() throws IOException {
     var next = started(TcpTask.naming("b"));
     int returning = Client.freePort();

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -251,6 +252,21 @@ class HttpRoutesTest extends DataPathFixture {
             ask(
                 "POST / HTTP/1.1\r\nHost: a.test\r\nConnection: close\r\nContent-Length: 1\r\n\r\nx"))
         .startsWith("HTTP/1.1 502 ");
+  }
+
+  @Test
+  void a_request_waits_for_a_task_that_is_too_busy_to_accept() throws Exception {
+    try (var busy = new SilentServer();
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      serve(route("a.test", "80/http", TcpTask.backend("t1", busy.port())));
+
+      var response = threads.submit(() -> get("a.test", "/"));
+      Thread.sleep(CONNECT_TIMEOUT.multipliedBy(4));
+      assertThat(response).isNotDone();
+      busy.respondToNext("HTTP/1.1 204 No Content\r\n\r\n");
+
+      assertThat(response.get()).startsWith("HTTP/1.1 204 ");
+    }
   }
 
   @Test

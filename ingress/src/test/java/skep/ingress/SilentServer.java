@@ -1,5 +1,7 @@
 package skep.ingress;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +31,22 @@ final class SilentServer implements AutoCloseable {
       }
     }
     throw new IllegalStateException("the queue takes more than " + MAX_CLIENTS);
+  }
+
+  /// Works off the queue, as a busy server does, and responds to the client that comes next.
+  void respondToNext(String response) throws IOException {
+    for (var client : clients) {
+      client.close();
+    }
+    server.setSoTimeout(3000);
+    while (true) {
+      try (var client = server.accept()) {
+        if (client.getInputStream().read(new byte[4096]) > 0) {
+          client.getOutputStream().write(response.getBytes(US_ASCII));
+          return;
+        }
+      }
+    }
   }
 
   int port() {

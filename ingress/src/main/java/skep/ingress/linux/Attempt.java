@@ -23,7 +23,7 @@ final class Attempt implements ReadyHandler {
     /// @param events that were reported for it
     void connected(Target target, int fd, long ticket, int events);
 
-    void failed(Target target);
+    void failed(Target target, boolean isTimeout);
   }
 
   Attempt(EpollLoop loop, Target target, int fd, Dialing dialing) {
@@ -45,13 +45,14 @@ final class Attempt implements ReadyHandler {
 
   void expire() {
     cut();
-    dialing.failed(target);
+    dialing.failed(target, true);
   }
 
   @Override
   public void ready(int events) {
     if ((events & (Libc.EPOLLERR | Libc.EPOLLHUP)) != 0 && loop.sys().pendingError(fd) < 0) {
-      expire();
+      cut();
+      dialing.failed(target, false);
       return;
     }
     loop.attempts().remove(this);

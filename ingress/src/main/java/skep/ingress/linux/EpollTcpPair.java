@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
+import skep.ingress.ConnectRetries;
 import skep.ingress.ProxyHeader;
 import skep.ingress.Repeatable;
 import skep.ingress.ServedPort;
@@ -14,14 +15,11 @@ import skep.ingress.Target;
 /// answering, the client's request is retried on another task, once, if it is {@link Repeatable} or
 /// the client has not sent anything yet. Loop thread only.
 final class EpollTcpPair implements Attempt.Dialing {
-  /// The only task refused; it may be back in a moment.
-  private static final long RETRY_NANOS = 50_000_000;
-
   private final EpollLoop loop;
   private final ServedPort port;
   private final int clientFd;
   private final MemoryBudget.Account account;
-  private int attemptsLeft;
+  private ConnectRetries retries;
   private Optional<ProxyEnd> client = Optional.empty();
   private Optional<Taken> taken = Optional.empty();
   private byte[] request = Repeatable.none();
@@ -37,7 +35,7 @@ final class EpollTcpPair implements Attempt.Dialing {
     this.port = port;
     this.clientFd = clientFd;
     this.account = loop.memory().open(this::abort);
-    this.attemptsLeft = port.rotation().attempts();
+    this.retries = new ConnectRetries(port.rotation());
   }
 
   /// @param clientFd counted in the budget together with a second descriptor for the task's
@@ -85,10 +83,9 @@ final class EpollTcpPair implements Attempt.Dialing {
   }
 
   @Override
-  public void failed(Target target) {
-    port.rotation().failed(target, loop.nowNanos());
-    if (attemptsLeft > 0 && port.rotation().isAlone(target)) {
-      loop.schedule(RETRY_NANOS, this::dialNext);
+  public void failed(Target target, boolean isTimeout) {
+    if (retries.failed(target, isTimeout, loop.nowNanos())) {
+      loop.schedule(ConnectRetries.PAUSE.toNanos(), this::dialNext);
     } else {
       dialNext();
     }
@@ -132,7 +129,7 @@ final class EpollTcpPair implements Attempt.Dialing {
     isHandedOn = true;
     leaveTask(true);
     client.ifPresent(ProxyEnd::hold);
-    attemptsLeft = port.rotation().attempts();
+    retries = new ConnectRetries(port.rotation());
     dialNext();
     return true;
   }
@@ -158,7 +155,7 @@ final class EpollTcpPair implements Attempt.Dialing {
     if (isClosed) {
       return;
     }
-    while (attemptsLeft-- > 0) {
+    while (retries.take()) {
       var next = port.rotation().next();
       if (next.isEmpty()) {
         break;
@@ -171,8 +168,12 @@ final class EpollTcpPair implements Attempt.Dialing {
         case FAILED_HERE -> {}
       }
     }
-    port.refused();
-    abort();
+    if (retries.nextRound(loop.nowNanos())) {
+      loop.schedule(ConnectRetries.PAUSE.toNanos(), this::dialNext);
+    } else {
+      port.refused();
+      abort();
+    }
   }
 
   /// Sends the PROXY header to the task. A new socket accepts it completely.

@@ -1,15 +1,13 @@
 package skep.ingress.linux;
 
 import java.util.Optional;
+import skep.ingress.ConnectRetries;
 import skep.ingress.ServedPort;
 import skep.ingress.Target;
 
 /// Gets a connection to a task for one {@link Exchange}: an idle or shared one, or a new one, from
 /// one task after the other. Loop thread only.
 final class TaskConnector implements Attempt.Dialing {
-  /// The only task refused; it may be back in a moment.
-  private static final long RETRY_NANOS = 50_000_000;
-
   private final Exchange exchange;
   private final ServerConnection client;
   private final HttpLoop http;
@@ -19,7 +17,7 @@ final class TaskConnector implements Attempt.Dialing {
 
   private String stickyTo;
   private boolean isFreshWanted;
-  private int attemptsLeft;
+  private ConnectRetries retries;
 
   /// @param stickyTo id of the task that the client's cookie names; empty: none
   TaskConnector(
@@ -35,6 +33,7 @@ final class TaskConnector implements Attempt.Dialing {
     this.tasks = tasks;
     this.isHttp2 = isHttp2;
     this.stickyTo = stickyTo;
+    this.retries = new ConnectRetries(tasks.rotation());
   }
 
   /// Whether the client's cookie names this task already.
@@ -52,7 +51,6 @@ final class TaskConnector implements Attempt.Dialing {
     if (ejected.isPresent()) {
       loop.dialer().probe(ejected.get(), tasks);
     }
-    attemptsLeft = tasks.rotation().attempts();
     tryNext();
   }
 
@@ -60,7 +58,7 @@ final class TaskConnector implements Attempt.Dialing {
   void reconnect() {
     isFreshWanted = true;
     stickyTo = "";
-    attemptsLeft = tasks.rotation().attempts();
+    retries = new ConnectRetries(tasks.rotation());
     tryNextAndResume();
   }
 
@@ -69,7 +67,7 @@ final class TaskConnector implements Attempt.Dialing {
       return;
     }
     var rotation = tasks.rotation();
-    while (attemptsLeft-- > 0) {
+    while (retries.take()) {
       var next = rotation.next(stickyTo);
       if (next.isEmpty()) {
         exchange.fail(503, "no task is running");
@@ -96,7 +94,11 @@ final class TaskConnector implements Attempt.Dialing {
         case FAILED_HERE -> loop.budget().give(1);
       }
     }
-    exchange.fail(502, "no task accepts connections");
+    if (retries.nextRound(loop.nowNanos())) {
+      loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
+    } else {
+      exchange.fail(502, "no task accepts connections");
+    }
   }
 
   private void tryNextAndResume() {
@@ -132,16 +134,14 @@ final class TaskConnector implements Attempt.Dialing {
   }
 
   @Override
-  public void failed(Target target) {
+  public void failed(Target target, boolean isTimeout) {
     loop.budget().give(1);
     if (exchange.isClosed()) {
       return;
     }
-    var rotation = tasks.rotation();
-    rotation.failed(target, loop.nowNanos());
     stickyTo = "";
-    if (attemptsLeft > 0 && rotation.isAlone(target)) {
-      loop.schedule(RETRY_NANOS, this::tryNextAndResume);
+    if (retries.failed(target, isTimeout, loop.nowNanos())) {
+      loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
     } else {
       tryNextAndResume();
     }

@@ -55,7 +55,7 @@ final class TaskDialer {
     var probe = new Probe(port);
     int fd = sockets.connect(target, Libc.SOCK_STREAM, Optional.empty());
     if (await(target, fd, probe) != Begun.WAITING) {
-      probe.failed(target);
+      probe.failed(target, false);
     }
   }
 
@@ -124,7 +124,7 @@ final class TaskDialer {
     }
 
     @Override
-    public void failed(Target target) {
+    public void failed(Target target, boolean isTimeout) {
       loop.budget().give(1);
       port.rotation().failed(target, loop.nowNanos());
     }

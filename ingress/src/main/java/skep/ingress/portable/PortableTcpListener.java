@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import skep.base.Closeables;
+import skep.ingress.ConnectRetries;
 import skep.ingress.ServedPort;
 import skep.ingress.Target;
 import skep.ingress.portable.PortableDataPath.PortableListener;
@@ -118,7 +120,17 @@ final class PortableTcpListener implements PortableListener {
   }
 
   private Optional<Dialled> dial() {
-    for (int left = port.rotation().attempts(); left > 0; left--) {
+    var retries = new ConnectRetries(port.rotation());
+    var dialled = dialRound(retries);
+    while (dialled.isEmpty() && retries.nextRound(System.nanoTime())) {
+      LockSupport.parkNanos(ConnectRetries.PAUSE.toNanos());
+      dialled = dialRound(retries);
+    }
+    return dialled;
+  }
+
+  private Optional<Dialled> dialRound(ConnectRetries retries) {
+    while (retries.take()) {
       var next = port.rotation().next();
       if (next.isEmpty()) {
         return Optional.empty();
@@ -129,9 +141,8 @@ final class PortableTcpListener implements PortableListener {
         port.rotation().answered(target);
         return Optional.of(new Dialled(target, task));
       } catch (IOException e) {
-        port.rotation().failed(target, System.nanoTime());
-        if (port.rotation().isAlone(target)) {
-          LockSupport.parkNanos(PAUSE.toNanos());
+        if (retries.failed(target, e instanceof SocketTimeoutException, System.nanoTime())) {
+          LockSupport.parkNanos(ConnectRetries.PAUSE.toNanos());
         }
       }
     }

@@ -120,7 +120,7 @@ final class AttemptsTest {
           }
 
           @Override
-          public void failed(Target target) {
+          public void failed(Target target, boolean isTimeout) {
             failed.add(target);
           }
         };
