@@ -42,6 +42,7 @@ import skep.watch.SwarmWatch;
 final class PromptScreen implements AutoCloseable {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
   private static final Duration FIRST_VIEW_TIMEOUT = Duration.ofMillis(150);
+  private static final Duration DUMB_FIRST_VIEW_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration FIRST_NAMES = Duration.ofMillis(1500);
   private static final Duration WORTH_TELLING = Duration.ofSeconds(1);
   private static final Duration USER_KNOWN = Duration.ofSeconds(15);
@@ -54,6 +55,11 @@ final class PromptScreen implements AutoCloseable {
   private final CountDownLatch firstView = new CountDownLatch(1);
   private final List<AttributedString> waiting = new ArrayList<>();
   private final List<Runnable> listeners = new ArrayList<>();
+
+  /// The watch may report once more after it was closed, when the terminal is closed too.
+  private final Object terminalLock = new Object();
+
+  private boolean isClosed;
   private SwarmConnection reach;
   private SwarmWatch watch;
   private SwarmView view;
@@ -104,13 +110,15 @@ final class PromptScreen implements AutoCloseable {
     before.close();
   }
 
-  /// Begins to watch the swarm, and waits a little for the first word of it.
+  /// Begins to watch the swarm, and waits a little for the first word of it: longer on a dumb
+  /// terminal, where the prompt cannot be corrected later.
   void start() {
     synchronized (this) {
       watch.start();
     }
+    var timeout = Editor.isDumb(terminal) ? DUMB_FIRST_VIEW_TIMEOUT : FIRST_VIEW_TIMEOUT;
     try {
-      var _ = firstView.await(FIRST_VIEW_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = firstView.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -141,7 +149,11 @@ final class PromptScreen implements AutoCloseable {
         .map(event -> TerminalAlert.of(event.sentence(), parts.environment()))
         .ifPresent(editor::send);
     firstView.countDown();
-    editor.show(prompt(), status());
+    synchronized (terminalLock) {
+      if (!isClosed) {
+        editor.show(prompt(), status());
+      }
+    }
     notified.forEach(Runnable::run);
     if (!of.isLocal() && now.connection() instanceof DaemonConnection.Live) {
       readUser(of);
@@ -307,11 +319,12 @@ final class PromptScreen implements AutoCloseable {
     editor.show(status());
   }
 
-  /// Shows one line above the prompt.
+  /// Shows one line above the prompt. On a dumb terminal it waits for the next prompt: the terminal
+  /// echoes typing itself, so a prompt drawn again could land between a line and its output.
   void tell(String line) {
     var text = AttributedString.fromAnsi(SafeText.coloured(line));
     synchronized (this) {
-      if (isBusy || !editor.isReading()) {
+      if (isBusy || !editor.isReading() || Editor.isDumb(terminal)) {
         if (waiting.size() < MOST_WAITING) {
           waiting.add(text);
         }
@@ -372,8 +385,13 @@ final class PromptScreen implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    watch.close();
+  public void close() {
+    synchronized (terminalLock) {
+      isClosed = true;
+    }
+    synchronized (this) {
+      watch.close();
+    }
   }
 
   /// Hands on whole lines; an unfinished one when it is closed.

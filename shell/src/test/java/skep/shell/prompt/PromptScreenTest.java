@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.Executors;
 import org.jline.terminal.impl.DumbTerminal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,46 @@ class PromptScreenTest {
       screen.follow(connection("other"));
 
       assertThat(screen.names().of(Names.Kind.NODE)).containsOnlyKeys("other");
+    }
+  }
+
+  @Test
+  void a_dumb_terminal_shows_a_notice_before_the_next_prompt() throws Exception {
+    var shown = new ByteArrayOutputStream();
+    try (var keys = new PipedOutputStream();
+        var terminal = new DumbTerminal("test", "dumb", new PipedInputStream(keys), shown, UTF_8);
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var editor = new Editor(terminal);
+      var line = threads.submit(() -> editor.readLine("> "));
+      while (!editor.isReading() && !line.isDone()) {
+        Thread.sleep(5);
+      }
+      try (var screen = new PromptScreen(editor, terminal, parts("one"), true)) {
+        screen.tell("node2 is down");
+        keys.write("ps\n".getBytes(UTF_8));
+        keys.flush();
+
+        assertThat(line.get()).isEqualTo("ps");
+        assertThat(shown.toString(UTF_8)).doesNotContain("node2");
+        screen.beforePrompt(0);
+        assertThat(shown.toString(UTF_8)).contains("node2 is down");
+      }
+    }
+  }
+
+  @Test
+  void the_first_prompt_of_a_dumb_terminal_waits_for_a_slow_swarm() throws Exception {
+    var shown = new ByteArrayOutputStream();
+    try (var one = daemon("one");
+        var terminal =
+            new DumbTerminal("test", "dumb", new ByteArrayInputStream(new byte[0]), shown, UTF_8);
+        var screen = new PromptScreen(new Editor(terminal), terminal, parts("one"), true)) {
+      one.delay(Duration.ofMillis(200));
+
+      screen.start();
+      screen.beforePrompt(0);
+
+      assertThat(shown.toString(UTF_8)).contains("Tab completes");
     }
   }
 
