@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import skep.node.DaemonMain;
 import skep.node.process.CopierProcess;
 import skep.node.process.ResolverProcess;
@@ -54,6 +56,9 @@ public final class Main {
       // The command table is of no use to a daemon and would stay in its memory.
       System.exit(daemon(console, environment));
     }
+    if (words.length > 0 && words[0].equals("__train")) {
+      limitTraining();
+    }
     if (words.length == 2 && words[0].equals("__train") && words[1].equals("daemon")) {
       System.exit(trainingRun(console, environment));
     }
@@ -100,6 +105,13 @@ public final class Main {
       console.err().flush();
       return e.exit().code();
     }
+  }
+
+  /// Training runs in the background, where nobody would notice that it hangs. It has the lowest
+  /// priority, so the limit is generous.
+  private static void limitTraining() {
+    CompletableFuture.delayedExecutor(30, TimeUnit.MINUTES)
+        .execute(() -> Runtime.getRuntime().halt(Exit.FAILED.code()));
   }
 
   /// For the daemon's AOT cache, which must not contain the commands.

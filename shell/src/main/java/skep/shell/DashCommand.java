@@ -2,7 +2,6 @@ package skep.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
@@ -192,21 +192,24 @@ public final class DashCommand {
     open(context, new NobodysTerminal(), false, true);
   }
 
-  /// A terminal that shows nothing. After two seconds it quits the dashboard.
+  /// A terminal that shows nothing. After two seconds it presses Ctrl-C until the dashboard has
+  /// ended, which works in every view.
   private static final class NobodysTerminal implements TerminalDevice {
-    private final long until = System.nanoTime() + 2_000_000_000L;
+    private static final int CTRL_C = 3;
+    private static final int SILENT_READS = 20;
+
     private final InputStream keys =
         new InputStream() {
-          private final InputStream leave = new ByteArrayInputStream("qy".getBytes(UTF_8));
+          private final AtomicInteger reads = new AtomicInteger();
 
           @Override
-          public int read() throws IOException {
+          public int read() {
             LockSupport.parkNanos(100_000_000);
-            return System.nanoTime() < until ? -1 : leave.read();
+            return reads.incrementAndGet() <= SILENT_READS ? -1 : CTRL_C;
           }
 
           @Override
-          public int read(byte[] keys, int from, int length) throws IOException {
+          public int read(byte[] keys, int from, int length) {
             int key = read();
             if (key < 0) {
               return -1;
