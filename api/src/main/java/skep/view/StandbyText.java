@@ -120,15 +120,17 @@ public final class StandbyText {
         .filter(last -> last.takenAt().filter(copied::isBefore).isPresent());
   }
 
-  /// `the last backup is 2h old; restore it: ...`, if there is a [#newerBackup].
+  /// `the last backup is 2h old; restore it: ...`, if there is a [#newerBackup]. The command leaves
+  /// the snapshot's other volumes alone, which may be healthy.
   public static Optional<String> backupOffer(VolumeInfo volume, Instant now) {
     return newerBackup(volume)
         .map(
             last ->
-                "the last backup is %s%s old; restore it: skep volume restore --node NODE %s"
+                "the last backup is %s%s old; restore it: skep volume restore --node NODE %s%s"
                     .formatted(
                         isPromotable(volume) ? "newer than the standby copy, " : "",
                         age(last.takenAt().orElseThrow(), now),
+                        last.volumes().size() > 1 ? "--from " + volume.name() + " " : "",
                         volume.name()));
   }
 
