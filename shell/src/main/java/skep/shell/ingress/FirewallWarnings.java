@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toList;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,8 +42,7 @@ public final class FirewallWarnings {
   /// @param services their names or ids
   public static void print(CommandContext context, Collection<String> services) {
     try {
-      var warnings = of(settled(context, services));
-      for (var warning : warnings) {
+      for (var warning : settled(context, services)) {
         context.warn(SafeText.line("warning: " + warning.text()));
         if (!warning.fix().isEmpty()) {
           context.warn(SafeText.line("hint:  " + warning.fix()));
@@ -55,7 +55,7 @@ public final class FirewallWarnings {
     }
   }
 
-  private static List<BlockedPort> settled(CommandContext context, Collection<String> services)
+  private static List<Warning> settled(CommandContext context, Collection<String> services)
       throws InterruptedException {
     var start = context.pacer().now();
     // In a busy swarm some node is always behind, but one that has caught up once knows the ports.
@@ -73,7 +73,15 @@ public final class FirewallWarnings {
       if ((behind.isEmpty() || waited.compareTo(BEHIND_TIMEOUT) >= 0)
           && (nodes(ports, BlockedPort.PENDING).isEmpty()
               || waited.compareTo(PENDING_TIMEOUT) >= 0)) {
-        return ports;
+        var warnings = new ArrayList<>(of(ports));
+        if (!behind.isEmpty()) {
+          warnings.add(
+              new Warning(
+                  "the ports are not open yet on %s, so firewalls were not checked there"
+                      .formatted(String.join(", ", behind)),
+                  "check later with `skep doctor`"));
+        }
+        return warnings;
       }
       context.pacer().pause(POLL);
     }

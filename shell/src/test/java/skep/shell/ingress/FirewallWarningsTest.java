@@ -73,6 +73,13 @@ class FirewallWarningsTest {
     assertThat(api.calls).filteredOn(call -> call.startsWith(ROUTE)).hasSize(2);
   }
 
+  @Test
+  void a_node_that_stays_behind_is_named() {
+    var api = creating().on(ROUTE, ModelJson.write(List.of(behind("n1"))));
+
+    assertThat(Run.of(api, CREATE).exits(0).err()).contains("not open yet on n1", "skep doctor");
+  }
+
   private static BlockedPort behind(String node) {
     return new BlockedPort("s1", "web", "80/tcp", node, BlockedPort.BEHIND, "", "");
   }
