@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import skep.base.Subprocess;
 import skep.model.RevisionSource;
 import skep.model.StackOrigin.OriginLocation;
@@ -83,7 +84,9 @@ record Checkout(
   }
 
   /// Asks git for the commit, and for changes in the whole repository.
-  RevisionSource source(Map<String, String> environment) {
+  ///
+  /// @param user who deploys, if the swarm knows them by name
+  RevisionSource source(Map<String, String> environment, Supplier<Optional<String>> user) {
     var head = git(directory, "log", "-1", "--format=%H %an").orElse("").split(" ", 2);
     boolean isClean =
         head.length == 2
@@ -91,7 +94,8 @@ record Checkout(
     var author =
         isClean
             ? head[1]
-            : git(directory, "config", "user.name")
+            : user.get()
+                .or(() -> git(directory, "config", "user.name"))
                 .orElse(environment.getOrDefault("USER", System.getProperty("user.name")));
     return new RevisionSource(head[0], !head[0].isEmpty() && !isClean, author, false);
   }

@@ -18,6 +18,7 @@ import skep.model.RevisionSource;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.FileSelection;
 import skep.model.StackOrigin.OriginLocation;
+import skep.model.User;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
@@ -106,7 +107,8 @@ public final class OriginGuard {
                     "note: %s was last deployed with %s, and now with %s"
                         .formatted(stack, listed(old), listed(selection.files()))));
     var location = stored().map(StackOrigin::location).filter(old -> staysAt(old, here));
-    var source = imagesFrom.isEmpty() ? here.source(environment) : lastCommitOf(imagesFrom);
+    var source =
+        imagesFrom.isEmpty() ? here.source(environment, this::user) : lastCommitOf(imagesFrom);
     return Optional.of(
         new StackOrigin(
             stack,
@@ -118,6 +120,16 @@ public final class OriginGuard {
                 .filter(_ -> isOneOff && !isConfirmed)
                 .orElse(selection),
             Optional.of(source)));
+  }
+
+  /// Empty for an operator, who has no name in the swarm.
+  private Optional<String> user() {
+    try {
+      var name = context.get(User.class, ApiPath.of("skep", "whoami")).name();
+      return Optional.of(name).filter(_ -> !name.isEmpty());
+    } catch (ApiException _) {
+      return Optional.empty(); // managers that know no users
+    }
   }
 
   /// A clone does not replace a repository's name by a worse one. Nor does a copy outside git,

@@ -218,6 +218,7 @@ final class RightsInSwarmTest {
     assertThat(second.out()).contains("pushed shop-web", "shop_web").doesNotContain("shop_agent");
     assertThat(second.err()).doesNotContain("cannot record");
     root("service inspect -f '{{json .Spec.TaskTemplate}}' shop_agent").prints(agent);
+    assertThat(ci("stack revisions --format {{.Author}} shop").out()).endsWith("\nci\n");
     ci("stack rollback -d shop").exits(0);
     root("service wait shop_agent shop_db").exits(0);
     ci("exec shop_db echo").exits(0);
