@@ -45,6 +45,9 @@ final class OtherHostsTest {
       assertThat(partly.exit()).as(partly.stderr()).isEqualTo(8);
       assertThat(partly.stdout()).contains("0 changes");
       assertThat(partly.stderr()).contains("was left out: cannot connect");
+      var stillDead = operator.skep("bootstrap", "replace", "--yes", "n2", login(bare, 2));
+      assertThat(stillDead.exit()).as(stillDead.stderr()).isEqualTo(4);
+      assertThat(operator.skep("node", "ls", "-q").ok().lines()).hasSize(2);
       operator.skep("bootstrap", "replace", "--yes", "n2", login(bare, 1)).ok();
       assertThat(operator.skep("node", "ls", "-q").ok().lines()).hasSize(2);
       assertThat(operator.skep("node", "inspect", "docker-node01").ok())

@@ -54,6 +54,17 @@ final class MoveCommandsTest {
   }
 
   @Test
+  void a_dry_run_names_only_the_labels_that_change() throws InterruptedException {
+    database("tagged", "node2");
+    skep("volume update --label-add same=1 --label-add old=1 tagged").exits(0);
+
+    assertThat(
+            skep("volume update --dry-run --label-add new=2 --label-rm old tagged").exits(0).out())
+        .contains("label new=2; no label old")
+        .doesNotContain("same");
+  }
+
+  @Test
   void a_volume_moves_there_and_back_and_old_data_is_listed_until_it_is_pruned()
       throws InterruptedException {
     database("db", "node4");
