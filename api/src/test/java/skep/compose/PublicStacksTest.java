@@ -32,11 +32,19 @@ class PublicStacksTest {
   private static final Path LIST = Path.of("src/test/resources/compose/public-stacks.txt");
 
   /// Fields in which skep does better than Docker's client: `container_name` is found by DNS, and
-  /// containers have the options that Docker's services lack, and `tmpfs`. Networks with the driver
-  /// `bridge` become overlay networks. `docker-refuses`: a file of today's Compose. `skep-refuses`:
-  /// services that wait for each other, which Docker's swarms start in any order.
+  /// containers have the options that Docker's services lack, `tmpfs` and SELinux labels. Networks
+  /// with the driver `bridge` become overlay networks. `docker-refuses`: a file of today's Compose.
+  /// `skep-refuses`: services that wait for each other, which Docker's swarms start in any order.
   private static final List<String> IMPROVED =
-      List.of("=", "Aliases", "Driver", "SkepOptions", "tmpfs", "docker-refuses", "skep-refuses");
+      List.of(
+          "=",
+          "Aliases",
+          "Driver",
+          "SkepOptions",
+          "tmpfs",
+          "selinux",
+          "docker-refuses",
+          "skep-refuses");
 
   private static final Pattern WITHOUT_DEFAULT =
       Pattern.compile("(?<!\\$)\\$(?:([A-Z][A-Z_0-9]*)|\\{([A-Z][A-Z_0-9]*)(?:}|:?\\?))");
@@ -95,7 +103,10 @@ class PublicStacksTest {
       var fields = new TreeSet<String>();
       StackComparison.differences(deployed.document(), specs.get().toValue())
           .forEach(
-              line -> fields.add(line.replaceAll(": .*|\\.\\d+(?=:)", "").replaceAll(".*\\.", "")));
+              line ->
+                  fields.add(
+                      line.replaceAll(": .*|\\.\\d+(?=:)|(?<=\\.selinux)\\./.*", "")
+                          .replaceAll(".*\\.", "")));
       if (Files.readString(directory.resolve(file)).contains(" tmpfs:")
           && fields.remove("Mounts")) {
         fields.add("tmpfs");
