@@ -101,7 +101,8 @@ public final class TaskTable {
   }
 
   private static Cell since(TaskHealth row, DashRows sight) {
-    return Cell.dim(sight.since(row.task().status().timestamp()));
+    // The status of a lost task is its last report, which may be days older than the loss.
+    return Cell.dim(row.isLost() ? "" : sight.since(row.task().status().timestamp()));
   }
 
   private static Column<TaskHealth> usage(

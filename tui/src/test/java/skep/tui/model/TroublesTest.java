@@ -49,6 +49,16 @@ final class TroublesTest {
   }
 
   @Test
+  void a_lost_task_does_not_show_the_age_of_its_last_report() {
+    var dead = SampleSwarm.changed(SampleSwarm.dashboard(new Size(160, 45)), SampleSwarm.down(5));
+
+    assertThat(rows(pressed(dead, ":", "t", "a", "s", "k", "s", "Enter")))
+        .filteredOn(row -> row.contains("LOST"))
+        .isNotEmpty()
+        .noneMatch(row -> row.matches(".*LOST +\\d+[smhd] .*"));
+  }
+
+  @Test
   void a_healthy_swarm_has_no_such_list() {
     var model = SwarmOfSize.of200(SMALL);
 
