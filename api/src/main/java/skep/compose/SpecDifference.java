@@ -119,8 +119,12 @@ public final class SpecDifference {
             || (hidesTexts
                 && (hasText(before) || hasText(after))
                 && !name.matches("Image|EndpointSpec.*"));
+    // The name of a port says all.
+    boolean isPort =
+        name.startsWith("EndpointSpec.Ports.")
+            && (before instanceof Value.Fields || after instanceof Value.Fields);
     details.add(
-        isHidden
+        isHidden || isPort
             ? name + (before.isPresent() ? after.isPresent() ? " changed" : " removed" : " added")
             : "%s: %s -> %s".formatted(name, shown(before), shown(after)));
   }

@@ -2,6 +2,7 @@ package skep.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.ModelJson;
@@ -40,5 +41,20 @@ class SpecDifferenceTest {
   void fields_that_differ_are_named(String before, String after, String difference) {
     assertThat(SpecDifference.of(spec(before), spec(after), id -> id))
         .isEqualTo(difference == null ? java.util.List.of() : java.util.List.of(difference));
+  }
+
+  @Test
+  void a_port_is_added_or_removed_by_its_name() {
+    var published =
+        ModelJson.read(
+            ServiceSpec.class,
+            """
+            {"Name":"web","TaskTemplate":{"Networks":[{"Target":"id1"}],"ContainerSpec":{}},
+             "EndpointSpec":{"Ports":[{"Protocol":"tcp","TargetPort":80,"PublishedPort":8080}]}}""");
+
+    assertThat(SpecDifference.of(published, spec(""), id -> id))
+        .containsExactly("EndpointSpec.Ports.8080->80/tcp removed");
+    assertThat(SpecDifference.of(spec(""), published, id -> id))
+        .containsExactly("EndpointSpec.Ports.8080->80/tcp added");
   }
 }
