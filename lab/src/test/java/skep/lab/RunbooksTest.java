@@ -89,7 +89,7 @@ final class RunbooksTest {
     reader.follows(steps.subList(0, 2)); // `a_lost_quorum` takes the way without a standby copy
     reader.findsTheOrder();
 
-    assertThat(reader.follows(steps.getLast())).contains("0 problems");
+    assertThat(reader.follows(steps.getLast())).contains("quorum 3/3", "0 problems");
     assertThat(reader.types("skep swarm status").ok()).contains("3/3");
     reader.writeVersion("two");
     reader.types("skep --context ci up -q").ok();
@@ -116,7 +116,8 @@ final class RunbooksTest {
     others.getFirst().kill();
     reader.awaits(steps.getFirst().text(), "NO QUORUM");
     reader.follows(steps.subList(1, 3));
-    reader.follows(runbook("A dead host with data").get(2));
+    assertThat(reader.follows(runbook("A dead host with data").get(2)))
+        .contains("LOST: everything");
     reader.follows(steps.getLast());
 
     reader.findsTheOrder();

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -167,9 +168,14 @@ final class ApplyCommand {
     }
   }
 
+  /// The hosts that are away, but for a replaced one, which is no longer in the swarm.
+  private List<HostReport> leftOut() {
+    return bootstrap.away().stream().filter(host -> !host.name().equals(leaving)).toList();
+  }
+
   /// The hosts that were away make it a partial success.
   private Exit ended() {
-    var away = bootstrap.away().stream().filter(host -> !host.name().equals(leaving)).toList();
+    var away = leftOut();
     for (var sight : away) {
       context.warn(
           "error: %s was left out: %s"
@@ -385,7 +391,8 @@ final class ApplyCommand {
         try {
           var health = new SwarmOverSsh().health(bootstrap.probe().host(sight.name()));
           healths.add(health);
-          if (!health.isWholeBut(bootstrap.away().size())) {
+          if (!health.isWholeBut(bootstrap.away().size())
+              || health.managers() - health.reachable() > leftOut().size()) {
             unwell.put(sight.name(), health.text());
           }
         } catch (HostException e) {

@@ -39,6 +39,7 @@ import skep.spec.BackupOptions;
 import skep.text.ByteSize;
 import skep.view.BackupText;
 import skep.view.ScheduleText;
+import skep.view.StandbyText;
 import skep.view.VolumeText;
 
 /// `skep volume restore`. A node unpacks and verifies the backup while the services run; only then
@@ -274,6 +275,9 @@ final class VolumeRestore {
                 .filter(each -> sources.containsKey(each.name()) && !each.copies().isEmpty())
                 .toList();
     for (var each : replaced) {
+      if (StandbyText.isLost(each)) {
+        context.warn("LOST: everything that was written to %s after that.".formatted(each.name()));
+      }
       context.warn(
           "The current data of %s (%s) is set aside%s."
               .formatted(
