@@ -66,7 +66,8 @@ final class Arm64Test {
       awaitPage(
           lab.host(1),
           "curl -sk --resolve web.lan:443:%s https://web.lan".formatted(worker.address()));
-      assertThat(worker.exec("sh", "-c", "cat /proc/$(pgrep -o qemu-aarch64)/maps").ok())
+      var proxy = worker.exec("pgrep", "-of", "^[^ ]*/qemu-aarch64 .* __proxy").ok().strip();
+      assertThat(worker.exec("cat", "/proc/" + proxy + "/maps").ok())
           .contains("libnetty_tcnative_linux_aarch_64");
     } finally {
       Skep.scrap(lab);
