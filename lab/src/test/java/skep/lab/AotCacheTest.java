@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,17 +34,20 @@ final class AotCacheTest {
   }
 
   private Result version(String variable) {
-    return Result.of(
-        TIMEOUT,
-        List.of(
+    return run(variable, "--version");
+  }
+
+  private Result run(String variable, String... arguments) {
+    var launcher =
+        Stream.of(
             "env",
             variable,
             "JAVA_HOME=" + home,
             "SKEP_CACHE=" + home,
             "SKEP_JAR=" + Skep.jar(),
             "sh",
-            Skep.command().toString(),
-            "--version"));
+            Skep.command().toString());
+    return Result.of(TIMEOUT, Stream.concat(launcher, Stream.of(arguments)).toList());
   }
 
   private Optional<String> cache() {
@@ -69,11 +71,16 @@ final class AotCacheTest {
 
   @Test
   void a_crash_deletes_it() {
+    // The JVM aborts at the first exception, and reading a missing file throws one.
     var crash =
-        version(
-            "JAVA_TOOL_OPTIONS=-XX:+UnlockDiagnosticVMOptions -XX:AbortVMOnException=java.lang"
+        run(
+            "JAVA_TOOL_OPTIONS=-XX:+UnlockDiagnosticVMOptions -XX:AbortVMOnException=Exception"
                 + " -XX:-CreateCoredumpOnCrash -XX:ErrorFile="
-                + home.resolve("crash.log"));
+                + home.resolve("crash.log"),
+            "stack",
+            "config",
+            "-c",
+            home.resolve("missing.yml").toString());
 
     assertThat(crash.stdout()).contains("A fatal error has been detected");
     assertThat(cache()).isEmpty();
