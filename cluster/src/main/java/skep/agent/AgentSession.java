@@ -1,10 +1,13 @@
 package skep.agent;
 
+import java.io.EOFException;
 import java.lang.System.Logger.Level;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import skep.base.Backoff;
 import skep.base.Failures;
@@ -167,7 +170,12 @@ public final class AgentSession {
   }
 
   private static String reasonOf(Throwable error) {
-    return String.valueOf(Failures.unwrap(error).getMessage());
+    return switch (Failures.unwrap(error)) {
+      case TimeoutException _ -> "timed out";
+      // Jetty's message is a dump of the connection.
+      case EOFException _, ClosedChannelException _ -> "the connection was closed";
+      case Throwable other -> Failures.message(other);
+    };
   }
 
   private void later(Duration delay, Runnable task) {

@@ -1,16 +1,24 @@
 package skep.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentSession.SessionState;
 import skep.engine.TaskContainer.Health;
@@ -176,6 +184,27 @@ class AgentTest implements AgentListener {
     world.runFor(SOON);
     assertThat(sessions.getLast()).isInstanceOf(SessionState.Connected.class);
     assertThat(epochs).endsWith(new Epoch(3, "y"));
+  }
+
+  static List<Arguments> connectFailures() {
+    return List.of(
+        arguments(new IOException("connection refused"), "connection refused"),
+        arguments(new TimeoutException(), "timed out"),
+        arguments(new EOFException("HttpConnectionOverHTTP@51e3fa75"), "the connection was closed"),
+        arguments(new ClosedChannelException(), "the connection was closed"),
+        arguments(new IOException(), "java.io.IOException"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("connectFailures")
+  void a_failed_connection_has_a_readable_reason(Exception failure, String reason) {
+    managers.down.addAll(FakeManagers.ADDRESSES);
+    managers.connectFailure = failure;
+
+    await(() -> !sessions.isEmpty());
+
+    assertThat(((SessionState.Searching) sessions.getFirst()).reason())
+        .isEqualTo("cannot reach %s: %s", managers.dialled.getFirst(), reason);
   }
 
   @Test

@@ -33,6 +33,7 @@ final class FakeManagers implements SessionConnector {
   final Map<String, Task> tasks = new LinkedHashMap<>();
   final Map<String, TaskStatus> statuses = new LinkedHashMap<>();
   final Set<String> down = new TreeSet<>();
+  Exception connectFailure = new IOException("connection refused");
   String leader = "m1:1";
   Epoch epoch = Epoch.FIRST;
   boolean takesReports = true;
@@ -53,7 +54,7 @@ final class FakeManagers implements SessionConnector {
         LATENCY,
         () -> {
           if (down.contains(address)) {
-            opened.completeExceptionally(new IOException("connection refused"));
+            opened.completeExceptionally(connectFailure);
             return;
           }
           var link = new Link(address, handler);
