@@ -152,7 +152,23 @@ final class ProjectRunner {
     host.start();
     if (tool == Tool.SKEP) {
       lab.startDaemon(number);
+    } else {
+      startNetworkJoiners(host);
     }
+  }
+
+  /// At boot, Docker may start a container before the one whose network it shares, and does not try
+  /// again (moby/moby#50326).
+  private static void startNetworkJoiners(Host host) {
+    var script =
+        """
+        for id in $(docker ps -aq --filter status=exited); do
+          case $(docker inspect -f '{{.State.Error}}' $id) in
+          *'cannot join network'*) docker start $id ;;
+          esac
+        done
+        """;
+    host.exec(LIMIT, "sh", "-ec", script).ok();
   }
 
   private Result inProject(String script) {
