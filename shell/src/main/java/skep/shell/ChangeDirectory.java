@@ -45,9 +45,7 @@ final class ChangeDirectory {
       throw new UserError(
           Exit.FAILED, "cannot enter %s: %s".formatted(wanted, FileTrouble.reason(e)), "");
     } catch (InvalidPathException _) {
-      throw UserError.usage(
-          "this locale cannot name a directory " + wanted,
-          "set LC_ALL=C.UTF-8, or another of UTF-8");
+      throw UserError.invalidPath(wanted);
     }
   }
 }

@@ -281,7 +281,11 @@ esac
 if [ -z "$options" ]; then
   options="$collector $compiler -XX:-UsePerfData -Djdk.reflect.useNativeAccessorOnly=true"
   if [ "$rehearsal" = dash ]; then options="$options -XX:+UseCompactObjectHeaders"; fi
-  if [ -e /proc/self ]; then options="$options -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"; fi
+  if [ -e /proc/self ]; then
+    options="$options -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
+    # Without a locale, as under cron or in CI, the JVM could open only paths in ASCII.
+    if [ -z "${LC_ALL-}${LC_CTYPE-}${LANG-}" ]; then export LC_CTYPE=C.UTF-8; fi
+  fi
 fi
 set -- $options $memory --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
 archives=${SKEP_CACHE:-}

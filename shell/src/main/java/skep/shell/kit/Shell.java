@@ -1,5 +1,6 @@
 package skep.shell.kit;
 
+import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,8 @@ public final class Shell {
       return Thread.currentThread().isInterrupted() ? interrupted(e) : show(words, Failure.of(e));
     } catch (TemplateException e) {
       return show(words, Failure.of(e));
+    } catch (InvalidPathException e) {
+      return show(words, Failure.of(UserError.invalidPath(e.getInput())));
     } finally {
       context.console().out().flush();
       context.console().err().flush();

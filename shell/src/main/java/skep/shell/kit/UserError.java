@@ -42,6 +42,13 @@ public final class UserError extends RuntimeException {
     return exit;
   }
 
+  /// For a path that the JVM rejects.
+  public static UserError invalidPath(String path) {
+    return path.indexOf('\0') >= 0
+        ? usage("a path cannot contain NUL: " + path, "")
+        : usage("this locale cannot name " + path, "set LC_ALL=C.UTF-8, or another UTF-8 locale");
+  }
+
   public String hint() {
     return hint;
   }

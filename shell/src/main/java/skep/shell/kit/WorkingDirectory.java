@@ -40,6 +40,17 @@ public final class WorkingDirectory {
     return corrected;
   }
 
+  /// Whether the path is in the directory of this process, and the locale cannot name that. The JVM
+  /// has then replaced characters of the name, and finds no file there.
+  public static boolean isUnnameable(Path path) {
+    try {
+      var _ = Path.of(System.getProperty("user.dir", ""));
+      return false;
+    } catch (InvalidPathException _) {
+      return path.startsWith(ofProcess()) && !Files.exists(ofProcess());
+    }
+  }
+
   private static Path ofProcess() {
     return ProcessDirectory.absolute(Path.of(""));
   }

@@ -308,8 +308,7 @@ public final class LineShell {
           ? Path.of(System.getProperty("user.home"), written.substring(2))
           : Path.of(written);
     } catch (InvalidPathException _) {
-      throw UserError.usage(
-          "this locale cannot name a file " + written, "set LC_ALL=C.UTF-8, or another of UTF-8");
+      throw UserError.invalidPath(written);
     }
   }
 

@@ -35,6 +35,9 @@ public final class CurrentProject {
     if (!given.isEmpty()) {
       return Optional.of(given).filter(ComposeApp.normalized(given)::equals);
     }
+    if (WorkingDirectory.isUnnameable(WorkingDirectory.of(environment))) {
+      return Optional.empty(); // The search would find a project above it.
+    }
     try {
       return Optional.of(ProjectName.inCompose(options(environment)));
     } catch (ComposeException _) {

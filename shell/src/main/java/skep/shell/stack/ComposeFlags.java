@@ -125,6 +125,9 @@ public final class ComposeFlags {
         if (path.equals("-")) {
           return Optional.of(bounded(System.in));
         }
+        if (WorkingDirectory.isUnnameable(Path.of(path))) {
+          throw UserError.invalidPath(path);
+        }
         if (!Files.exists(Path.of(path))) {
           return Optional.empty();
         }
