@@ -79,6 +79,9 @@ final class ProjectRunner {
             yield new Result(0, "", "");
           }
         };
+    if (tool == Tool.COMPOSE && step != Step.FAIL) {
+      rejoinSharedNetworks();
+    }
   }
 
   /// Sorted. Generated host names differ between the tools, so only their change is a fact.
@@ -152,23 +155,24 @@ final class ProjectRunner {
     host.start();
     if (tool == Tool.SKEP) {
       lab.startDaemon(number);
-    } else {
-      startNetworkJoiners(host);
     }
   }
 
-  /// At boot, Docker may start a container before the one whose network it shares, and does not try
-  /// again (moby/moby#50326).
-  private static void startNetworkJoiners(Host host) {
+  /// Compose leaves a container without its shared network when the network's owner starts after
+  /// it: through `restart: true`, or at boot (moby/moby#50326). skep keeps the two together.
+  private void rejoinSharedNetworks() {
     var script =
         """
-        for id in $(docker ps -aq --filter status=exited); do
-          case $(docker inspect -f '{{.State.Error}}' $id) in
-          *'cannot join network'*) docker start $id ;;
-          esac
+        for id in $(docker ps -aq --filter label=%s=%s); do
+          mode=$(docker inspect -f '{{.HostConfig.NetworkMode}}' $id)
+          case $mode in container:*) ;; *) continue ;; esac
+          started() { date +%%s%%N -d "$(docker inspect -f '{{.State.StartedAt}}' $1)"; }
+          owner=$(docker ps -q --filter id=${mode#*:})
+          if [ -n "$owner" ] && [ $(started $owner) -gt $(started $id) ]; then docker restart $id; fi
         done
-        """;
-    host.exec(LIMIT, "sh", "-ec", script).ok();
+        """
+            .formatted(tool.label, project.name());
+    inProject(script).ok();
   }
 
   private Result inProject(String script) {
