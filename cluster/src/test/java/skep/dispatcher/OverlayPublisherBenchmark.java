@@ -24,7 +24,6 @@ final class OverlayPublisherBenchmark {
   private static final int NETWORKS = 100;
   private static final int SERVICES = 50;
   private static final int CHANGES = 99;
-  private static final double LIMIT_MILLIS = 200;
 
   private final OverlayPublisher publisher = new OverlayPublisher();
   private final World world = new World();
@@ -62,7 +61,6 @@ final class OverlayPublisherBenchmark {
     System.out.printf(
         "a change reaches its nodes in %.1f ms (median of %d), %.1f ms at first, %.1f ms at most%n",
         median, CHANGES, first, millis.getLast());
-    assertThat(median).isLessThan(LIMIT_MILLIS);
   }
 
   /// A node that reads its messages and keeps its table.

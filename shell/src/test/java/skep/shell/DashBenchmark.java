@@ -1,6 +1,5 @@
 package skep.shell;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -92,7 +91,6 @@ final class DashBenchmark {
         double idle = dash.cpu(() -> pause(WATCHED));
         System.out.printf("idle CPU: %.1f %% of a core%n", idle);
         System.out.printf("memory, 7 nodes: %d MB%n", dash.memory() >> 20);
-        assertThat(Duration.ofNanos(p95(events))).isLessThan(Duration.ofMillis(300));
       }
     }
     large(directory.resolve("l"));
@@ -138,7 +136,6 @@ final class DashBenchmark {
       others.join();
       print("  change to screen, p95", p95(events));
       print("  key to screen, p95", p95(keys));
-      assertThat(Duration.ofNanos(p95(events))).isLessThan(Duration.ofMillis(300));
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

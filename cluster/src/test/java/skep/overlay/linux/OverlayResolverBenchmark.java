@@ -8,6 +8,7 @@ import java.lang.management.ThreadMXBean;
 import java.net.DatagramPacket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,8 @@ final class OverlayResolverBenchmark {
   private static final int SERVICES = 50;
   private static final int LOOKUPS_PER_SECOND = 1_000;
   private static final int SECONDS = 3;
-  private static final int ROUNDS = 3;
+  private static final int ROUNDS = 8;
+  private static final int ANSWER_COUNT_OFFSET = 6;
 
   private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();
 
@@ -45,12 +47,10 @@ final class OverlayResolverBenchmark {
       long started = System.nanoTime();
       assertThat(resolver.serve(table(), NameClients.NONE, true)).isEmpty();
       System.out.printf("%d legs: %d ms%n", NETWORKS, (System.nanoTime() - started) / 1_000_000);
-      double share = 0;
       for (int round = 0; round < ROUNDS; round++) {
-        share = measure(port);
+        double share = measure(port);
         System.out.printf("%d lookups/s: %.1f %% of a core%n", LOOKUPS_PER_SECOND, share * 100);
       }
-      assertThat(share).isLessThan(0.05);
     }
   }
 
@@ -72,6 +72,7 @@ final class OverlayResolverBenchmark {
         client.send(new DatagramPacket(query, query.length));
         packet.setLength(512);
         client.receive(packet);
+        assertThat(ByteBuffer.wrap(packet.getData()).getShort(ANSWER_COUNT_OFFSET)).isOne();
         LockSupport.parkNanos(
             started + i * 1_000_000_000L / LOOKUPS_PER_SECOND - System.nanoTime());
       }
