@@ -9,9 +9,11 @@ import skep.lab.ProjectRunner.Tool;
 /// What the probe sees of one row of the table of differences in `docs/start/from-compose.md`.
 ///
 /// @param row the beginning of its first cell
+/// @param key a text that the Compose file has wherever this difference occurs
 /// @param underCompose a regular expression for the facts that only Compose has
 /// @param underSkep the same for skep
-record IntendedDifference(String row, Set<Step> steps, String underCompose, String underSkep) {
+record IntendedDifference(
+    String row, String key, Set<Step> steps, String underCompose, String underSkep) {
   static final List<IntendedDifference> ALL =
       List.of(
           new IntendedDifference(
@@ -36,6 +38,18 @@ record IntendedDifference(String row, Set<Step> steps, String underCompose, Stri
               ".*: hostname new",
               ".*: hostname kept"),
           new IntendedDifference(
+              "`volumes_from: [x]`, when `x` changes",
+              "volumes_from:",
+              Set.of(Step.CHANGE_DB),
+              "side: (has started|file outside volumes)",
+              "side: file outside volumes \\w+"),
+          new IntendedDifference(
+              "`volumes_from: [x:ro]`",
+              "volumes_from: ['db:ro']",
+              Set.of(Step.values()),
+              "side: mount /data rw .*",
+              "side: mount /data ro .*"),
+          new IntendedDifference(
               "`down` and `up` with an anonymous volume",
               Set.of(Step.DOWN_AND_UP),
               ".*: content /m/anon",
@@ -46,13 +60,17 @@ record IntendedDifference(String row, Set<Step> steps, String underCompose, Stri
               ".*: name app\\S*",
               "(app|side): .*|db: name app.* app.*"));
 
-  static boolean covers(Step step, Tool tool, Fact fact) {
+  IntendedDifference(String row, Set<Step> steps, String underCompose, String underSkep) {
+    this(row, "", steps, underCompose, underSkep);
+  }
+
+  static boolean covers(String file, Step step, Tool tool, Fact fact) {
     // Compose starts containers in no order after a reboot, so there is nothing to compare.
     if (step == Step.REBOOT && fact.text().startsWith("order ")) {
       return true;
     }
     return ALL.stream()
-        .filter(difference -> difference.steps.contains(step))
+        .filter(difference -> difference.steps.contains(step) && file.contains(difference.key))
         .map(difference -> tool == Tool.SKEP ? difference.underSkep : difference.underCompose)
         .anyMatch(fact.toString()::matches);
   }

@@ -104,8 +104,8 @@ final class ProjectComparisonTest {
     while (true) {
       var seen = Stream.of(skep, compose).parallel().map(ProjectRunner::facts).toList();
       var differences = new ArrayList<String>();
-      differences.addAll(onlyIn(Tool.SKEP, seen.getFirst(), seen.getLast(), step));
-      differences.addAll(onlyIn(Tool.COMPOSE, seen.getLast(), seen.getFirst(), step));
+      differences.addAll(onlyIn(Tool.SKEP, seen.getFirst(), seen.getLast(), project, step));
+      differences.addAll(onlyIn(Tool.COMPOSE, seen.getLast(), seen.getFirst(), project, step));
       // Two probes that found nothing would be equal too.
       var ready =
           seen.getFirst().stream().filter(fact -> fact.text().equals("ready")).map(Fact::service);
@@ -123,11 +123,12 @@ final class ProjectComparisonTest {
     }
   }
 
-  private static List<String> onlyIn(Tool tool, List<Fact> own, List<Fact> other, Step step) {
+  private static List<String> onlyIn(
+      Tool tool, List<Fact> own, List<Fact> other, GeneratedProject project, Step step) {
     var rest = new ArrayList<>(own);
     other.forEach(rest::remove);
     return rest.stream()
-        .filter(fact -> !IntendedDifference.covers(step, tool, fact))
+        .filter(fact -> !IntendedDifference.covers(project.file(), step, tool, fact))
         .map(fact -> "only under " + tool + ", " + fact)
         .toList();
   }
