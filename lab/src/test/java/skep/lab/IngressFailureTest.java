@@ -11,6 +11,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Published ports under a steady load of new connections while what is behind them fails. The load
 /// comes from host 1, and goes to its own port or to that of host 3.
@@ -19,6 +21,10 @@ final class IngressFailureTest {
   private static final int PER_SECOND = 300;
   private static final String STOP = "/tmp/stop-asking";
   private static final int CYCLES = 20;
+
+  /// For a request that is on a host when it dies: until the node is down, and a few seconds more.
+  private static final Duration FAILOVER = Duration.ofSeconds(20);
+
   private static Optional<Skep> hosts = Optional.empty();
 
   @BeforeEach
@@ -55,7 +61,7 @@ final class IngressFailureTest {
   @Test
   void no_request_fails_when_a_host_vanishes() {
     publish("");
-    var load = ask(1);
+    var load = new Load(1, 8080, FAILOVER);
 
     skep().host(2).kill();
     Await.within(
@@ -63,7 +69,51 @@ final class IngressFailureTest {
 
     var result = load.stop();
     assertThat(result.failed()).as(load.text()).isZero();
-    assertThat(result.slow() * 100.0 / result.asked()).as(load.text()).isLessThanOrEqualTo(5);
+    // Until the first connect timeout, after 300 ms, a third of the requests go to the dead host.
+    assertThat(result.slow()).as(load.text()).isBetween(1, PER_SECOND / 4);
+  }
+
+  /// A route keeps connections to its tasks open, so it sends requests to the dead host.
+  @Test
+  void no_request_to_a_route_fails_when_a_host_vanishes() {
+    route();
+    var load = new Load(1, 80, FAILOVER);
+
+    skep().host(2).kill();
+    Await.within(
+        Duration.ofSeconds(30), "its task runs elsewhere", () -> skep().running("web", 1, 3) == 3);
+
+    assertThat(load.stop().failed()).as(load.text()).isZero();
+  }
+
+  /// The host has acknowledged these requests, so no retransmission shows that it is gone.
+  @ParameterizedTest
+  @ValueSource(ints = {80, 8080})
+  void requests_that_wait_for_a_host_when_it_vanishes_go_to_another(int port) {
+    route();
+    skep().host(2).exec("docker", "pause", skep().containers(2, "web").getFirst()).ok();
+    skep()
+        .shell(
+            1,
+            """
+            : >/tmp/statuses
+            for request in 1 2 3 4 5 6; do
+              curl -s -m 60 -o /dev/null -w '%%{http_code}\\n' -H 'Host: web' http://%s:%d/ \\
+                >>/tmp/statuses 2>/dev/null </dev/null &
+            done
+            """
+                .formatted(skep().host(1).address(), port))
+        .ok();
+    Await.within(Skep.SOON, "the other two tasks respond", () -> statuses().size() == 4);
+
+    skep().host(2).kill();
+
+    Await.within(FAILOVER, "all requests end", () -> statuses().size() == 6);
+    assertThat(statuses()).containsOnly("200");
+  }
+
+  private static List<String> statuses() {
+    return skep().shell(1, "cat /tmp/statuses").ok().lines().toList();
   }
 
   @Test
@@ -218,8 +268,19 @@ final class IngressFailureTest {
             skep().image("nginx:latest"));
   }
 
+  /// The same with a route as well, and a server that keeps connections open.
+  private static void route() {
+    assumeTrue(skep().shell(1, "command -v nginx").exit() == 0, "apt install nginx-light");
+    var image = skep().image("real-nginx:latest");
+    skep()
+        .typed(1, "service create --replicas 3 -p web:80/http -p 8080:80 --name web " + image)
+        .ok();
+    var request = "curl -sfH 'Host: web' http://" + skep().host(1).address();
+    Await.within(Skep.SOON, "the route responds", () -> skep().shell(1, request).exit() == 0);
+  }
+
   private static Load ask(int host) {
-    return new Load(host);
+    return new Load(host, 8080, Duration.ofSeconds(5));
   }
 
   private static Skep skep() {
@@ -233,7 +294,7 @@ final class IngressFailureTest {
   private static final class Load {
     private Count count = new Count(0, 0, 0, "");
 
-    Load(int host) {
+    Load(int host, int port, Duration timeout) {
       // Hosts have a /tmp of their own: this build's classes may be out of their sight.
       var classes = "/root/client";
       for (var type : SteadyClient.class.getNestMembers()) {
@@ -244,11 +305,25 @@ final class IngressFailureTest {
       skep()
           .shell(
               1,
-              ("rm -f %1$s /tmp/asked; (%2$s -XX:+UseSerialGC -Xmx128m -cp '%3$s'"
-                      + " skep.lab.SteadyClient %4$s 8080 %5$d %1$s >/tmp/asked.new 2>&1;"
-                      + " mv /tmp/asked.new /tmp/asked) >/dev/null 2>&1 &")
-                  .formatted(STOP, java, classes, skep().host(host).address(), PER_SECOND))
+              """
+              rm -f %1$s %1$s.steady /tmp/asked
+              (%2$s -XX:+UseSerialGC -Xmx128m -Dtimeout=%3$d -cp '%4$s' \\
+                skep.lab.SteadyClient %5$s %6$d %7$d %1$s >/tmp/asked.new 2>&1
+              mv /tmp/asked.new /tmp/asked) >/dev/null 2>&1 &
+              """
+                  .formatted(
+                      STOP,
+                      java,
+                      timeout.toSeconds(),
+                      classes,
+                      skep().host(host).address(),
+                      port,
+                      PER_SECOND))
           .ok();
+      Await.within(
+          Skep.SOON,
+          "the load is steady",
+          () -> skep().shell(1, "test -e " + STOP + ".steady").exit() == 0);
     }
 
     private static Path fileOf(Class<?> type) {
@@ -259,7 +334,7 @@ final class IngressFailureTest {
     Count stop() {
       skep().shell(1, "touch " + STOP).ok();
       Await.within(
-          Duration.ofSeconds(20),
+          FAILOVER.plusSeconds(5),
           "the client stopped",
           () -> skep().shell(1, "test -s /tmp/asked").exit() == 0);
       var words = skep().shell(1, "cat /tmp/asked").ok().strip().split(" ", 4);

@@ -1,6 +1,7 @@
 package skep.lab;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -19,15 +20,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Then it prints how many it asked, how many failed, how many took longer than 300 ms, and the
 /// first failure.
 ///
+/// Its own start is slow. So it counts slow requests only after a second's worth in a row were
+/// fast, and then creates the file `STOP_FILE.steady`.
+///
 /// `SteadyClient ADDRESS PORT PER_SECOND STOP_FILE`
 final class SteadyClient {
-  private static final Duration LIMIT = Duration.ofSeconds(5);
+  /// For connecting and for each read; `-Dtimeout=SECONDS` changes it.
+  private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("timeout", 5));
+
   private static final Duration SLOW = Duration.ofMillis(300);
   private static final int MOST_AT_ONCE = 2000;
+
+  /// Not HTTP/1.0, for which a route would close its connection to the task too.
+  private static final String REQUEST = "GET / HTTP/1.1\r\nHost: web\r\nConnection: close\r\n\r\n";
 
   private final InetSocketAddress address;
   private final AtomicInteger failed = new AtomicInteger();
   private final AtomicInteger slow = new AtomicInteger();
+  private final AtomicInteger fastInARow = new AtomicInteger();
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private final Semaphore atOnce = new Semaphore(MOST_AT_ONCE);
 
@@ -57,14 +67,22 @@ final class SteadyClient {
     int asked = 0;
     long pause = TimeUnit.SECONDS.toNanos(1) / perSecond;
     long next = System.nanoTime();
+    boolean isSteady = false;
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       while (!Files.exists(stop)) {
+        if (!isSteady && fastInARow.get() >= perSecond) {
+          isSteady = true;
+          slow.set(0);
+          Files.writeString(Path.of(stop + ".steady"), "");
+        }
         atOnce.acquire();
         threads.execute(this::askOnce);
         asked++;
         next += pause;
         TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
     return asked;
   }
@@ -74,9 +92,7 @@ final class SteadyClient {
     try (var socket = new Socket()) {
       socket.setSoTimeout((int) LIMIT.toMillis());
       socket.connect(address, (int) LIMIT.toMillis());
-      socket
-          .getOutputStream()
-          .write("GET / HTTP/1.0\r\nHost: web\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      socket.getOutputStream().write(REQUEST.getBytes(StandardCharsets.US_ASCII));
       var response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
       if (!response.startsWith("HTTP/1.") || !response.contains(" 200 ")) {
         fail("answered " + response.lines().findFirst().orElse("nothing"));
@@ -87,6 +103,9 @@ final class SteadyClient {
       atOnce.release();
       if (System.nanoTime() - begun > SLOW.toNanos()) {
         slow.incrementAndGet();
+        fastInARow.set(0);
+      } else {
+        fastInARow.incrementAndGet();
       }
     }
   }

@@ -53,6 +53,7 @@ final class EpollDataPath implements DataPath {
     problems.addAll(http.apply(table));
     listening.closeUnused();
     applied = new AppliedTable(applied.version(), problems);
+    loops.all().forEach(loop -> loop.enqueue(loop.deadTaskCheck()::start));
     loops.settle();
     return withRefusals(applied, table);
   }

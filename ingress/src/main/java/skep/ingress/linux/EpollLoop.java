@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +39,7 @@ final class EpollLoop {
   private final PipePool pipes;
   private final Attempts attempts;
   private final TaskDialer dialer;
+  private final DeadTaskCheck deadTaskCheck = new DeadTaskCheck(this);
   private final MemorySegment events = sys.allocate((long) MAX_EVENTS * Libc.EPOLL_EVENT_BYTES);
   private final MemorySegment buffer = sys.allocate(BUFFER_BYTES);
   private final ByteBuffer bytes = buffer.asByteBuffer();
@@ -106,6 +108,14 @@ final class EpollLoop {
 
   TaskDialer dialer() {
     return dialer;
+  }
+
+  DeadTaskCheck deadTaskCheck() {
+    return deadTaskCheck;
+  }
+
+  List<ReadyHandler> handlers() {
+    return slots.everyone();
   }
 
   /// Scratch buffer, valid during one call.
@@ -369,6 +379,11 @@ final class EpollLoop {
 
     /// Called when the descriptor has been watched for a while.
     default void age() {}
+
+    /// The descriptor, if it is a TCP connection to a task that has left the table.
+    default OptionalInt socketToLeavingTask() {
+      return OptionalInt.empty();
+    }
 
     /// The loop ends: closes everything that the handler holds.
     void cut();

@@ -99,6 +99,11 @@ final class EpollTcpPair implements Attempt.Dialing {
     return isClosed;
   }
 
+  /// Whether `side` is the task's end, and the task has left the table.
+  boolean isLeavingTask(ProxyEnd side) {
+    return taken.filter(by -> side == by.task() && by.target().isLeaving()).isPresent();
+  }
+
   /// Updates the memory budget.
   void recount() {
     long pending =

@@ -1,5 +1,6 @@
 package skep.ingress.linux;
 
+import java.util.OptionalInt;
 import skep.ingress.Target;
 import skep.ingress.http2.Http2Stream;
 
@@ -49,6 +50,11 @@ final class Http2Task extends Http2Connection {
   @Override
   String peer() {
     return "task " + target.taskId();
+  }
+
+  @Override
+  public OptionalInt socketToLeavingTask() {
+    return target.isLeaving() ? OptionalInt.of(stream.fd()) : OptionalInt.empty();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package skep.ingress.linux;
 
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.Target;
 
@@ -72,6 +73,11 @@ final class HttpTask extends HttpEnd {
       http.forget(this);
       release(false);
     }
+  }
+
+  @Override
+  public OptionalInt socketToLeavingTask() {
+    return target.isLeaving() ? OptionalInt.of(stream.fd()) : OptionalInt.empty();
   }
 
   @Override

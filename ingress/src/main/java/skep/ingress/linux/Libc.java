@@ -6,6 +6,7 @@ import skep.libc.NativeCalls;
 
 /// Functions of the C library that the data path calls, and their constants.
 final class Libc {
+  static final int AF_UNSPEC = 0;
   static final int AF_UNIX = 1;
   static final int AF_INET = 2;
   static final int AF_INET6 = 10;
@@ -28,6 +29,7 @@ final class Libc {
   static final int TCP_NODELAY = 1;
   static final int TCP_KEEPIDLE = 4;
   static final int TCP_KEEPINTVL = 5;
+  static final int TCP_INFO = 11;
   static final int TCP_NOTSENT_LOWAT = 25;
   static final int IP_PKTINFO = 8;
   static final int IPPROTO_IPV6 = 41;
@@ -43,6 +45,7 @@ final class Libc {
   static final int SPLICE_F_NONBLOCK = 2;
   static final int RLIMIT_NOFILE = 7;
 
+  static final short POLLIN = 0x1;
   static final int EPOLLIN = 0x1;
   static final int EPOLLOUT = 0x4;
   static final int EPOLLERR = 0x8;
@@ -82,6 +85,7 @@ final class Libc {
   static final MemorySegment READ = NativeCalls.function("read");
   static final MemorySegment WRITE = NativeCalls.function("write");
   static final MemorySegment GETRLIMIT = NativeCalls.function("getrlimit");
+  static final MemorySegment POLL = NativeCalls.function("poll");
   static final MemorySegment EPOLL_CREATE = NativeCalls.function("epoll_create1");
   static final MemorySegment EPOLL_CTL = NativeCalls.function("epoll_ctl");
   static final MemorySegment EPOLL_WAIT = NativeCalls.function("epoll_wait");

@@ -3,6 +3,7 @@ package skep.ingress.linux;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.lang.foreign.MemorySegment;
+import java.util.OptionalInt;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.linux.EpollLoop.ReadyHandler;
@@ -123,6 +124,11 @@ final class ProxyEnd implements ReadyHandler {
         other.writableAgain();
       }
     }
+  }
+
+  @Override
+  public OptionalInt socketToLeavingTask() {
+    return pair.isLeavingTask(this) ? OptionalInt.of(fd) : OptionalInt.empty();
   }
 
   @Override

@@ -1,7 +1,9 @@
 package skep.ingress.linux;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.MemorySegment;
 import skep.libc.NativeCalls;
@@ -66,6 +68,39 @@ final class Syscalls implements AutoCloseable {
             scratchAddress,
             scratchAddress + 4);
     return failure < 0 ? failure : -scratch.get(JAVA_INT, 0);
+  }
+
+  /// Whether a read would return data, the end or an error. Unlike a read, it consumes no error.
+  boolean isReadable(int fd) {
+    scratch.set(JAVA_INT, 0, fd);
+    scratch.set(JAVA_SHORT, 4, Libc.POLLIN);
+    return libc.call(Libc.POLL, scratchAddress, 1, 0) != 0;
+  }
+
+  /// How many retransmissions, or how many probes, a TCP connection has sent since the last
+  /// acknowledgement.
+  int unacknowledged(int fd) {
+    // The first four bytes of `struct tcp_info`: state, ca_state, retransmits, probes.
+    scratch.set(JAVA_INT, 4, 4);
+    int failure =
+        libc.call(
+            Libc.GETSOCKOPT,
+            fd,
+            Libc.IPPROTO_TCP,
+            Libc.TCP_INFO,
+            scratchAddress,
+            scratchAddress + 4);
+    return failure < 0
+        ? failure
+        : Math.max(
+            Byte.toUnsignedInt(scratch.get(JAVA_BYTE, 2)),
+            Byte.toUnsignedInt(scratch.get(JAVA_BYTE, 3)));
+  }
+
+  /// Resets a TCP connection and leaves `fd` open, with the error ECONNRESET.
+  int disconnect(int fd) {
+    scratch.set(JAVA_INT, 0, Libc.AF_UNSPEC);
+    return libc.call(Libc.CONNECT, fd, scratchAddress, 4);
   }
 
   /// SOCK_STREAM or SOCK_DGRAM.
