@@ -9,8 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
+import skep.shell.names.CurrentProject;
 
 /// Paths beyond ASCII where no UTF-8 locale is set. A shell makes them, because this JVM may be
 /// unable to.
@@ -53,13 +56,36 @@ class LocaleTest {
     assertThat(result.stdout()).as(result.stderr()).isEqualTo("inner\n");
   }
 
-  @Test
-  void an_ascii_locale_does_not_lead_to_the_project_above() throws Exception {
-    var result = run("export LC_ALL=C; cd \"$project\"; skep compose config --services");
+  /// SSH forwards the client's locale, which a server may lack. The JVM then uses ASCII.
+  @ParameterizedTest
+  @ValueSource(strings = {"LC_ALL=C", "LANG=xx_XX.UTF-8", "LC_CTYPE=UTF-8"})
+  void an_ascii_locale_does_not_lead_to_the_project_above(String locale) throws Exception {
+    var result = run("export " + locale + "; cd \"$project\"; skep compose config --services");
 
     assertThat(result.code()).isEqualTo(2);
     assertThat(result.stdout()).isEmpty();
     assertThat(result.stderr()).contains(HINT);
+  }
+
+  @Test
+  void an_ascii_locale_does_not_take_short_names_from_the_project_above() throws Exception {
+    var script =
+        """
+        export LC_ALL=C
+        name() { "$JAVA_HOME/bin/java" -cp "$SKEP_JAR" '%s'; }
+        echo 'name: outer' >>compose.yaml
+        name; cd "$project"; name
+        """;
+
+    var result = run(script.formatted(PrintProject.class.getName()));
+
+    assertThat(result.stdout()).as(result.stderr()).isEqualTo("outer\nnone\n");
+  }
+
+  static final class PrintProject {
+    public static void main(String[] args) {
+      System.out.println(CurrentProject.name(System.getenv()).orElse("none"));
+    }
   }
 
   @Test
