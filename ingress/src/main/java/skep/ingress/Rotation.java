@@ -38,7 +38,7 @@ public final class Rotation {
     all = targets.stream().map(target -> known(before, target)).toList();
     leaving =
         before.stream().filter(target -> !all.contains(target) && target.active() > 0).toList();
-    before.forEach(target -> target.leave(true));
+    before.forEach(target -> target.leave(!all.contains(target)));
     all.forEach(target -> target.leave(false));
     attempts = Math.clamp(all.size(), 2, MAX_ATTEMPTS);
     select();

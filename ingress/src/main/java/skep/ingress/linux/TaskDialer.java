@@ -63,13 +63,13 @@ final class TaskDialer {
   /// connections inherit it from the listener. A connection to a task gets it only after a while,
   /// because most have ended by then and it needs three system calls.
   static void keepAlive(Syscalls sys, int fd) {
-    keepAlive(sys, fd, KEEPALIVE_IDLE_SECONDS, KEEPALIVE_INTERVAL_SECONDS);
+    keepAlive(sys, fd, KEEPALIVE_IDLE_SECONDS);
   }
 
-  static void keepAlive(Syscalls sys, int fd, int idleSeconds, int intervalSeconds) {
+  static void keepAlive(Syscalls sys, int fd, int idleSeconds) {
     sys.setOption(fd, Libc.SOL_SOCKET, Libc.SO_KEEPALIVE, 1);
     sys.setOption(fd, Libc.IPPROTO_TCP, Libc.TCP_KEEPIDLE, idleSeconds);
-    sys.setOption(fd, Libc.IPPROTO_TCP, Libc.TCP_KEEPINTVL, intervalSeconds);
+    sys.setOption(fd, Libc.IPPROTO_TCP, Libc.TCP_KEEPINTVL, KEEPALIVE_INTERVAL_SECONDS);
   }
 
   /// Scratch address, valid during one call.
