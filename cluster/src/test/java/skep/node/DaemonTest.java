@@ -193,7 +193,8 @@ final class DaemonTest {
     var address = Demo.address();
     var port = HostPort.parse(address, 0).port();
     try (var daemon = start()) {
-      for (int taken : List.of(port, Addresses.raftPort(port))) {
+      var ports = List.of(port, Addresses.raftPort(port));
+      for (int taken : ports) {
         try (var _ = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
           assertThat(daemon.node().init(EmbeddedNodes.init(address)))
               .failsWithin(LIMIT_SECONDS, TimeUnit.SECONDS)
@@ -201,8 +202,18 @@ final class DaemonTest {
               .withMessageContaining(String.valueOf(taken));
           assertThat(stateOf(daemon)).isEqualTo(LocalState.INACTIVE);
         }
+        // A closed socket keeps its port until the thread that accepts on it has woken up.
+        await("both ports are free again", () -> ports.stream().allMatch(DaemonTest::isFree));
       }
       assertThat(init(daemon, address)).isNotEmpty();
+    }
+  }
+
+  private static boolean isFree(int port) {
+    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return true;
+    } catch (IOException _) {
+      return false;
     }
   }
 
