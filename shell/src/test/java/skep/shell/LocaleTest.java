@@ -75,9 +75,10 @@ class LocaleTest {
         name() { "$JAVA_HOME/bin/java" -cp "$SKEP_JAR" '%s'; }
         echo 'name: outer' >>compose.yaml
         name; cd "$project"; name
-        """;
+        """
+            .formatted(PrintProject.class.getName());
 
-    var result = run(script.formatted(PrintProject.class.getName()));
+    var result = run(script);
 
     assertThat(result.stdout()).as(result.stderr()).isEqualTo("outer\nnone\n");
   }
