@@ -15,6 +15,7 @@
     <module>base</module>
     <module>api</module>
     <module>ingress</module>
+    <module>core</module>
     <module>cluster</module>
     <module>ssh-bootstrap</module>
     <module>tui</module>
@@ -144,6 +145,17 @@
         <groupId>skep</groupId>
         <artifactId>skep-ingress</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>skep</groupId>

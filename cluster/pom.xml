@@ -17,8 +17,14 @@
       <artifactId>skep-base</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
+      <groupId>skep</groupId>
+      <artifactId>skep-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>skep</groupId>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-cluster</artifactId>
     </dependency>
     <dependency>

@@ -135,7 +135,7 @@ class LayersTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
-          // has a layers test of its own
+          .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("skep");
 
   /// Written by avaje-jsonb at compile time: adapters and their registry. Nested classes count with

@@ -188,7 +188,7 @@ class ClassificationTest {
   void every_label_in_the_sources_has_a_kind_or_is_reserved() throws IOException {
     var literal = Pattern.compile("(?:\"(skep)|MARK \\+ \")(\\.[a-z][a-z.-]*)\"");
     var reserved = new TreeSet<String>();
-    for (var module : List.of("api", "cluster", "shell")) {
+    for (var module : List.of("api", "core", "cluster", "shell")) {
       for (var file : files(Path.of("..", module, "src/main/java"), ".*\\.java")) {
         literal
             .matcher(Files.readString(file))
