@@ -2,10 +2,10 @@ package skep.model;
 
 /// Something in the log or in a session that earlier versions of skep cannot read.
 ///
-/// The constants below are the list of all format changes. Each change takes the next level, so any
-/// two builds with the same level read the same formats. A node reports its level with its
-/// description; versions that report none have level 0. The leader writes a feature only when all
-/// managers have its level, see `ClusterObject.feature`.
+/// The constants below are the list of all format changes. All changes of one release share one
+/// level, so any two releases with the same level read the same formats. A node reports its level
+/// with its description; versions that report none have level 0. The leader writes a feature only
+/// when all managers have its level, see `ClusterObject.feature`.
 ///
 /// @param name for a refusal: "NAME needs a newer version of skep on HOST"
 /// @param level the lowest that includes it
@@ -27,7 +27,7 @@ public record Feature(String name, int level) {
   public static final Feature ENCRYPTED_PORTS = new Feature("encryption of published ports", 1);
   public static final Feature METRICS_ADDRESS = new Feature("the setting metrics address", 1);
 
-  // One level each: append a constant and raise LEVEL.
+  // These were released with a level each.
   public static final Feature VOLUMES = new Feature("a volume with a home", 2);
   public static final Feature NETWORK_MTU = new Feature("a network with its own MTU", 3);
   public static final Feature ACME_BINDING = new Feature("an external account binding", 4);
@@ -73,8 +73,10 @@ public record Feature(String name, int level) {
   public static final Feature STATS = new Feature("recorded numbers", 42);
   public static final Feature SAVED_LOGS = new Feature("the logs of removed tasks", 43);
 
-  /// The feature level of this version: the highest in the list.
-  public static final int LEVEL = 43;
+  // The changes of the next release all have level 44.
+
+  /// The feature level of this version. The first format change after a release raises it by one.
+  public static final int LEVEL = 44;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class FeatureTest {
   @Test
-  void each_format_change_after_level_1_has_its_own_level() throws IllegalAccessException {
+  void released_levels_stay_and_later_changes_share_the_level_of_their_release()
+      throws IllegalAccessException {
     var levels = new ArrayList<Integer>();
     for (var field : Feature.class.getFields()) {
       if (field.get(null) instanceof Feature feature) {
@@ -20,8 +21,11 @@ class FeatureTest {
 
     var expected = new ArrayList<>(List.of(0));
     expected.addAll(Collections.nCopies(12, 1));
-    IntStream.rangeClosed(2, Feature.LEVEL).forEach(expected::add);
-    assertThat(levels).containsExactlyElementsOf(expected);
+    IntStream.rangeClosed(2, 43).forEach(expected::add);
+    assertThat(levels.subList(0, expected.size())).containsExactlyElementsOf(expected);
+    assertThat(levels.subList(expected.size(), levels.size()))
+        .isSorted()
+        .allMatch(level -> level > 43 && level <= Feature.LEVEL);
   }
 
   @Test

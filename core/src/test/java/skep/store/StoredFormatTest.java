@@ -17,10 +17,16 @@ import org.junit.jupiter.api.Test;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.Feature;
 
-/// Fails when a stored kind, field or enum constant is added without a new feature level. The file
-/// lists them for the current level, and `-Dskep.rewrite=true` replaces it only for a higher one.
+/// Fails when a stored kind, field or enum constant is added to a level that is released. The file
+/// lists them for the current level, and `-Dskep.rewrite=true` replaces it only until its release.
 class StoredFormatTest {
   private static final Path FILE = Path.of("src/test/resources/stored-format.txt");
+  private static final Path RELEASES = Path.of("../lab/releases.txt");
+
+  @Test
+  void a_release_takes_one_level() throws IOException {
+    assertThat(Feature.LEVEL).isBetween(releasedLevel(), releasedLevel() + 1);
+  }
 
   @Test
   void the_stored_format_changes_only_with_the_feature_level() throws IOException {
@@ -29,14 +35,18 @@ class StoredFormatTest {
     var lines = new ArrayList<>(List.of("level " + Feature.LEVEL));
     types.forEach((name, members) -> lines.add(name + ": " + String.join(" ", members)));
 
-    int recorded = Integer.parseInt(Files.readAllLines(FILE).getFirst().split(" ")[1]);
-    if (Boolean.getBoolean("skep.rewrite") && Feature.LEVEL > recorded) {
+    if (Boolean.getBoolean("skep.rewrite") && Feature.LEVEL > releasedLevel()) {
       Files.write(FILE, lines);
     }
 
     assertThat(lines)
-        .as("a format change takes the next level in Feature; then run with -Dskep.rewrite=true")
+        .as(
+            "a format change needs a Feature of the next release; then run with -Dskep.rewrite=true")
         .containsExactlyElementsOf(Files.readAllLines(FILE));
+  }
+
+  private static int releasedLevel() throws IOException {
+    return Integer.parseInt(Files.readAllLines(RELEASES).getLast().split(" ")[0]);
   }
 
   private static void collect(Type type, SortedMap<String, List<String>> types) {
