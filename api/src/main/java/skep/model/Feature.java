@@ -74,6 +74,9 @@ public record Feature(String name, int level) {
   public static final Feature SAVED_LOGS = new Feature("the logs of removed tasks", 43);
 
   // The changes of the next release all have level 44.
+  public static final Feature CONFINED_AUTH = new Feature("a deployer's auth server", 44);
+  public static final Feature HOST_VOLUMES = new Feature("the report of a host's volume", 44);
+  public static final Feature IMAGE_SCOPES = new Feature("a pull for a deployer", 44);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 44;

@@ -55,12 +55,23 @@ public record NodeVolumes(
   }
 
   /// A volume in one node's Engine.
+  ///
+  /// @param reachesHost whether its options bind a directory or mount a disk of the host. Earlier
+  ///   versions drop it, and the node reports it again, so it does not raise the log's level
   @Json
   public record VolumeCopy(
-      @Json.Property("Storage") Storage storage, @Json.Property("Marker") Optional<Marker> marker) {
+      @Json.Property("Storage") Storage storage,
+      @Json.Property("Marker") Optional<Marker> marker,
+      @Json.Property("ReachesHost") boolean reachesHost) {
+    @Json.Creator
     public VolumeCopy {
       storage = Fields.or(storage, Storage.LOCAL);
       marker = Fields.option(marker);
+    }
+
+    /// A volume without such options.
+    public VolumeCopy(Storage storage, Optional<Marker> marker) {
+      this(storage, marker, false);
     }
   }
 }

@@ -37,7 +37,8 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
   public record Content(long version, String tree, String seed) {}
 
   public static boolean isOne(Mount mount) {
-    return mount.volumeOptions().get("Labels").get(PATH_LABEL).isPresent();
+    return mount.type().equals("volume")
+        && mount.volumeOptions().get("Labels").get(PATH_LABEL).isPresent();
   }
 
   /// Whether only a node that knows project files can provide the mount.
@@ -70,13 +71,13 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
   /// `ID` or `ID/FILE` of a bind mount that names a tree.
   public static Optional<String> shippedPath(Mount mount) {
     var prefix = isSecret(mount) ? SECRET_TREES : TREES;
-    return mount.source().startsWith(prefix)
+    return mount.type().equals("bind") && mount.source().startsWith(prefix)
         ? Optional.of(mount.source().substring(prefix.length()))
         : Optional.empty();
   }
 
   public static boolean isSecret(Mount mount) {
-    return mount.source().startsWith(SECRET_TREES);
+    return mount.type().equals("bind") && mount.source().startsWith(SECRET_TREES);
   }
 
   public static boolean isTreeId(String text) {

@@ -31,6 +31,8 @@ import skep.model.TaskSpec.RestartPolicy;
 /// @param addressesSince tasks of an earlier `specVersion` keep {@link ClientAddress#GATEWAY} as
 ///   their default; absent: all do (skep's field). Earlier versions drop it and show the gateway
 ///   anyway, so it does not raise the log's level
+/// @param confinedAuthServers addresses of forward auth, as `host:port`, that a deployer has
+///   written: they mean a service of this stack, or nothing (skep's field)
 @Json
 @RecordBuilder
 public record Service(
@@ -48,7 +50,8 @@ public record Service(
     @Json.Property("JobStatus") Optional<JobStatus> jobStatus,
     @Json.Property("SkepSchedule") Optional<ScheduleStatus> scheduleStatus,
     @Json.Property("SkepHold") Optional<DeployHold> hold,
-    @Json.Property("SkepAddressesSince") Optional<Version> addressesSince)
+    @Json.Property("SkepAddressesSince") Optional<Version> addressesSince,
+    @Json.Property("SkepConfinedAuthServers") List<String> confinedAuthServers)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -77,6 +80,43 @@ public record Service(
     scheduleStatus = Fields.option(scheduleStatus);
     hold = Fields.option(hold);
     addressesSince = Fields.option(addressesSince);
+    confinedAuthServers = Fields.list(confinedAuthServers);
+  }
+
+  /// A service whose auth servers may be anywhere.
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus,
+      Optional<ScheduleStatus> scheduleStatus,
+      Optional<DeployHold> hold,
+      Optional<Version> addressesSince) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        scheduleStatus,
+        hold,
+        addressesSince,
+        List.of());
   }
 
   /// A service that is not held, and whose tasks see clients as the gateway.
@@ -317,6 +357,7 @@ public record Service(
         .and(schedule().isEmpty() && scheduleStatus.isEmpty() ? Feature.NONE : Feature.SCHEDULES)
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
         .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
+        .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(RouteLabels.feature(spec.labels()))
         .and(spec.taskTemplate().feature());

@@ -6,16 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
+import skep.access.ImageScope;
 import skep.api.ApiResponse;
 import skep.base.Failures;
 import skep.client.MountSources;
 import skep.client.MountSources.DeclaredVolumes;
 import skep.client.MountSources.NodeSources;
+import skep.client.TransferGrant;
 import skep.client.TransferStream;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
 import skep.model.ClusterObject.Version;
 import skep.model.ModelJson;
+import skep.model.PushedImage;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -91,10 +94,19 @@ public record MountCalls(Engine engine) {
   }
 
   /// Serves {@link MountSources#PULL}.
-  public void pull(TransferStream stream, UnaryOperator<TaskSpec> withLogin) throws IOException {
-    var spec = withLogin.apply(ModelJson.read(TaskSpec.class, stream.readText()));
+  public void pull(TransferGrant grant, TransferStream stream, UnaryOperator<TaskSpec> withLogin)
+      throws IOException {
+    var spec = ModelJson.read(TaskSpec.class, stream.readText());
     var image = spec.containerSpec().image();
-    pull(spec);
+    var scope = grant.param(ImageScope.PARAMETER);
+    // A pushed image comes from another node.
+    if (!scope.isEmpty() && PushedImage.idIn(image).isEmpty()) {
+      var refusal = ModelJson.read(ImageScope.class, scope).refusal(image);
+      if (refusal.isPresent()) {
+        throw new IOException(refusal.get());
+      }
+    }
+    pull(withLogin.apply(spec));
     try {
       var found = declared(image).orElseThrow(() -> new IOException("no such image: " + image));
       stream.writeText(ModelJson.write(found));

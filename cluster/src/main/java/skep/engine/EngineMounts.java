@@ -19,6 +19,9 @@ public interface EngineMounts {
   /// The task's image is present.
   Path createVolume(Task task, Mount mount);
 
+  /// Whether a part of a volume becomes a bind mount, see {@link skep.data.volumes.SubpathBinds}.
+  boolean bindsSubpaths();
+
   /// Host id of a container's root.
   int firstUserId();
 

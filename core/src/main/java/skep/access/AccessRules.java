@@ -9,6 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.access.Need.NeedKind;
+import skep.data.volumes.SubpathBinds;
+import skep.data.volumes.TypedMount;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -93,6 +95,26 @@ public final class AccessRules {
   public static Optional<String> checkEntry(User user, ClusterState state, Service service) {
     var rules = new AccessRules(user, state, state);
     rules.mayTouch(service, "enter");
+    return rules.refusals.text();
+  }
+
+  /// The same for the files of one task. The Engine mounts the volumes and paths of an ended
+  /// container again for each copy.
+  public static Optional<String> checkFiles(
+      User user, ClusterState state, Service service, Task task) {
+    var rules = new AccessRules(user, state, state);
+    if (rules.mayTouch(service, "enter") && task.state().isTerminal()) {
+      var spec = service.spec().withTaskTemplate(task.spec());
+      boolean bindsPart =
+          task.nodeId().flatMap(state::node).filter(SubpathBinds::areUsedOn).isPresent()
+              && TypedMount.of(task.spec().containerSpec()).stream()
+                  .anyMatch(mount -> !SubpathBinds.path(mount).isEmpty());
+      if (bindsPart || !new ServiceNeeds(rules.held, spec).privileges().isEmpty()) {
+        rules.refusals.add(
+            "task %s has ended, and its mounts may lead to the host, so only an administrator may copy its files"
+                .formatted(task.name()));
+      }
+    }
     return rules.refusals.text();
   }
 

@@ -7,9 +7,11 @@ import java.util.stream.Stream;
 import skep.model.ClusterObject.Version;
 import skep.model.PushedImage;
 import skep.model.Service;
+import skep.model.SharedNetwork;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserGrants;
+import skep.model.Volume;
 import skep.revisions.Revisions;
 import skep.store.ClusterState;
 
@@ -38,7 +40,65 @@ public final class DeployerInputs {
   public static Optional<String> check(
       ClusterState before, ClusterState after, Service service, boolean isDeployment) {
     return image(before, after, service, isDeployment)
-        .or(() -> isDeployment ? keptChanges(before, after, service) : Optional.empty());
+        .or(() -> isDeployment ? keptChanges(before, after, service) : Optional.empty())
+        .or(() -> volume(before, service))
+        .or(() -> sharedNetwork(before, after, service));
+  }
+
+  /// `shop_x_data` looks like a new volume of the stack `shop_x`, but `shop` may have it already.
+  private static Optional<String> volume(ClusterState before, Service service) {
+    var stack = Owners.stackOf(service.spec());
+    var had =
+        before.service(service.id()).stream().flatMap(it -> Owners.sources(it.spec())).toList();
+    var added = Owners.sources(service.spec()).filter(source -> !had.contains(source)).toList();
+    if (stack.isEmpty() || added.isEmpty()) {
+      return Optional.empty();
+    }
+    var owners = new Owners(before);
+    for (var name : added.stream().flatMap(source -> owners.volumes(source).stream()).toList()) {
+      var owner = owners.ofVolume(name);
+      boolean isGuarded =
+          deployers(before, owner).findAny().isPresent()
+              || before
+                  .object(Volume.KIND, name)
+                  .filter(it -> it.labels().containsKey(Volume.OWNER_LABEL))
+                  .isPresent();
+      if (!owner.equals(stack) && isGuarded && Owners.isCloser(stack, owner, name)) {
+        return Optional.of(
+            "service %s would mount volume %s, which belongs to stack %s; choose another name, or take it with its data by `skep volume update --label-add %s=%s %s`"
+                .formatted(service.name(), name, owner, Volume.OWNER_LABEL, stack, name));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Stream<User> deployers(ClusterState state, String stack) {
+    return state.all(User.KIND).values().stream()
+        .filter(user -> user.role() == UserRole.DEPLOY && user.grants().hasStack(stack));
+  }
+
+  /// A deployer's service may wait for the network of a service that does not exist yet.
+  private static Optional<String> sharedNetwork(
+      ClusterState before, ClusterState after, Service owner) {
+    for (var guest : after.referrers().values()) {
+      var container = guest.spec().taskTemplate().containerSpec();
+      if (!SharedNetwork.owner(container).equals(Optional.of(owner.name()))
+          || before.service(guest.id()).isEmpty()) {
+        continue;
+      }
+      for (var user : deployers(before, Owners.stackOf(guest.spec())).toList()) {
+        var privileges =
+            new ServiceNeeds(new Holdings(user, before, after), guest.spec()).privileges();
+        var was = before.service(guest.id()).orElseThrow();
+        if (!privileges.isEmpty() && new Holdings(user, before, before).mayChange(was)) {
+          return Optional.of(
+              "service %1$s, which %2$s may have changed, uses the network of %3$s and would get %4$s; remove it first with `skep service rm %1$s`"
+                  .formatted(
+                      guest.name(), user.name(), owner.name(), privileges.getFirst().what()));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<String> image(
@@ -83,15 +143,13 @@ public final class DeployerInputs {
     if (old.isEmpty() || service.spec().setByCommand().isEmpty()) {
       return Optional.empty();
     }
-    for (var user : before.all(User.KIND).values()) {
-      if (user.role() == UserRole.DEPLOY && user.grants().hasStack(service.stack())) {
-        var held = new Holdings(user, before, after);
-        var privileges = new ServiceNeeds(held, service.spec()).privileges();
-        if (held.mayChange(old.get()) && !privileges.isEmpty()) {
-          return Optional.of(
-              "service %s gets %s, and would keep changes by command that %s may have made; `skep up --reset` drops them"
-                  .formatted(service.name(), privileges.getFirst().what(), user.name()));
-        }
+    for (var user : deployers(before, service.stack()).toList()) {
+      var held = new Holdings(user, before, after);
+      var privileges = new ServiceNeeds(held, service.spec()).privileges();
+      if (new Holdings(user, before, before).mayChange(old.get()) && !privileges.isEmpty()) {
+        return Optional.of(
+            "service %s gets %s, and would keep changes by command that %s may have made; `skep up --reset` drops them"
+                .formatted(service.name(), privileges.getFirst().what(), user.name()));
       }
     }
     return Optional.empty();

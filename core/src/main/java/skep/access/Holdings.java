@@ -7,13 +7,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
 import skep.model.User;
 import skep.model.User.UserRole;
+import skep.model.Volume;
 import skep.model.VolumeBackup;
 import skep.revisions.Revisions;
 import skep.spec.DataMounts;
@@ -29,6 +33,7 @@ final class Holdings {
   private final Set<String> stacks = new TreeSet<>();
   private final SortedMap<String, List<Need>> privileges = new TreeMap<>();
   private final SortedMap<String, Set<String>> inherited = new TreeMap<>();
+  private @Nullable NestedMounts nestedMounts;
 
   /// @param after has the networks, secrets and configs that the request creates
   Holdings(User user, ClusterState before, ClusterState after) {
@@ -36,7 +41,25 @@ final class Holdings {
     this.before = before;
     this.after = after;
     this.owners = new Owners(before);
-    before.services().values().forEach(service -> stacks.add(service.stack()));
+    knownStacks(before).forEach(stacks::add);
+  }
+
+  /// A stack that is down keeps its name: it has left something, or a user is granted it by name.
+  private static Stream<String> knownStacks(ClusterState state) {
+    return Stream.of(
+            state.services().values().stream().map(Service::stack),
+            state.all(StackOrigin.KIND).values().stream().map(StackOrigin::name),
+            state.all(ProjectVariables.KIND).values().stream().map(ProjectVariables::stack),
+            state.all(Volume.KIND).values().stream().flatMap(it -> Owners.labelled(it).stream()),
+            state.all(User.KIND).values().stream().flatMap(it -> it.grants().stacks().stream()))
+        .flatMap(names -> names);
+  }
+
+  NestedMounts nestedMounts() {
+    if (nestedMounts == null) {
+      nestedMounts = new NestedMounts(before, after);
+    }
+    return nestedMounts;
   }
 
   boolean has(String stack) {

@@ -4,59 +4,84 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.data.volumes.DriverOptions;
+import skep.data.volumes.TypedMount;
+import skep.data.volumes.TypedMount.HostBind;
+import skep.data.volumes.TypedMount.ImageMount;
+import skep.data.volumes.TypedMount.ProjectVolumeMount;
+import skep.data.volumes.TypedMount.TmpfsMount;
+import skep.data.volumes.TypedMount.TreeBind;
+import skep.data.volumes.TypedMount.UnknownMount;
+import skep.data.volumes.TypedMount.VolumeMount;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Limits;
-import skep.model.ProjectMount;
 import skep.model.ServiceSpec;
 import skep.model.Volume;
-import skep.model.Volume.Storage;
-import skep.model.Volume.VolumeSpec;
 import skep.spec.DataMounts;
 import skep.spec.SelinuxRelabel;
 
 /// The part of {@link ServiceNeeds} about mounts.
 record MountNeeds(Holdings held, ServiceSpec spec) {
+  private List<TypedMount> typed() {
+    return TypedMount.of(spec.taskTemplate().containerSpec());
+  }
+
   private List<Mount> mounts() {
-    return spec.taskTemplate().containerSpec().mounts();
+    return typed().stream().map(TypedMount::mount).toList();
   }
 
   List<Need> privileges() {
     var needs = new ArrayList<Need>();
-    for (var mount : mounts()) {
+    for (var typed : typed()) {
+      var mount = typed.mount();
       var shown = Limits.shortened(mount.source());
-      if (mount.type().equals("bind") && !isHarmless(mount)) {
-        needs.add(Need.privilege("bind mount of " + shown));
-      }
-      ProjectMount.of(mount)
-          .filter(it -> it.isHostDirectory() || !isInside(it.subpath()) || !isPlainVolume(mount))
-          .ifPresent(it -> needs.add(Need.privilege("mount of " + Limits.shortened(it.path()))));
-      if (reachesHost(DataMounts.spec(mount))) {
+      hostAccess(typed).map(Need::privilege).ifPresent(needs::add);
+      if (DriverOptions.reachHost(DataMounts.spec(mount))) {
         needs.add(Need.privilege("VolumeOptions.DriverConfig of volume " + shown));
       }
       if (DataMounts.isNamedVolume(mount) && hasOtherTemplate(mount)) {
         needs.add(Need.privilege("the template in the name of volume " + shown));
       }
     }
+    needs.addAll(held.nestedMounts().needs(spec));
     for (var name : volumes().toList()) {
       var owner = held.owners.ofVolume(name);
       if (!owner.isEmpty() && !held.has(owner)) {
         needs.add(Need.foreign("volume " + name, owner));
       }
-      if (held.before.object(Volume.KIND, name).filter(it -> reachesHost(it.spec())).isPresent()) {
+      if (DriverOptions.reachHost(held.before, name)) {
         needs.add(Need.privilege("volume %s, which is a directory of the host".formatted(name)));
       }
     }
     return needs;
   }
 
-  /// Project files are named by the hash of their content, which only their stack is shown.
-  private boolean isHarmless(Mount bind) {
+  /// What a node would open of its host for the mount. Project files are named by the hash of their
+  /// content, which only their stack is shown.
+  private Optional<String> hostAccess(TypedMount typed) {
+    var shown = Limits.shortened(typed.mount().source());
+    return switch (typed) {
+      case HostBind(var bind) -> unless(isTimeZone(bind), "bind mount of " + shown);
+      case TreeBind(_, _, var path) -> unless(isInside(path), "bind mount of " + shown);
+      case ProjectVolumeMount(var mount, var project) ->
+          unless(
+              !project.isHostDirectory() && isInside(project.subpath()) && isPlainVolume(mount),
+              "mount of " + Limits.shortened(project.path()));
+      case ImageMount _, UnknownMount _ ->
+          Optional.of("Mounts.Type " + Limits.shortened(typed.mount().type()));
+      case VolumeMount _, TmpfsMount _ -> Optional.empty();
+    };
+  }
+
+  private static Optional<String> unless(boolean isHarmless, String what) {
+    return isHarmless ? Optional.empty() : Optional.of(what);
+  }
+
+  private boolean isTimeZone(Mount bind) {
     var labels = spec.taskTemplate().containerSpec().labels();
-    return ProjectMount.shippedTree(bind).isPresent()
-        ? isInside(bind.source())
-        : AccessRules.TIME_ZONE.contains(bind.source())
-            && bind.readOnly()
-            && !labels.containsKey(SelinuxRelabel.label(bind.target()));
+    return AccessRules.TIME_ZONE.contains(bind.source())
+        && bind.readOnly()
+        && !labels.containsKey(SelinuxRelabel.label(bind.target()));
   }
 
   private static boolean isInside(String path) {
@@ -66,15 +91,6 @@ record MountNeeds(Holdings held, ServiceSpec spec) {
   /// A node creates the volume of project files itself, under the very name of the source.
   private static boolean isPlainVolume(Mount mount) {
     return DataMounts.isNamedVolume(mount) && !mount.source().contains("{{");
-  }
-
-  /// The local driver can bind any directory, or mount any disk.
-  private static boolean reachesHost(VolumeSpec volume) {
-    var kind = new VolumeSpec(volume.driver(), volume.options(), VolumeSpec.NONE.labels());
-    return List.of("", "local").contains(volume.driver())
-        && !volume.options().isEmpty()
-        && (kind.storage() == Storage.LOCAL
-            || volume.options().values().stream().anyMatch(it -> it.matches("(.*,)?r?bind(,.*)?")));
   }
 
   /// Nodes expand templates after the check. The slot of a global service is its node's id.
@@ -94,7 +110,7 @@ record MountNeeds(Holdings held, ServiceSpec spec) {
     var needs = new ArrayList<Need>();
     for (var mount : mounts()) {
       var volume = DataMounts.spec(mount);
-      if (volume.hasDriverConfig() && !reachesHost(volume)) {
+      if (volume.hasDriverConfig() && !DriverOptions.reachHost(volume)) {
         needs.add(
             Need.inherited("VolumeOptions.DriverConfig of the volume at " + mount.target())
                 .with(volume.driver() + volume.options()));

@@ -85,14 +85,18 @@ public final class Owners {
     return ImageName.complete(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
   }
 
-  private static Stream<String> sources(ServiceSpec spec) {
+  static Stream<String> sources(ServiceSpec spec) {
     return spec.taskTemplate().containerSpec().mounts().stream()
         .filter(DataMounts::isNamedVolume)
         .map(mount -> source(spec, mount.source()));
   }
 
   static String source(ServiceSpec spec, String given) {
-    return given.replace("{{.Service.Name}}", spec.name());
+    return source(spec.name(), given);
+  }
+
+  static String source(String service, String given) {
+    return given.replace("{{.Service.Name}}", service);
   }
 
   /// Other templates than the slot stand for names of nodes and ids, which have no underscore.
@@ -143,14 +147,25 @@ public final class Owners {
   }
 
   private Optional<String> labelled(String volume) {
-    return state
-        .object(Volume.KIND, volume)
-        .flatMap(
-            known ->
-                Optional.ofNullable(known.labels().get(Volume.OWNER_LABEL))
-                    .or(
-                        () ->
-                            Optional.ofNullable(known.labels().get(ComposeLabels.VOLUME_PROJECT))));
+    return state.object(Volume.KIND, volume).flatMap(Owners::labelled);
+  }
+
+  /// Earlier versions let a project use a volume whose name a deployer of a stack with a shorter
+  /// name had claimed. The data is the project's.
+  static Optional<String> labelled(Volume volume) {
+    var owner = Optional.ofNullable(volume.labels().get(Volume.OWNER_LABEL));
+    var project = Optional.ofNullable(volume.labels().get(ComposeLabels.VOLUME_PROJECT));
+    boolean isTakenOver =
+        volume.labels().containsKey(Volume.CLAIM_LABEL)
+            && owner.isPresent()
+            && project.filter(it -> isCloser(it, owner.get(), volume.name())).isPresent();
+    return isTakenOver ? project : owner.or(() -> project);
+  }
+
+  /// Whether the volume is named after `stack` rather than after `other`.
+  static boolean isCloser(String stack, String other, String volume) {
+    return volume.startsWith(stack + "_")
+        && (stack.length() > other.length() || !volume.startsWith(other + "_"));
   }
 
   /// The records to store with a deployer's write, so that its new volumes, and those that its

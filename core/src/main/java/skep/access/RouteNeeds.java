@@ -33,6 +33,11 @@ final class RouteNeeds {
               + "(server\\.(port|scheme)|passhostheader|sticky.*|healthcheck\\..*)"
               + "|([^.]+\\.)?(port|protocol|frontend\\..*|backend\\.loadbalancer\\..*))");
 
+  /// A template whose value the deployer cannot choose. Any other can spell any name.
+  private static final Pattern FIELD =
+      Pattern.compile(
+          "\\{\\{ *\\.(task\\.(slot|id|name)|node\\.(id|hostname)|service\\.(id|name)) *}}");
+
   private final Holdings held;
   private final ServiceSpec spec;
   private final List<Need> needs = new ArrayList<>();
@@ -174,17 +179,19 @@ final class RouteNeeds {
     }
   }
 
-  /// The proxy dials it from the host's network.
+  /// The proxy dials it from the host's network. A name with a dot is never accepted as a service,
+  /// because without that service it would be an outside address.
   private void authServer(AuthAddress address) {
     var name = address.host().replaceFirst("^tasks\\.", "");
     boolean isOwn;
     try {
       isOwn =
-          AuthServices.of(held.after, address)
-              .filter(server -> held.has(server.stack()) && held.mayChange(server))
-              .isPresent();
+          !AuthServices.mayBeOutside(address)
+              && AuthServices.of(held.after, Owners.stackOf(spec), address)
+                  .filter(server -> held.has(server.stack()) && held.mayChange(server))
+                  .isPresent();
     } catch (IllegalArgumentException _) {
-      // The route is closed until one service has the name.
+      // The route is closed until one service of its stack has the name, see AuthConfinement.
       isOwn = held.others().noneMatch(other -> names(other).anyMatch(name::equals));
     }
     if (!isOwn) {
@@ -205,13 +212,10 @@ final class RouteNeeds {
     var where = " in network " + network.map(Network::name).orElse(use.target());
     for (var alias : use.aliases().stream().map(RouteNeeds::lower).toList()) {
       var need = Need.inherited("alias " + alias + where);
-      // Auth servers are found by the aliases of all networks.
-      boolean isAuthServer =
-          ofOthers()
-              .flatMap(labels -> RouteLabels.authServers(labels).stream())
-              .anyMatch(server -> List.of(alias, "tasks." + alias).contains(server.host()));
-      if (isAuthServer || isInUse(alias, id)) {
+      if (isAuthServerOfOthers(alias) || isInUse(alias, id)) {
         needs.add(Need.inherited(need.what() + ", which is a name of another stack's service"));
+      } else if (!alias.matches("[\\w.-]+")) {
+        needs.add(Need.inherited(need.what() + ", which is no host name"));
       } else if (alias.contains(".") && !held.user.grants().hasHost(alias)) {
         needs.add(need.grantedBy("--host", alias));
       }
@@ -219,9 +223,35 @@ final class RouteNeeds {
     var hostname = lower(spec.taskTemplate().containerSpec().hostname());
     boolean isShared = network.filter(it -> !held.has(it.stack())).isPresent();
     if (!hostname.isEmpty()
-        && (isInUse(hostname, id) || (isShared && !hostname.matches("[\\w-]+")))) {
+        && (isInUse(hostname, id)
+            || (isShared && !hostname.matches("[\\w-]+"))
+            || (FIELD.matcher(hostname).replaceAll("").contains("{{") && hasOthers(id)))) {
       needs.add(Need.inherited("Hostname " + Limits.shortened(hostname) + where));
     }
+  }
+
+  /// Auth servers are found by the aliases of all networks, unless they are confined to a stack.
+  private boolean isAuthServerOfOthers(String alias) {
+    var stack = Owners.stackOf(spec);
+    var ofServices =
+        held.others()
+            .flatMap(
+                other ->
+                    Holdings.labelSets(other.reachedSpec())
+                        .flatMap(labels -> RouteLabels.authServers(labels).stream())
+                        .filter(
+                            it ->
+                                other.stack().equals(stack)
+                                    || !AuthServices.isConfined(other, it)));
+    var ofFiles =
+        held.before.all(Middleware.KIND).values().stream()
+            .flatMap(middleware -> RouteLabels.authServers(middleware.asLabels()).stream());
+    return Stream.concat(ofServices, ofFiles)
+        .anyMatch(server -> List.of(alias, "tasks." + alias).contains(server.host()));
+  }
+
+  private boolean hasOthers(String networkId) {
+    return held.others().anyMatch(it -> it.spec().taskTemplate().networkIds().contains(networkId));
   }
 
   /// Whether the name means another's service to those in the network.

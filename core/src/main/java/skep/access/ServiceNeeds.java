@@ -41,8 +41,26 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
                 List.of(LabelKind.RESERVED, LabelKind.VOLUME_HISTORY).contains(LabelKind.of(label)))
         .forEach(label -> needs.add(Need.privilege("label " + Limits.shortened(label))));
     needs.addAll(new MountNeeds(held, spec).privileges());
-    foreign().filter(need -> need.kind() == Need.NeedKind.PRIVILEGE).forEach(needs::add);
+    Stream.concat(foreign(), sharedNetwork())
+        .filter(need -> need.kind() == Need.NeedKind.PRIVILEGE)
+        .forEach(needs::add);
     return needs;
+  }
+
+  /// A container in the network of another service has that service's networks.
+  private Stream<Need> sharedNetwork() {
+    return SharedNetwork.owner(spec.taskTemplate().containerSpec()).stream()
+        .flatMap(
+            name -> held.after.service(held.after.serviceIds().getOrDefault(name, "")).stream())
+        .flatMap(
+            owner ->
+                held.has(Owners.stackOf(owner.spec()))
+                    ? owner.spec().taskTemplate().networks().stream()
+                        .flatMap(use -> network(use).stream())
+                    : Stream.of(
+                        Need.foreign(
+                            "the network of service " + owner.name(),
+                            Owners.stackOf(owner.spec()))));
   }
 
   /// The needs that are no privileges.

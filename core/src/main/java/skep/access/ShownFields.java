@@ -199,7 +199,8 @@ public final class ShownFields {
                                 name, shown(field, redacted(name, value, audience), audience))));
         yield new Value.Fields(shown);
       }
-      case Value.Text(var text) -> Value.of(withoutTrees(text));
+      case Value.Text(var text) ->
+          Value.of(withoutTrees(audience == Audience.USER ? RuleTexts.inText(text) : text));
       default -> document;
     };
   }
@@ -231,6 +232,9 @@ public final class ShownFields {
         shown.keySet().removeIf(label -> !isShown(label, audience));
         shown.replaceAll(
             (label, text) -> label.startsWith(RouteLabels.PREFIX) ? publicOptions(text) : text);
+        if (audience == Audience.USER) {
+          shown.replaceAll((label, text) -> RuleTexts.inLabel(label, text));
+        }
         yield new Value.Fields(shown);
       }
       default -> value;

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import skep.data.volumes.TypedMount;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
@@ -74,8 +75,10 @@ final class SpecFields {
                   + "|ip_(local_port_range|local_reserved_ports|unprivileged_port_start)"
                   + "|tcp_(syncookies|fin_timeout|keepalive_(time|intvl|probes)))"),
           new Only("OomScoreAdj", "\\d+"),
-          new Only("Ulimits.Name", "(?i)(?!rtprio|nice).*"),
-          new Only("Mounts.Type", "bind|volume|tmpfs"),
+          // Not rtprio and nice, in any spelling that the Engine turns into these.
+          new Only(
+              "Ulimits.Name",
+              "(?i)as|core|cpu|data|fsize|locks|memlock|msgqueue|nofile|nproc|rss|rttime|sigpending|stack"),
           new Only("Privileges.Seccomp.Mode", "default"),
           new Only("Privileges.AppArmor.Mode", "default"),
           new Only("SkepOptions.SecurityOpt", "no-new-privileges([:=]true)?"),
@@ -92,7 +95,7 @@ final class SpecFields {
 
   private static void check(String path, Value value, Optional<FieldTree> tree, List<Need> needs) {
     // A key of a map counts whatever its value is.
-    if (tree.isEmpty() ? !isSet(value) : !value.isTrue()) {
+    if (tree.isEmpty() ? !TypedMount.isSet(value) : !value.isTrue()) {
       return;
     }
     var field = path.replaceFirst("^\\.(TaskTemplate\\.)?(ContainerSpec\\.)?", "");
@@ -109,13 +112,6 @@ final class SpecFields {
           .fields()
           .forEach((name, each) -> check(path + "." + name, each, tree.get().field(name), needs));
     }
-  }
-
-  /// Clients send empty objects, false and 0 for what nobody has set.
-  private static boolean isSet(Value value) {
-    return value instanceof Value.Fields(var fields)
-        ? fields.values().stream().anyMatch(SpecFields::isSet)
-        : value.isTrue();
   }
 
   private static Collection<String> words(Value value) {

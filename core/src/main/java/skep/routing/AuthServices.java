@@ -3,7 +3,9 @@ package skep.routing;
 import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import skep.model.IpRange;
 import skep.model.Middleware;
 import skep.model.PortConfig;
@@ -19,14 +21,34 @@ import skep.store.ClusterState;
 public final class AuthServices {
   private AuthServices() {}
 
-  /// The service behind an address; empty if nodes dial its host themselves.
+  /// The service behind an address in a route of `asking`; empty if nodes dial its host themselves.
+  /// A full name comes first, then an alias in the route's own stack, then one in any stack.
   ///
   /// @throws IllegalArgumentException if the host names no service or several, and is not a DNS
   ///   name either. A guess could ask a server that admits everybody
-  public static Optional<Service> of(ClusterState state, AuthAddress address) {
-    var all = state.services().values().stream().filter(each -> isNamed(each, address)).toList();
+  public static Optional<Service> of(ClusterState state, Service asking, AuthAddress address) {
+    var stacks = confinedTo(state, asking, address);
+    var all =
+        named(state, address).stream()
+            .filter(each -> stacks.isEmpty() || stacks.contains(each.stack()))
+            .toList();
+    if (all.isEmpty() && !stacks.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the auth server %s is not a service of stack %s; an administrator can write the full name of another"
+              .formatted(address.host(), String.join(" or ", stacks)));
+    }
+    return of(all, asking.stack(), address);
+  }
+
+  /// The same for a spec that is yet to be accepted in this stack.
+  public static Optional<Service> of(ClusterState state, String stack, AuthAddress address) {
+    return of(named(state, address), stack, address);
+  }
+
+  private static Optional<Service> of(List<Service> all, String stack, AuthAddress address) {
     var exact = all.stream().filter(each -> each.name().equalsIgnoreCase(nameIn(address))).toList();
-    var named = exact.isEmpty() ? all : exact;
+    var own = all.stream().filter(each -> !stack.isEmpty() && each.stack().equals(stack)).toList();
+    var named = exact.isEmpty() ? (own.isEmpty() ? all : own) : exact;
     if (named.size() > 1) {
       throw new IllegalArgumentException(
           "the auth server %s could be %s: write the full name of one"
@@ -34,8 +56,7 @@ public final class AuthServices {
                   address.host(),
                   named.stream().map(Service::name).sorted().collect(joining(" or "))));
     }
-    boolean isOutside = nameIn(address).contains(".") || IpRange.parse(address.host()).isPresent();
-    if (named.isEmpty() && !isOutside) {
+    if (named.isEmpty() && !mayBeOutside(address)) {
       throw new IllegalArgumentException(
           (address.isTls()
                   ? "the auth server %s needs http:// as a service, or a full DNS name"
@@ -45,13 +66,50 @@ public final class AuthServices {
     return named.stream().findFirst();
   }
 
+  /// Whether nodes dial the host themselves while no service has it as an alias.
+  public static boolean mayBeOutside(AuthAddress address) {
+    return nameIn(address).contains(".") || IpRange.parse(address.host()).isPresent();
+  }
+
+  /// The address as {@link Service#confinedAuthServers} has it.
+  public static String key(AuthAddress address) {
+    return nameIn(address) + ":" + address.port();
+  }
+
+  public static boolean isConfined(Service service, AuthAddress address) {
+    return !address.isTls() && service.confinedAuthServers().contains(key(address));
+  }
+
+  /// The only stacks in which the address may be found; empty: it may lead anywhere. A route can
+  /// also get an address from a middleware that another service defines.
+  private static List<String> confinedTo(ClusterState state, Service asking, AuthAddress address) {
+    if (isConfined(asking, address)) {
+      return List.of(asking.stack());
+    }
+    var definers =
+        state.services().values().stream().filter(it -> isConfined(it, address)).toList();
+    if (definers.isEmpty()) {
+      return List.of();
+    }
+    var others = new TreeMap<>(IngressRouter.sharedLabels(state));
+    for (var definer : definers) {
+      RouteLabels.shared(definer.reachedSpec().labels()).forEach(others::remove);
+    }
+    boolean isFromElsewhere =
+        RouteLabels.read(asking.reachedSpec().labels(), others).routes().stream()
+            .flatMap(route -> route.guards().forwardAuths().stream())
+            .anyMatch(auth -> auth.server().equals(address));
+    return isFromElsewhere ? List.of() : definers.stream().map(Service::stack).distinct().toList();
+  }
+
   /// The ports of new tasks of `service`: its own, and those on which it is an auth server.
   public static EndpointSpec taskEndpoint(ClusterState state, Service service) {
     var addresses = new ArrayList<AuthAddress>();
-    state
-        .referrers()
-        .values()
-        .forEach(each -> addresses.addAll(RouteLabels.authServers(each.labels())));
+    for (var referrer : state.referrers().values()) {
+      RouteLabels.authServers(referrer.labels()).stream()
+          .filter(it -> !isConfined(referrer, it) || referrer.stack().equals(service.stack()))
+          .forEach(addresses::add);
+    }
     state
         .all(Middleware.KIND)
         .values()
@@ -71,6 +129,11 @@ public final class AuthServices {
 
   static PortConfig port(AuthAddress address) {
     return PortConfig.of("tcp", address.port(), 0, "ingress");
+  }
+
+  /// The services that have the address's host as their name or as an alias.
+  public static List<Service> named(ClusterState state, AuthAddress address) {
+    return state.services().values().stream().filter(each -> isNamed(each, address)).toList();
   }
 
   /// A certificate is for a DNS name, so an address with TLS never means a service.

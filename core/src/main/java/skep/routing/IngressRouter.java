@@ -178,7 +178,7 @@ public final class IngressRouter {
     for (var auth : asked.guards().forwardAuths()) {
       try {
         var port = AuthServices.port(auth.server());
-        AuthServices.of(state, auth.server())
+        AuthServices.of(state, service, auth.server())
             .map(
                 server ->
                     new AuthService(

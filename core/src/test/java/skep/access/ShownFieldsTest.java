@@ -2,9 +2,14 @@ package skep.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.access.ShownFields.Audience;
 import skep.text.JsonText;
+import skep.text.Value;
 
 final class ShownFieldsTest {
 
@@ -14,6 +19,39 @@ final class ShownFieldsTest {
 
     assertThat(ShownFields.TASK.of(task, Audience.CONTAINER).at("Status.Message").text())
         .isEqualTo("starting: health check failed");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '>',
+      textBlock =
+          """
+          Host(`a.test`) && Header(`X-Token`, `hush`) > Host(`a.test`) && Header(***)
+          (PathPrefix(`/a`) || !query("k", "hu)sh")) && Host(`b.test`) > (PathPrefix(`/a`) || !query(***)) && Host(`b.test`)
+          Future(`hush > Future(***)
+          Host:a.test;Headers:X-Token,hush;Path:/b > Host:a.test;Headers:***;Path:/b
+          Host(`a.test`) > Host(`a.test`)
+          """)
+  void a_user_sees_only_the_hosts_and_paths_of_a_rule(String rule, String shown) {
+    var labels = new Value.Fields(Map.of("Traefik.http.routers.r.rule", Value.of(rule)));
+    var service = Value.noFields().with("Spec.Labels", labels);
+    var event = Value.noFields().with("Actor.Attributes", labels);
+
+    for (var seen :
+        List.of(
+            ShownFields.SERVICE.of(service, Audience.USER).at("Spec.Labels"),
+            ShownFields.EVENT.of(event, Audience.USER).at("Actor.Attributes"))) {
+      assertThat(seen.fields().values()).containsExactly(Value.of(shown));
+    }
+    assertThat(ShownFields.SERVICE.of(service, Audience.CONTAINER)).isEqualTo(service);
+  }
+
+  @Test
+  void a_user_sees_no_token_in_the_reason_of_a_closed_route() {
+    var route = Value.noFields().with("Closed", "the rule Host(`a`) && HeaderRegexp(`X`, `hush`)");
+
+    assertThat(ShownFields.ALL.of(route, Audience.USER).get("Closed").text())
+        .isEqualTo("the rule Host(`a`) && HeaderRegexp(***)");
   }
 
   @Test

@@ -84,7 +84,9 @@ public final class PushedImageEndpoints {
     var image = call.body(PushedImage.class);
     return writes.submit(
         call,
-        new ControlRequest.PushImage(image),
+        call.flag("content")
+            ? new ControlRequest.PushImage(image, true)
+            : new ControlRequest.PushImage(image),
         _ -> {
           var nodes = new TreeSet<>(ImageCopies.fetchers(writes.manager().state()));
           image.variants().forEach(variant -> nodes.addAll(variant.nodes()));

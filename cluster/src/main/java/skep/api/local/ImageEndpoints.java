@@ -13,6 +13,7 @@ import skep.api.ApiResponse;
 import skep.api.ApiVersion;
 import skep.api.Call;
 import skep.api.Route;
+import skep.api.server.SwarmApi;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -38,6 +39,7 @@ final class ImageEndpoints {
 
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final String DIGESTS_BY_CLIENTS = "1.30";
+  private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int REASON_MAX = 200;
@@ -46,13 +48,15 @@ final class ImageEndpoints {
   private final Executor executor;
   private final PushedNames pushed;
   private final StoredLogins logins;
+  private final SwarmApi swarm;
 
   private final RegistryLimits limits = new RegistryLimits();
 
   /// @param executor runs calls to the engine, each on its own thread
-  ImageEndpoints(EngineDialer dialer, Executor executor, PushedNames pushed, StoredLogins logins) {
-    this.logins = logins;
-    this.pushed = pushed;
+  ImageEndpoints(EngineDialer dialer, Executor executor, SwarmApi swarm) {
+    this.swarm = swarm;
+    this.logins = new StoredLogins(swarm);
+    this.pushed = new PushedNames(swarm);
     this.dialer = dialer;
     this.executor = executor;
   }
@@ -64,7 +68,7 @@ final class ImageEndpoints {
     var image = String.join("/", path.subList(1, Math.max(1, path.size() - 1)));
     var auth = request.header(ApiClient.REGISTRY_AUTH).orElse("");
     return CompletableFuture.supplyAsync(
-        () -> pushed.distribution(image).orElseGet(() -> ask(image, auth)), executor);
+        () -> pushed.distribution(image).orElseGet(() -> ask(request, image, auth)), executor);
   }
 
   /// `POST /skep/images/resolve`: all images at once. With `registry=1`, pushed images hide no
@@ -82,7 +86,9 @@ final class ImageEndpoints {
             .map(
                 image ->
                     CompletableFuture.supplyAsync(
-                        () -> isRegistryOnly ? ofRegistry(image) : resolved(image), executor))
+                        () ->
+                            isRegistryOnly ? ofRegistry(request, image) : resolved(request, image),
+                        executor))
             .toList();
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(
@@ -148,7 +154,8 @@ final class ImageEndpoints {
       Function<ApiRequest, CompletableFuture<ApiResponse>> next) {
     var image = spec.at(IMAGE).text();
     var auth = request.header(ApiClient.REGISTRY_AUTH).orElse("");
-    return CompletableFuture.supplyAsync(() -> resolved(new TaggedImage(image, auth)), executor)
+    return CompletableFuture.supplyAsync(
+            () -> resolved(request, new TaggedImage(image, auth)), executor)
         .thenCompose(
             found ->
                 found.digest().isEmpty()
@@ -177,21 +184,21 @@ final class ImageEndpoints {
         response.status(), JsonText.write(document.with("Warnings", Value.ofTexts(warnings))));
   }
 
-  private ResolvedImage resolved(TaggedImage tagged) {
+  private ResolvedImage resolved(ApiRequest request, TaggedImage tagged) {
     var image = tagged.image();
     var own = pushed.find(image);
     if (own.isPresent()) {
       return new ResolvedImage(image, own.get().digest(), own.get().platforms(), false, "");
     }
-    return ofRegistry(tagged);
+    return ofRegistry(request, tagged);
   }
 
-  private ResolvedImage ofRegistry(TaggedImage tagged) {
+  private ResolvedImage ofRegistry(ApiRequest request, TaggedImage tagged) {
     var image = tagged.image();
     if (dialer.equals(EngineDialer.NONE)) {
       return new ResolvedImage(image, "", List.of(), false, "");
     }
-    var response = ask(image, tagged.registryAuth());
+    var response = ask(request, image, tagged.registryAuth());
     var body = JsonText.read(response.text());
     if (response.status() != 200) {
       boolean isMissing = response.status() == NOT_FOUND;
@@ -208,7 +215,11 @@ final class ImageEndpoints {
   }
 
   /// The engine's response; never fails. A rate-limited request is repeated while there is time.
-  private ApiResponse ask(String image, String registryAuth) {
+  private ApiResponse ask(ApiRequest request, String image, String registryAuth) {
+    var refusal = swarm.registryRefusal(request, image);
+    if (refusal.isPresent()) {
+      return ApiResponse.error(FORBIDDEN, refusal.get());
+    }
     var timeout = limits.timeout(image);
     long start = System.nanoTime();
     var response = askOnce(image, registryAuth, timeout, timeout);

@@ -61,8 +61,7 @@ public final class NodeApi {
     this.networks = new HostNetworks(swarm, this.engine);
     this.events = new NodeEvents(swarm, engine, executor);
     this.swarmEvents = new NodeEvents(swarm, EngineDialer.NONE, executor);
-    this.images =
-        new ImageEndpoints(engine, executor, new PushedNames(swarm), new StoredLogins(swarm));
+    this.images = new ImageEndpoints(engine, executor, swarm);
   }
 
   /// Connections to the engine.

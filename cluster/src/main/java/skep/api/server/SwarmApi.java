@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import skep.access.Caller;
+import skep.access.ImageScope;
 import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
@@ -191,6 +192,20 @@ public final class SwarmApi {
   /// The rights of the user with this key, in this manager's state; empty on a worker.
   public Optional<Caller> caller(String key) {
     return node.manager().flatMap(here -> Caller.withKey(here.state(), key, clock.instant()));
+  }
+
+  /// Why the sender of the request may not make this node ask the image's registry; empty if it
+  /// may.
+  public Optional<String> registryRefusal(ApiRequest request, String image) {
+    if (request.key().isEmpty()) {
+      return Optional.empty();
+    }
+    var state = node.manager().map(ManagerAccess::state);
+    var caller = request.key().flatMap(this::caller);
+    if (state.isEmpty() || caller.isEmpty()) {
+      return Optional.of(String.valueOf(ControlException.unknownKey().getMessage()));
+    }
+    return caller.get().limited().flatMap(user -> ImageScope.of(user, state.get()).refusal(image));
   }
 
   /// Requests for an Engine come here in a demo, which has none, and from other nodes.

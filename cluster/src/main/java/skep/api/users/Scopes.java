@@ -6,10 +6,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.access.AccessRules;
+import skep.access.ImageScope;
 import skep.access.Owners;
 import skep.api.Call;
 import skep.client.MountSources;
 import skep.client.SavedLogs;
+import skep.data.volumes.TypedMount;
+import skep.data.volumes.TypedMount.HostBind;
+import skep.data.volumes.TypedMount.ProjectVolumeMount;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.Lookup;
@@ -19,8 +23,6 @@ import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Limits;
 import skep.model.Network;
-import skep.model.ProjectMount;
-import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.User;
@@ -159,11 +161,12 @@ final class Scopes {
   }
 
   private static Optional<String> hostPath(Mount mount) {
-    return mount.type().equals("bind")
-        ? Optional.of(mount.source())
-        : ProjectMount.of(mount)
-            .filter(ProjectMount::isHostDirectory)
-            .map(it -> it.subpath().isEmpty() ? it.path() : it.path() + "/" + it.subpath());
+    return switch (TypedMount.of(mount)) {
+      case HostBind _ -> Optional.of(mount.source());
+      case ProjectVolumeMount(_, var it) when it.isHostDirectory() ->
+          Optional.of(it.subpath().isEmpty() ? it.path() : it.path() + "/" + it.subpath());
+      default -> Optional.empty();
+    };
   }
 
   /// A single copy is deleted without a request to the leader's loop, which decides about volumes.
@@ -178,16 +181,9 @@ final class Scopes {
   /// The parameter `image` is granted, so the swarm's login may be used for it.
   static Call image(ScopeQuery asked) {
     var image = asked.call().request().query("image").orElse("");
-    if (!asked.user().grants().hasImage(image)
-        && asked
-            .ownContainers()
-            .noneMatch(
-                it ->
-                    Owners.repository(it.image()).equals(Owners.repository(image))
-                        && PushedImage.idIn(it.image()).isEmpty())) {
-      throw refused(
-          "the user %s has no grant for the image %s (--image)"
-              .formatted(asked.user().name(), Limits.shortened(image)));
+    var refusal = ImageScope.of(asked.user(), asked.state()).refusal(image);
+    if (refusal.isPresent()) {
+      throw refused(refusal.get());
     }
     return asked.call();
   }

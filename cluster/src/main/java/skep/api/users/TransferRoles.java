@@ -1,12 +1,15 @@
 package skep.api.users;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import skep.access.AccessRules;
+import skep.access.ImageScope;
 import skep.api.Call;
 import skep.api.users.Scopes.ScopeQuery;
 import skep.client.MountSources;
@@ -15,12 +18,17 @@ import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.VolumeBackups;
 import skep.data.copier.VolumeCopier;
+import skep.data.volumes.TypedMount;
+import skep.data.volumes.TypedMount.ProjectVolumeMount;
+import skep.data.volumes.TypedMount.VolumeMount;
 import skep.data.volumes.UsedTrees;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.Feature;
 import skep.model.Limits;
+import skep.model.ModelJson;
 import skep.model.PushedImage;
+import skep.model.Task;
 import skep.model.User.UserRole;
 import skep.tree.TreeExchange;
 
@@ -31,25 +39,19 @@ public final class TransferRoles {
       new TreeMap<>();
 
   static {
-    add(
-        TransferRoles::ownTask,
-        TaskTransfers.EXEC,
-        TaskTransfers.OUTPUT,
-        TaskTransfers.CONNECT,
-        TaskTransfers.STAT,
-        TaskTransfers.READ,
-        TaskTransfers.WRITE);
+    add(TransferRoles::ownTask, TaskTransfers.EXEC, TaskTransfers.OUTPUT, TaskTransfers.CONNECT);
+    add(TransferRoles::ownFiles, TaskTransfers.STAT, TaskTransfers.READ, TaskTransfers.WRITE);
+    add(TransferRoles::scopedPull, MountSources.PULL);
     add(TransferRoles::genuineImage, PushedImages.RECEIVE);
     add(TransferRoles::ownTree, TreeExchange.GET);
     add(TransferRoles::ownVolume, TreeExchange.COMPARE);
-    // These store content under its hash, or tell an image's volumes, ports and user.
+    // These store content under its hash, or tell about an image that the node has.
     add(
         (_, _) -> {},
         TreeExchange.PUT,
         TreeExchange.MISSING,
         TreeExchange.REPLICATE,
         PushedImages.CHECK,
-        MountSources.PULL,
         MountSources.USER);
     add(
         TransferRoles::refuse,
@@ -77,15 +79,56 @@ public final class TransferRoles {
   static Call check(ScopeQuery asked) {
     var request = asked.call().body(TransferRequest.class);
     RULES.getOrDefault(request.kind(), TransferRoles::refuse).accept(asked, request);
-    return asked.call();
+    return request.kind().equals(MountSources.PULL) ? withImageScope(asked, request) : asked.call();
+  }
+
+  /// The image of a pull is named in the stream, which only the node reads.
+  private static Call withImageScope(ScopeQuery asked, TransferRequest request) {
+    var scope = ModelJson.write(ImageScope.of(asked.user(), asked.state()));
+    var scoped =
+        new TransferRequest(request.node(), request.kind(), Map.of(ImageScope.PARAMETER, scope));
+    var call = asked.call();
+    var http = call.request();
+    return new Call(
+        http.with(http.method(), http.path(), ModelJson.write(scoped)), call.id(), call.caller());
+  }
+
+  private static void scopedPull(ScopeQuery asked, TransferRequest request) {
+    requireLevel(asked, request, Feature.IMAGE_SCOPES, Feature.IMAGE_SCOPES.name());
+  }
+
+  private static void requireLevel(
+      ScopeQuery asked, TransferRequest request, Feature feature, String what) {
+    var node = asked.state().node(request.node());
+    if (node.filter(it -> it.description().level() >= feature.level()).isEmpty()) {
+      throw new ControlException(
+          Kind.PRECONDITION, what + " needs a newer version of skep on its node");
+    }
   }
 
   private static void refuse(ScopeQuery asked, TransferRequest unused) {
     UserGate.requireRole(asked.user(), UserRole.ADMIN);
   }
 
-  /// By its whole id, as the node finds the container.
   private static void ownTask(ScopeQuery asked, TransferRequest request) {
+    var service = asked.state().service(task(asked, request).serviceId()).orElseThrow();
+    requireNone(AccessRules.checkEntry(asked.user(), asked.state(), service));
+  }
+
+  private static void ownFiles(ScopeQuery asked, TransferRequest request) {
+    var task = task(asked, request);
+    var service = asked.state().service(task.serviceId()).orElseThrow();
+    requireNone(AccessRules.checkFiles(asked.user(), asked.state(), service, task));
+  }
+
+  private static void requireNone(Optional<String> refusal) {
+    if (refusal.isPresent()) {
+      throw Scopes.refused(refusal.get());
+    }
+  }
+
+  /// By its whole id, as the node finds the container.
+  private static Task task(ScopeQuery asked, TransferRequest request) {
     var id = request.param(TaskTransfers.TASK);
     var task =
         asked
@@ -95,11 +138,7 @@ public final class TransferRoles {
                 () ->
                     new ControlException(Kind.NOT_FOUND, "no such task: " + Limits.shortened(id)));
     asked.require(task);
-    var service = asked.state().service(task.serviceId()).orElseThrow();
-    var refusal = AccessRules.checkEntry(asked.user(), asked.state(), service);
-    if (refusal.isPresent()) {
-      throw Scopes.refused(refusal.get());
-    }
+    return task;
   }
 
   /// A node runs what it has received under an image's id, so the content must belong to that id.
@@ -109,11 +148,7 @@ public final class TransferRoles {
         || !configs.contains(request.param(PushedImages.CONFIG))) {
       throw Scopes.refused("the image's digest is not that of its content");
     }
-    var node = asked.state().node(request.node());
-    if (node.filter(it -> it.description().level() >= Feature.USERS.level()).isEmpty()) {
-      throw new ControlException(
-          Kind.PRECONDITION, "a deployer's image needs a newer version of skep on its node");
-    }
+    requireLevel(asked, request, Feature.USERS, "a deployer's image");
   }
 
   private static void ownTree(ScopeQuery asked, TransferRequest request) {
@@ -130,8 +165,9 @@ public final class TransferRoles {
     var name = request.param(TreeExchange.VOLUME);
     if (asked
         .ownContainers()
-        .flatMap(container -> container.mounts().stream())
-        .noneMatch(mount -> mount.source().equals(name))) {
+        .flatMap(container -> TypedMount.of(container).stream())
+        .filter(typed -> typed instanceof VolumeMount || typed instanceof ProjectVolumeMount)
+        .noneMatch(typed -> typed.mount().source().equals(name))) {
       throw Scopes.refused(
           "the volume %s belongs to no stack of %s"
               .formatted(Limits.shortened(name), asked.user().name()));

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -28,6 +27,10 @@ import java.util.stream.Collectors;
 import skep.agent.MountPreparer;
 import skep.client.TransferGrant;
 import skep.client.TransferStream;
+import skep.data.volumes.SubpathBinds;
+import skep.data.volumes.TypedMount;
+import skep.data.volumes.TypedMount.ProjectVolumeMount;
+import skep.data.volumes.TypedMount.TreeBind;
 import skep.data.volumes.UsedTrees;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineMounts;
@@ -44,7 +47,6 @@ import skep.tree.FileTree;
 import skep.tree.FileTree.TreeEntry;
 import skep.tree.SyncReport;
 import skep.tree.TreeExchange;
-import skep.tree.Utf8Paths;
 
 /// The project files of one node: provides them to its tasks, and removes them when unused.
 /// Thread-safe.
@@ -178,7 +180,9 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   }
 
   private void prefetch(EngineMounts mounts, Mount mount) throws IOException {
-    unpack(mounts, mount);
+    if (TypedMount.of(mount) instanceof TreeBind bind) {
+      unpack(mounts, bind);
+    }
     var content = content(mount);
     if (content.isPresent()) {
       var volume = mounts.directory(mount.source()).map(VolumeSync::new);
@@ -225,20 +229,24 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   }
 
   private Optional<String> problem(EngineMounts mounts, Task task, boolean isStarting) {
-    for (var mount : task.spec().containerSpec().mounts()) {
+    for (var typed : TypedMount.of(task.spec().containerSpec())) {
+      var mount = typed.mount();
       try {
-        unpack(mounts, mount);
-        var project = ProjectMount.of(mount);
-        if (project.isPresent()) {
+        if (typed instanceof TreeBind bind) {
+          unpack(mounts, bind);
+        } else if (typed instanceof ProjectVolumeMount(_, var project)) {
           locks.holding(
               mount.source(),
               () -> {
                 var directory = mounts.createVolume(task, mount);
-                if (project.get().content().isPresent()) {
-                  provide(mounts, directory, project.get(), isStarting);
+                if (project.content().isPresent()) {
+                  provide(mounts, directory, project, isStarting);
                 }
-                if (!project.get().isHostDirectory()) {
-                  requireInside(directory, project.get().subpath());
+                if (!project.isHostDirectory()) {
+                  MountLinks.requireInside(directory, project.subpath());
+                }
+                if (mounts.bindsSubpaths()) {
+                  MountLinks.requireNone(directory, SubpathBinds.path(typed));
                 }
                 return true;
               });
@@ -252,39 +260,22 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     return Optional.empty();
   }
 
-  private void unpack(EngineMounts mounts, Mount mount) throws IOException {
-    var id = ProjectMount.shippedTree(mount);
-    if (id.isPresent()) {
-      locks.holding(
-          id.get(),
-          () -> {
-            var target = storeOf(mount);
-            if (!target.isUnpacked(id.get())) {
-              if (ProjectMount.isSecret(mount)) {
-                secrets.requireMemory();
-              }
-              // A manager keeps every tree for the swarm.
-              var source = settings.state().get().isPresent() ? store : target;
-              target.unpack(keeper.obtain(id.get(), source), source, mounts.firstUserId());
+  private void unpack(EngineMounts mounts, TreeBind bind) throws IOException {
+    var target = storeOf(bind.mount());
+    locks.holding(
+        bind.tree(),
+        () -> {
+          if (!target.isUnpacked(bind.tree())) {
+            if (ProjectMount.isSecret(bind.mount())) {
+              secrets.requireMemory();
             }
-            return true;
-          });
-      var path = ProjectMount.shippedPath(mount).orElseThrow().substring(id.get().length());
-      requireInside(storeOf(mount).unpacked().resolve(id.get()), path.replaceFirst("^/+", ""));
-    }
-  }
-
-  /// The Engine follows a symbolic link in the source of a bind mount on the host.
-  static void requireInside(Path directory, String path) throws IOException {
-    var source = directory;
-    for (var name : Utf8Paths.of(path)) {
-      source = source.resolve(name);
-      if (!path.isEmpty()
-          && Files.isSymbolicLink(source)
-          && !(Files.exists(source) && source.toRealPath().startsWith(directory.toRealPath()))) {
-        throw new IOException(path + " is a link that leaves the project's files");
-      }
-    }
+            // A manager keeps every tree for the swarm.
+            var source = settings.state().get().isPresent() ? store : target;
+            target.unpack(keeper.obtain(bind.tree(), source), source, mounts.firstUserId());
+          }
+          return true;
+        });
+    MountLinks.requireInside(target.unpacked().resolve(bind.tree()), bind.path());
   }
 
   private TreeStore storeOf(Mount mount) {
@@ -308,6 +299,9 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
         // A mount source has to exist when the container is created.
         && (isStarting || !volume.has(mount.subpath()))) {
       var tree = keeper.obtain(content.tree());
+      if (mounts.bindsSubpaths()) {
+        MountLinks.requireUnmounted(directory, tree, mounts::bindSources);
+      }
       for (var path : volume.update(content.version(), tree, mount.subpath(), writer)) {
         LOG.log(
             Level.WARNING,
@@ -332,7 +326,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     var labels = new TreeMap<>(container.labels());
     var mounts = new ArrayList<Mount>();
     for (var mount : container.mounts()) {
-      if (ProjectMount.shippedTree(mount).isPresent()) {
+      if (TypedMount.of(mount) instanceof TreeBind) {
         var path = ProjectMount.shippedPath(mount).orElseThrow();
         var parent = storeOf(mount).unpacked().toAbsolutePath();
         mounts.add(Mount.ofFile(parent + "/" + path, mount.target()));

@@ -34,6 +34,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.TaskTransfers;
+import skep.data.volumes.TypedMount;
+import skep.data.volumes.TypedMount.HostBind;
+import skep.data.volumes.TypedMount.ImageMount;
+import skep.data.volumes.TypedMount.ProjectVolumeMount;
+import skep.data.volumes.TypedMount.TmpfsMount;
+import skep.data.volumes.TypedMount.TreeBind;
+import skep.data.volumes.TypedMount.UnknownMount;
+import skep.data.volumes.TypedMount.VolumeMount;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
@@ -154,19 +162,20 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
 
   private HostConfig hostConfig(ContainerSpec spec, TaskTemplate templates) {
     var limits = task.spec().resources().limits();
+    var mounts = TypedMount.of(spec);
     var host =
         new OpenHostConfig(options(spec, templates))
             .withMounts(
-                spec.mounts().stream()
+                mounts.stream()
                     .filter(mount -> !needsBindSyntax(mount) && !needsTmpfsSyntax(mount))
                     .map(mount -> mount(mount, templates))
                     .toList())
             .withBinds(
-                spec.mounts().stream()
+                mounts.stream()
                     .filter(this::needsBindSyntax)
-                    .map(mount -> bind(mount, templates))
+                    .map(typed -> bind(typed.mount(), templates))
                     .toArray(Bind[]::new))
-            .withTmpFs(tmpfs(spec, templates))
+            .withTmpFs(tmpfs(mounts, templates))
             .withReadonlyRootfs(spec.readOnly())
             .withGroupAdd(spec.groups())
             .withSysctls(spec.sysctls())
@@ -348,14 +357,16 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
         .toArray(Capability[]::new);
   }
 
-  private Mount mount(skep.model.ContainerSpec.Mount asked, TaskTemplate templates) {
+  private Mount mount(TypedMount typed, TaskTemplate templates) {
+    var asked = typed.mount();
     var type =
-        switch (asked.type()) {
-          case "bind" -> MountType.BIND;
-          case "volume" -> MountType.VOLUME;
-          case "tmpfs" -> MountType.TMPFS;
-          case "image" -> MountType.IMAGE;
-          default -> throw new IllegalArgumentException("unknown mount type " + asked.type());
+        switch (typed) {
+          case HostBind _, TreeBind _ -> MountType.BIND;
+          case VolumeMount _, ProjectVolumeMount _ -> MountType.VOLUME;
+          case TmpfsMount _ -> MountType.TMPFS;
+          case ImageMount _ -> MountType.IMAGE;
+          case UnknownMount _ ->
+              throw new IllegalArgumentException("unknown mount type " + asked.type());
         };
     var mount = new OpenMount();
     mount.withType(type).withTarget(templates.apply(asked.target())).withReadOnly(asked.readOnly());
@@ -384,14 +395,16 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
   }
 
   /// `Mounts` has no `uid` or `gid`, and Engines before 27 ignore its `exec`.
-  private static boolean needsTmpfsSyntax(ContainerSpec.Mount mount) {
-    return mount.type().equals("tmpfs") && !TmpfsOptions.listed(mount.tmpfsOptions()).isEmpty();
+  private static boolean needsTmpfsSyntax(TypedMount typed) {
+    return typed instanceof TmpfsMount(var mount)
+        && !TmpfsOptions.listed(mount.tmpfsOptions()).isEmpty();
   }
 
-  private static Map<String, String> tmpfs(ContainerSpec spec, TaskTemplate templates) {
+  private static Map<String, String> tmpfs(List<TypedMount> mounts, TaskTemplate templates) {
     var options = new TreeMap<String, String>();
-    for (var mount : spec.mounts()) {
-      if (needsTmpfsSyntax(mount)) {
+    for (var typed : mounts) {
+      if (needsTmpfsSyntax(typed)) {
+        var mount = typed.mount();
         options.put(
             templates.apply(mount.target()),
             TmpfsOptions.text(mount.tmpfsOptions(), mount.readOnly()));
@@ -401,13 +414,14 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
   }
 
   /// Only `Binds` can relabel; `Mounts` cannot.
-  private boolean needsBindSyntax(ContainerSpec.Mount mount) {
-    return makesSource(mount) || relabel(mount) != SELContext.none;
+  private boolean needsBindSyntax(TypedMount typed) {
+    return (typed instanceof HostBind || typed instanceof TreeBind)
+        && (makesSource(typed.mount()) || relabel(typed.mount()) != SELContext.none);
   }
 
   private SELContext relabel(ContainerSpec.Mount mount) {
     var spec = task.spec().containerSpec();
-    if (!hasSelinux || !mount.type().equals("bind")) {
+    if (!hasSelinux) {
       return SELContext.none;
     }
     if (spec.files().stream().anyMatch(file -> file.path().equals(mount.target()))) {

@@ -113,6 +113,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             clusterId,
             RUNTIME.resolve("secret-trees"),
             () -> firstUserId,
+            () -> node.engine().engineVersion(),
             store.localTags()::of);
     this.streams = new DockerStreams(client, untimedClient, config, clusterId, threads);
     this.outputs = new HeldOutputs(config);
@@ -257,7 +258,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
           boolean isPublished = !task.endpoint().ports().isEmpty();
           var made =
               files.create(
-                  mounts.translated(task, node.engine().engineVersion()),
+                  mounts.translated(task),
                   new TaskTemplate(task, node).files(fileData),
                   firstUserId,
                   mounted -> create(mounted, given, isPublished));

@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import skep.client.ApiPath;
 import skep.client.MountSources.HostPath;
+import skep.data.volumes.SubpathBinds;
+import skep.data.volumes.TypedMount;
+import skep.data.volumes.TypedMount.ProjectVolumeMount;
 import skep.engine.EngineMounts;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Fields;
@@ -35,6 +38,7 @@ import skep.text.Value;
 
 /// The mounts of project files on a Docker Engine.
 ///
+/// @param engineVersion as last seen
 /// @param localName the Engine's name for the image of a spec
 record DockerMounts(
     DockerClient client,
@@ -42,11 +46,9 @@ record DockerMounts(
     String clusterId,
     Path memoryDirectory,
     IntSupplier userIdOffset,
+    Supplier<String> engineVersion,
     UnaryOperator<String> localName)
     implements EngineMounts {
-  /// The first Engine that mounts a part of a volume.
-  private static final int SUBPATH_SINCE = 26;
-
   /// Where a container holds a volume of which it mounts the only file.
   private static final String HELD = "/dev/.skep/";
 
@@ -110,6 +112,11 @@ record DockerMounts(
     } finally {
       client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
     }
+  }
+
+  @Override
+  public boolean bindsSubpaths() {
+    return SubpathBinds.areUsedBy(engineVersion.get());
   }
 
   @Override
@@ -219,29 +226,23 @@ record DockerMounts(
   }
 
   /// The task with its project mounts in a form that this Engine understands.
-  Task translated(Task task, String engineVersion) {
+  Task translated(Task task) {
     var container = task.spec().containerSpec();
     if (container.mounts().stream().noneMatch(ProjectMount::isOne)) {
       return task;
     }
-    var major = engineVersion.replaceFirst("\\D.*", "");
-    boolean hasSubpaths = !major.isEmpty() && Integer.parseInt(major) >= SUBPATH_SINCE;
     var mounts = new ArrayList<Mount>();
     var labels = new TreeMap<>(container.labels());
-    for (var mount : container.mounts()) {
-      var project = ProjectMount.of(mount).filter(each -> !each.subpath().isEmpty());
-      if (project.isEmpty()) {
-        mounts.add(
-            ProjectMount.isOne(mount)
-                ? volume(mount, mount.target(), mount.readOnly(), "")
-                : mount);
+    for (var typed : TypedMount.of(container)) {
+      if (!(typed instanceof ProjectVolumeMount(var mount, var project))) {
+        mounts.add(typed.mount());
         continue;
       }
-      var subpath = project.get().subpath();
-      if (project.get().isHostDirectory()) {
+      var subpath = project.subpath();
+      if (project.isHostDirectory() && !subpath.isEmpty()) {
         var creates = Value.noFields().with("CreateMountpoint", true);
-        mounts.add(bind(mount, project.get().path() + "/" + subpath, creates));
-      } else if (hasSubpaths) {
+        mounts.add(bind(mount, project.path() + "/" + subpath, creates));
+      } else if (subpath.isEmpty() || !bindsSubpaths()) {
         mounts.add(volume(mount, mount.target(), mount.readOnly(), subpath));
       } else {
         mounts.add(bind(mount, createVolume(task, mount) + "/" + subpath, Value.nothing()));

@@ -4,9 +4,12 @@ import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import skep.data.volumes.DriverOptions;
 import skep.model.Fields;
 import skep.model.Volume.Storage;
+import skep.model.Volume.VolumeSpec;
 
 /// A volume in Docker's API. docker-java's class lacks scope, creation time and size.
 ///
@@ -45,6 +48,10 @@ record DockerVolume(
 
   Storage storage() {
     return scope.equals("global") ? Storage.SHARED : Storage.of(driver, options, labels);
+  }
+
+  boolean reachesHost() {
+    return DriverOptions.reachHost(new VolumeSpec(driver, new TreeMap<>(options), new TreeMap<>()));
   }
 
   /// The host directory of a volume with the option `o=bind`.

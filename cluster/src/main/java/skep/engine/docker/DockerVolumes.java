@@ -108,7 +108,8 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
                     .max(Comparator.comparingLong(Marker::generation));
             copies.put(
                 volume.name(),
-                new VolumeCopy(isShared ? Storage.SHARED : volume.storage(), marker));
+                new VolumeCopy(
+                    isShared ? Storage.SHARED : volume.storage(), marker, volume.reachesHost()));
           }
           return copies;
         });

@@ -152,7 +152,8 @@ public final class AgentRuntime implements AutoCloseable {
     this.registries = new RegistryCalls(means.engine().registries());
     transfers.register(
         MountSources.PULL,
-        (_, stream) -> new MountCalls(means.engine()).pull(stream, registries::withLogin));
+        (grant, stream) ->
+            new MountCalls(means.engine()).pull(grant, stream, registries::withLogin));
     transfers.register(
         MountSources.USER, (_, stream) -> new MountCalls(means.engine()).user(stream));
     means.engine().disks().ifPresent(disks -> disks.watchState(stateDirectory));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.api.ApiRequest;
+import skep.api.SampleDeployer;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ImageRequests.ResolveImages;
@@ -127,6 +128,30 @@ class ImageEndpointsTest {
     engine.on("GET /distribution/reg.local/a%3A1/json", 200, RESPONSE);
     assertThat(node.handle(update).join().status()).isEqualTo(200);
     assertThat(api.manager.submitted.getLast().toString()).contains("reg.local/a:1@sha256:ab");
+  }
+
+  @Test
+  void no_request_leaves_for_an_image_that_a_deployer_is_not_granted() {
+    api.manager.write(draft -> draft.put(SampleDeployer.USER));
+    var node = ApiOnSocket.nodeApi(api.node, engine.dialer());
+    for (var image : List.of("127.0.0.1:9900/a/b:1", "reg.local/shop/../../other/a:1")) {
+      var question = ModelJson.write(new ResolveImages(List.of(new TaggedImage(image, ""))));
+      var spec = "{\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"%s\"}}}".formatted(image);
+      for (var request :
+          List.of(
+              SampleDeployer.request("POST", "/skep/images/resolve", question),
+              SampleDeployer.request("POST", "/skep/images/resolve?registry=1", question),
+              SampleDeployer.request("GET", "/distribution/" + image + "/json", ""),
+              SampleDeployer.request("POST", "/services/create", spec)
+                  .withHeader("version", "1.24"))) {
+        assertThat(node.handle(request).join().text()).contains("ci has no grant for the image");
+      }
+    }
+    assertThat(engine.heads).isEmpty();
+
+    engine.on("GET /distribution/reg.local/shop/a%3A1/json", 200, RESPONSE);
+    var granted = SampleDeployer.request("GET", "/distribution/reg.local/shop/a:1/json", "");
+    assertThat(node.handle(granted).join().text()).contains("sha256:ab");
   }
 
   @Test

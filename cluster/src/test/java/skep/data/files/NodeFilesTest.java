@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -23,6 +26,9 @@ import skep.model.ProjectMount;
 import skep.seal.SealKey;
 import skep.store.ClusterState;
 import skep.transfer.Transfers;
+import skep.tree.FileTree;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 
 final class NodeFilesTest {
   @TempDir Path directory;
@@ -74,12 +80,30 @@ final class NodeFilesTest {
     Files.createSymbolicLink(tree.resolve("later"), directory.resolve("missing"));
 
     for (var path : List.of("", "a", "in", "in/new")) {
-      NodeFiles.requireInside(tree, path);
+      MountLinks.requireInside(tree, path);
     }
     for (var path : List.of("a/out", "in/out/new", "later")) {
-      assertThatThrownBy(() -> NodeFiles.requireInside(tree, path))
+      assertThatThrownBy(() -> MountLinks.requireInside(tree, path))
           .hasMessage(path + " is a link that leaves the project's files");
     }
+  }
+
+  @Test
+  void a_part_that_an_old_engine_binds_passes_no_link_and_does_not_become_one() throws IOException {
+    var volume = Files.createDirectories(directory.resolve("data"));
+    Files.createDirectories(volume.resolve("a/b"));
+    Files.createSymbolicLink(volume.resolve("in"), Path.of("a"));
+
+    MountLinks.requireNone(volume, List.of("a", "b"));
+    assertThatThrownBy(() -> MountLinks.requireNone(volume, List.of("in", "b")))
+        .hasMessageContaining("in/b passes a link");
+
+    var link = new TreeEntry(EntryKind.LINK, 0777, 0, 0, 0, "/", 0, true);
+    var update = new FileTree(new TreeMap<>(Map.of("", TreeEntry.NEW_DIRECTORY, "a", link)));
+    MountLinks.requireUnmounted(volume, update, () -> Set.of(volume.toString(), volume + "/ab"));
+    assertThatThrownBy(
+            () -> MountLinks.requireUnmounted(volume, update, () -> Set.of(volume + "/a/b")))
+        .hasMessageContaining("a would become a link");
   }
 
   private static List<String> problems(NodeFiles files) {

@@ -34,13 +34,17 @@ public final class VolumeReports {
   /// the volumes that the swarm uses.
   public static SortedMap<String, VolumeCopy> bounded(
       ClusterState state, SortedMap<String, VolumeCopy> copies) {
-    if (copies.size() <= Limits.ENTRIES_MAX) {
-      return copies;
+    var stored = new TreeMap<>(copies);
+    if (!state.managersWithout(Feature.HOST_VOLUMES).isEmpty()) {
+      stored.replaceAll((_, copy) -> new VolumeCopy(copy.storage(), copy.marker()));
     }
-    var facts = new VolumeFacts(state);
-    var used = new TreeMap<>(copies);
-    used.keySet().removeIf(name -> facts.volume(name).isEmpty() && facts.usersOf(name).isEmpty());
-    return used;
+    if (stored.size() > Limits.ENTRIES_MAX) {
+      var facts = new VolumeFacts(state);
+      stored
+          .keySet()
+          .removeIf(name -> facts.volume(name).isEmpty() && facts.usersOf(name).isEmpty());
+    }
+    return stored;
   }
 
   private static boolean areNeeded(ClusterState state) {

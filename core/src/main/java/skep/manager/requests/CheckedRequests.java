@@ -8,18 +8,26 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.access.AccessRules;
+import skep.access.AuthConfinement;
 import skep.access.Caller;
 import skep.access.DeployerInputs;
 import skep.access.Owners;
 import skep.client.ProjectChange;
+import skep.data.volumes.DriverOptions;
+import skep.data.volumes.TypedMount;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.ControlRequest.DeployStack;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
+import skep.model.Limits;
+import skep.model.Node;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.PushedImage;
+import skep.model.RouteGuards.AuthAddress;
+import skep.model.RouteLabels;
 import skep.model.Service;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
@@ -66,6 +74,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     var result = handlers.apply(own).handle(request);
     var actions = own.batch().actions();
     var after = own.state();
+    checkMounts(actions);
     if (caller.limited().isPresent()) {
       var user = caller.limited().get();
       refuse(
@@ -76,8 +85,14 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     } else if (before.level() >= Feature.USERS.level()) {
       checkInputs(request, after, actions);
     }
-    if (request instanceof ControlRequest.PushImage) {
-      pushed(own, result);
+    for (var action : actions) {
+      if (action.kind().equals(Service.KIND)) {
+        DriverOptions.kept(before, own.state(), action.id(), now).forEach(own::put);
+        own.state().service(action.id()).ifPresent(service -> confine(own, request, service));
+      }
+    }
+    if (request instanceof ControlRequest.PushImage push) {
+      pushed(own, result, push.hasContent());
     } else if (request instanceof DeployStack deploy && deploy.project().isPresent()) {
       variables(own, deploy.stack(), deploy.project().get());
       sources(own, deploy.stack(), deploy.project().get(), author(deploy));
@@ -90,6 +105,63 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     if (refusal.isPresent()) {
       throw new ControlException(Kind.FORBIDDEN, refusal.get());
     }
+  }
+
+  /// A mount that is stored already passes, so that its service can still be scaled or repaired.
+  private void checkMounts(List<StoreAction> actions) {
+    for (var action : actions) {
+      if (action instanceof StoreAction.Put(Service service)) {
+        var stored = before.service(service.id()).map(CheckedRequests::mounts).orElse(List.of());
+        for (var mount : mounts(service)) {
+          var fault = TypedMount.fault(mount);
+          if (fault.isPresent() && !stored.contains(mount)) {
+            throw ControlException.invalid(
+                "ContainerSpec: invalid mount at %s: %s"
+                    .formatted(Limits.shortened(mount.target()), fault.get()));
+          }
+        }
+      }
+    }
+  }
+
+  private static List<Mount> mounts(Service service) {
+    return service.spec().taskTemplate().containerSpec().mounts();
+  }
+
+  private void confine(Draft own, ControlRequest request, Service service) {
+    var state = own.state();
+    var addresses = service.confinedAuthServers();
+    if (!caller.isAdmin()) {
+      addresses = AuthConfinement.ofDeployer(before, state, service);
+    } else if (request instanceof DeployStack deploy && author(deploy).isEmpty()) {
+      addresses = AuthConfinement.ofAdministrator(state, service);
+    }
+    if (addresses.equals(service.confinedAuthServers())) {
+      return;
+    }
+    if (addresses.size() > AuthConfinement.ADDRESSES_MAX) {
+      throw ControlException.invalid(
+          "service %s has named more than %d auth servers; remove it and deploy it again"
+              .formatted(service.name(), AuthConfinement.ADDRESSES_MAX));
+    }
+    var older = state.managersWithout(Feature.CONFINED_AUTH);
+    if (older.isEmpty()) {
+      own.put(service.withConfinedAuthServers(addresses));
+    } else if (!authServers(before, service).containsAll(authServers(state, service))) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "%s needs a newer version of skep on %s"
+              .formatted(
+                  Feature.CONFINED_AUTH.name(),
+                  String.join(", ", older.stream().map(Node::name).toList())),
+          "upgrade the managers, or have an administrator deploy the route");
+    }
+  }
+
+  private static List<AuthAddress> authServers(ClusterState state, Service service) {
+    return state.service(service.id()).stream()
+        .flatMap(stored -> RouteLabels.authServers(stored.labels()).stream())
+        .toList();
   }
 
   /// The objects that the request may find equal to its own, or absent, without writing them.
@@ -201,13 +273,14 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
         .ifPresent(stored -> own.put(stored.withAuthors(authors)));
   }
 
-  private void pushed(Draft own, String id) {
+  /// An administrator vouches for an image by pushing its content, not by giving it a name.
+  private void pushed(Draft own, String id, boolean hasContent) {
     var old = before.object(PushedImage.KIND, id);
     var owners = new ArrayList<>(old.map(PushedImage::owners).orElse(List.of()));
     if (caller.isAdmin() && owners.isEmpty()) {
       return;
     }
-    if (caller.isAdmin() || old.filter(PushedImage::isTrusted).isPresent()) {
+    if ((caller.isAdmin() && hasContent) || old.filter(PushedImage::isTrusted).isPresent()) {
       owners.add(PushedImage.ADMINISTRATORS);
     }
     caller.limited().ifPresent(user -> owners.add(user.name()));

@@ -117,7 +117,7 @@ public final class ControlHandler {
       case ControlRequest.PruneCopy(var id, var mayBeDiverged) -> moves().prune(id, mayBeDiverged);
       case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
       case ControlRequest.ChangeBackup(var name, var change) -> backups().handle(name, change);
-      case ControlRequest.PushImage(var image) -> pushImage(image);
+      case ControlRequest.PushImage(var image, _) -> pushImage(image);
       case ControlRequest.UntagImage(var name, var force) ->
           new ImageRules(draft, now).untag(name, force);
       case ControlRequest.ReportImages(var node, var held) ->

@@ -226,7 +226,15 @@ public sealed interface ControlRequest {
   record Remove(ObjectKind<?> kind, String name) implements ControlRequest {}
 
   /// Stores an image that its nodes have loaded, and moves its name to it.
-  record PushImage(PushedImage image) implements ControlRequest {}
+  ///
+  /// @param hasContent whether the client has the image itself; otherwise it only names a stored
+  ///   one
+  record PushImage(PushedImage image, boolean hasContent) implements ControlRequest {
+    /// For a client that does not say so: only one with the content has sent it to a node.
+    public PushImage(PushedImage image) {
+      this(image, image.variants().stream().anyMatch(variant -> !variant.nodes().isEmpty()));
+    }
+  }
 
   /// Removes a name of a pushed image.
   ///

@@ -147,7 +147,7 @@ final class ImagePusher {
     }
     var pushed =
         PushedImage.of(complete, stored).withBuiltTags(isBuilt ? List.of(complete) : List.of());
-    context.api().post(SwarmImages.path(), ModelJson.write(pushed));
+    context.api().post(SwarmImages.path().with("content", "1"), ModelJson.write(pushed));
     long layers = stored.stream().flatMap(each -> each.layers().stream()).distinct().count();
     context.line(
         "pushed %s (%s): %d of %d layers new, %s sent"

@@ -29,6 +29,7 @@ import skep.api.http.UnixApiServer;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
 import skep.client.ApiException;
+import skep.client.MountSources;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
 import skep.node.Demo;
@@ -249,6 +250,14 @@ final class RightsInSwarmTest {
                 ApiClient.unix(tools.resolve("ci"))
                     .transfer(new TransferRequest("node2", PushedImages.RECEIVE, forged)))
         .hasMessageContaining("not that of its content");
+
+    var node = root("node inspect -f {{.ID}} node2").exits(0).out().strip();
+    try (var pull =
+        ApiClient.unix(tools.resolve("ci"))
+            .transfer(new TransferRequest(node, MountSources.PULL, Map.of()))) {
+      pull.writeText("{\"ContainerSpec\":{\"Image\":\"registry.test/bank\"}}");
+      assertThatThrownBy(pull::readText).hasMessageContaining("ci has no grant for the image");
+    }
 
     var preview =
         "services: {web: {build: {dockerfile_inline: FROM scratch}, volumes: ['d:/d']}}\nvolumes: {d: {}}";

@@ -54,7 +54,9 @@ public final class ImageTable {
   }
 
   static String source(SwarmImage image) {
-    return PushedImage.idIn(image.reference()).isPresent() ? "pushed" : "registry";
+    return image.pushed().isPresent() || PushedImage.idIn(image.reference()).isPresent()
+        ? "pushed"
+        : "registry";
   }
 
   private static Fetched fetched(DashRows rows) {
@@ -78,7 +80,7 @@ public final class ImageTable {
               : String.join(" ", image.tags());
       images.put(
           image.id(),
-          new SwarmImage(name, image.reference(), Optional.of(use), new TreeSet<>(), nodes));
+          new SwarmImage(name, reference(image), Optional.of(use), new TreeSet<>(), nodes));
     }
     for (var service : rows.services()) {
       used(images, service.service().spec().taskTemplate().containerSpec().image(), service.name());
@@ -93,6 +95,13 @@ public final class ImageTable {
     return images.values().stream()
         .sorted(Comparator.comparing(SwarmImage::name, NaturalOrder.ORDER))
         .toList();
+  }
+
+  /// A user is not shown the configs of others' images, so only the id is known of their digests.
+  private static String reference(PushedImage image) {
+    return PushedImage.idIn(image.reference()).equals(Optional.of(image.id()))
+        ? image.reference()
+        : image.name() + "@sha256:" + image.id();
   }
 
   private static SwarmImage used(Map<String, SwarmImage> images, String reference, String service) {

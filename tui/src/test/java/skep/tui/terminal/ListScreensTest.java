@@ -12,6 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.client.PushedImages.ImageUse;
+import skep.model.NodeDescription.Platform;
+import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
 import skep.tui.SampleShop;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
@@ -86,6 +90,18 @@ final class ListScreensTest {
     assertThat(pressed(opened.model(), "j").calls()).isEmpty();
     assertThat(pressed(opened.model(), "1").calls())
         .containsExactly(new DashCall.Poll(Optional.empty()));
+  }
+
+  @Test
+  void an_image_whose_configs_are_hidden_shows_its_id() {
+    var variant = new ImageVariant(new Platform("amd64", "linux"), "", List.of(), 1, List.of());
+    var hidden = PushedImage.of("bank-web:1", List.of(variant)).withId("0123456789ab");
+    var polled = new DashEvent.Polled(Fetched.of(List.of(new ImageUse(hidden, List.of(), true))));
+
+    assertThat(
+            screen(SampleSwarm.after(SampleShop.after(new Size(160, 45), ": i m g Enter"), polled)))
+        .containsPattern("bank-web:1 +pushed .* 0123456789ab")
+        .doesNotContain("e3b0c44298fc");
   }
 
   @Test
